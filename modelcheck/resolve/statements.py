@@ -178,7 +178,8 @@ class Statements:
         if union is not None:
             self.collector.error(
                 "field-types-differ",
-                f"`{' '.join(term.span.text.split())}` is written, and is an option only in some forms",
+                f"`{' '.join(term.span.text.split())}` is written, "
+                "and is an option only in some forms",
                 term.span,
                 help=(f"ask for the form first: `if {shortened(union)} is ...`",),
             )
