@@ -340,9 +340,9 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
     ('fails', 50)
     """
+    from modelcheck.compile.budget import OutOfMemory
     from modelcheck.engines import refusing_uncompiled
     from modelcheck.explore import simulate as engine
-    from modelcheck.explore.memory import OutOfMemory
 
     allow_deep_recursion()
     with _refusing_long_chains(), refusing_uncompiled():

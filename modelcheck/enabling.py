@@ -12,6 +12,7 @@ from itertools import islice
 
 from attrs import evolve, frozen
 
+from modelcheck.core.conclude import why_open
 from modelcheck.core.constant import constant
 from modelcheck.core.limits import Limits
 from modelcheck.core.model import Action, Check, Event, ExpectProperty, StepProperty
@@ -22,7 +23,7 @@ from modelcheck.core.trace import Step, Trace
 from modelcheck.core.types import Type
 from modelcheck.core.values import State, Value
 from modelcheck.engines import refusing_uncompiled
-from modelcheck.explore.engine import Run, Settings
+from modelcheck.explore.engine import NotCompiled, Run, Settings
 
 _NAME = "taken"
 
@@ -64,8 +65,11 @@ def first_taken(
 ) -> Enabling:
     """The nearest step of the action. Raises Unnameable, Refused."""
     asked = _asked(check, action, wanted)
-    with refusing_uncompiled():
-        run = Run(asked, limits, Settings(threads), progress)
+    try:
+        with refusing_uncompiled():
+            run = Run(asked, limits, Settings(threads), progress)
+    except NotCompiled as stopped:
+        return Enabling(None, why_open(False, (stopped.limit,)), ())
     (found,) = run.found()
     unpack = run.prepared.lowered.layout.unpack
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)

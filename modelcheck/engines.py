@@ -15,17 +15,17 @@ from attrs import evolve
 from modelcheck.compile.layout import Unsupported
 from modelcheck.compile.lower.claims import Names
 from modelcheck.core.choices import choices
-from modelcheck.core.conclude import conclude
+from modelcheck.core.conclude import broken_off, conclude
 from modelcheck.core.frame import Frame
 from modelcheck.core.limits import Limits
 from modelcheck.core.model import ERROR_KINDS, Check, Model, Obligation, Refinement
 from modelcheck.core.obligations import Binding
 from modelcheck.core.outcome import Found, Outcome, Stats
-from modelcheck.core.progress import Progress
+from modelcheck.core.progress import Progress, Snapshot
 from modelcheck.core.refinement import map_state, mapped_misfit
 from modelcheck.core.semantics import Semantics
 from modelcheck.diagnostics import Diagnostic, Label, Refused
-from modelcheck.explore.engine import Answer, Run, Settings
+from modelcheck.explore.engine import Answer, NotCompiled, Run, Settings
 from modelcheck.explore.judge import Judge, Late
 
 
@@ -53,7 +53,10 @@ def native(
     progress: Progress | None = None,
 ) -> Outcome:
     """The outcome of a search in machine code. Raises Refused."""
-    run = Run(check, limits, settings, progress)
+    try:
+        run = Run(check, limits, settings, progress)
+    except NotCompiled as stopped:
+        return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     answers = run.found()
     judge = Judge(run, _choices) if None in answers else None
     found = tuple(_all_found(run, answers, judge))

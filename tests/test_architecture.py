@@ -81,7 +81,7 @@ THIRD_PARTY: dict[str, frozenset[str]] = {
     "rich": frozenset({"report"}),
     "tqdm": frozenset({"commands.console"}),
     "llvmlite": frozenset({"compile.jit"}),
-    "psutil": frozenset({"explore.memory"}),
+    "psutil": frozenset({"explore.memory", "compile.budget"}),
     "z3": frozenset({"prove"}),
     "pytest": frozenset({"pytest_plugin"}),
 }

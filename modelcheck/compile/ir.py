@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import TypeAlias
 
+from modelcheck.compile.budget import current_budget
 from modelcheck.compile.layout import Unsupported
 
 Operand: TypeAlias = int | str
@@ -50,6 +51,7 @@ class Module:
         self._tables: dict[tuple[int, ...], str] = {}
         self._functions: list[str] = []
         self._room = 0
+        self.budget = current_budget()
 
     def declare(self, name: str, text: str) -> str:
         """A declaration or global, written once; returns `@name`."""
@@ -165,6 +167,7 @@ class Function:
 
     def label(self, hint: str = "b") -> str:
         """A new block's name, to be jumped to and then begun."""
+        self.module.budget.count_block()
         self._numbers += 1
         return f"{hint}.{self._numbers}"
 

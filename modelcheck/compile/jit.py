@@ -4,19 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
-import time
 from collections.abc import Callable
-from functools import cache, lru_cache
+from functools import cache
 from typing import TypeAlias
 
 import llvmlite.binding as llvm
-from attrs import define, evolve, field
+from attrs import define, field
 
 NativeFunction: TypeAlias = Callable[..., int]
 """Takes addresses and integers; gives an i64. It runs without Python's lock."""
-
-
-_KEPT = 4
 
 
 class BadIR(Exception):
@@ -25,12 +21,8 @@ class BadIR(Exception):
 
 @define(eq=False)
 class Native:
-    """Machine code, which lives as long as this does.
+    """Machine code, which lives as long as this does."""
 
-    seconds  that it took to compile
-    """
-
-    seconds: float
     _engine: llvm.ExecutionEngine = field(repr=False)
     _functions: dict[str, NativeFunction] = field(factory=dict, repr=False)
 
@@ -67,30 +59,6 @@ def _machine(level: int) -> llvm.TargetMachine:
     )
 
 
-@lru_cache(maxsize=_KEPT)
-def compile_ir(text: str, level: int = 3, common: str | None = None) -> Native:
-    """Machine code for a module; that of the last few is kept, since checks may share theirs.
-
-    level   how much is optimised: 3 is for long searches, 1 for code that soon has done its work
-    common  a module that goes with many others, which it calls and which call it; each is compiled
-            by itself, this one once
-
-    Raises BadIR, with LLVM's message.
-    """
-    began = time.perf_counter()
-    codes = [object_code(text, level)]
-    if common is not None:
-        codes.append(_common_code(common, level))
-    linked = link(*codes)
-    _give_back()
-    return evolve(linked, seconds=time.perf_counter() - began)
-
-
-@lru_cache(maxsize=_KEPT)
-def _common_code(text: str, level: int) -> bytes:
-    return object_code(text, level)
-
-
 def object_code(text: str, level: int) -> bytes:
     """A module as an object file for this processor. Raises BadIR, with LLVM's message."""
     _initialize()
@@ -118,4 +86,5 @@ def link(*codes: bytes) -> Native:
     for code in codes:
         engine.add_object_file(llvm.ObjectFileRef.from_data(code))
     engine.finalize_object()
-    return Native(0.0, engine)
+    _give_back()
+    return Native(engine)

@@ -47,12 +47,13 @@ def conclude(
     return Outcome(check, stats, complete, limits, found, as_expected, unmet, warnings, outside)
 
 
-def broken_off(check: Check, so_far: Snapshot) -> Outcome:
-    """The outcome of a search that was interrupted where it could not end by itself.
+def broken_off(check: Check, so_far: Snapshot, limit: str = INTERRUPTION) -> Outcome:
+    """The outcome of a search that was stopped where it could not end by itself.
 
     so_far  what it had last told; violations have no trace
+    limit   what stopped it, as a clause
     """
-    reason = why_open(False, (INTERRUPTION,))
+    reason = why_open(False, (limit,))
     violated = {found.name: found for found in so_far.violated}
     kinds: list[tuple[str, FoundKind]] = [
         *((each.name, KINDS[type(each)]) for each in check.model.properties),
@@ -65,7 +66,7 @@ def broken_off(check: Check, so_far: Snapshot) -> Outcome:
     )
     stats = Stats(so_far.distinct, so_far.generated, so_far.depth, (), so_far.seconds)
     as_expected, unmet = judge(check, found, stats, complete=False)
-    return Outcome(check, stats, False, (INTERRUPTION,), found, as_expected, unmet)
+    return Outcome(check, stats, False, (limit,), found, as_expected, unmet)
 
 
 def _warnings(model: Model, found: Sequence[Found], outside: int) -> list[str]:

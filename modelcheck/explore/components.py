@@ -7,6 +7,7 @@ from collections.abc import Callable
 
 from attrs import field, frozen
 
+from modelcheck.compile.budget import OutOfMemory, OutOfTime
 from modelcheck.compile.jit import Native
 from modelcheck.compile.kernel.descent import LAST_LABEL, MOST_STATES, TOGETHER, Descent, Phase
 from modelcheck.compile.kernel.slots import Shared, Status
@@ -14,8 +15,8 @@ from modelcheck.compile.kernel.starving import entry_words
 from modelcheck.compile.lower.claims import key_words
 from modelcheck.compile.lower.program import Program
 from modelcheck.explore.crew import Crew
-from modelcheck.explore.deadline import Deadline, OutOfTime
-from modelcheck.explore.memory import OutOfMemory, Region
+from modelcheck.explore.deadline import Deadline
+from modelcheck.explore.memory import Region
 from modelcheck.explore.passes import Bitmap
 from modelcheck.explore.store import Store
 

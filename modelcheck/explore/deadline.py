@@ -6,12 +6,9 @@ import time
 
 from attrs import define, evolve, field
 
+from modelcheck.compile.budget import OutOfTime
 from modelcheck.core.limits import INTERRUPTION
 from modelcheck.core.progress import Reports, Snapshot
-
-
-class OutOfTime(Exception):
-    """The limit of seconds was met, or whoever waits has had enough."""
 
 
 @define(eq=False)

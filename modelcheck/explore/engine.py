@@ -14,6 +14,7 @@ from typing import TypeAlias
 from attrs import frozen
 
 from modelcheck.compile import record
+from modelcheck.compile.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.compile.histories import histories_of
 from modelcheck.compile.ir import MASK, WORD
 from modelcheck.compile.kernel import Shape, Tuning
@@ -41,7 +42,7 @@ from modelcheck.core.trace import Trace
 from modelcheck.core.values import State, Value, show
 from modelcheck.explore.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
 from modelcheck.explore.probe import Probe, Seen, joined
-from modelcheck.explore.search import NEVER, Explored, explore
+from modelcheck.explore.search import NEVER, Explored, explore, memory_allowed, memory_clause
 from modelcheck.explore.store import Store
 from modelcheck.explore.trace import Backtracker, Goal, Way, step_failures
 
@@ -58,6 +59,14 @@ class TooLong(Exception):
     def __init__(self, steps: int | None) -> None:
         super().__init__(steps)
         self.steps = steps
+
+
+class NotCompiled(Exception):
+    """A limit ended the compiler, so nothing was searched; `limit` is its clause."""
+
+    def __init__(self, limit: str) -> None:
+        super().__init__(limit)
+        self.limit = limit
 
 
 Answer: TypeAlias = "Found | None"
@@ -85,7 +94,7 @@ class Settings:
 
 
 class Run:
-    """A search of a check's model that has ended. Raises Unsupported."""
+    """A search of a check's model that has ended. Raises Unsupported, NotCompiled."""
 
     def __init__(
         self,
@@ -97,7 +106,14 @@ class Run:
         self.check, self.model, self.limits = check, check.model, limits
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         self.settings = settings or Settings()
-        self.prepared = prepare(self.model, self.settings.tuning)
+        memory = memory_allowed(limits)
+        try:
+            with Budget(limits.seconds, memory).applied():
+                self.prepared = prepare(self.model, self.settings.tuning)
+        except OutOfTime:
+            raise NotCompiled(f"seconds: {limits.seconds:g}") from None
+        except OutOfMemory:
+            raise NotCompiled(memory_clause(memory)) from None
         self.goals: Goals = self.prepared.lowered.goals
         self._probe: Probe | None = None
         native = self.prepared.program.native
@@ -345,7 +361,8 @@ class Run:
         if self._probe is None:
             many = self.explored.counts.generated > _MANY_STEPS
             level = FOR_LONG_SEARCHES if many else AT_ONCE
-            self._probe = Probe(self.model, level, self.shape)
+            with Budget().applied():  # what was found gets its trace, whatever is left
+                self._probe = Probe(self.model, level, self.shape)
         return self._probe
 
     def way(self, goal: Goal) -> Way:

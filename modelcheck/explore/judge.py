@@ -9,6 +9,7 @@ from functools import partial
 from attrs import evolve, frozen
 
 from modelcheck.compile import record
+from modelcheck.compile.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.compile.lower.claims import Predicate, lower_claims
 from modelcheck.compile.lower.mapping import evaluated
 from modelcheck.core.conclude import ENDED_EARLY, NO_VALUE, why_open
@@ -30,10 +31,9 @@ from modelcheck.core.obligations import (
 from modelcheck.core.outcome import KINDS, VIOLATED, Failure, Found, Verdict
 from modelcheck.core.progress import Reports
 from modelcheck.core.trace import Trace
-from modelcheck.explore.deadline import Deadline, OutOfTime
+from modelcheck.explore.deadline import Deadline
 from modelcheck.explore.engine import Run, too_long
 from modelcheck.explore.liveness import Answer, Choices, Claim, FairRuns, Untold, claims_of, order
-from modelcheck.explore.memory import OutOfMemory
 from modelcheck.explore.passes import Passes, Place
 from modelcheck.explore.possible import Possibility, as_invariant
 from modelcheck.explore.prepare import AT_ONCE, FOR_LONG_SEARCHES
@@ -102,7 +102,8 @@ class Judge:
         self._whole_probe: Probe | None = None
         began, end = time.monotonic(), None
         if limits.seconds is not None:
-            end = began + max(_LEAST_SECONDS, limits.seconds - run.explored.seconds)
+            spent = run.prepared.seconds + run.explored.seconds
+            end = began + max(_LEAST_SECONDS, limits.seconds - spent)
         self._deadline = Deadline(
             Reports(run.watch.progress), run.explored.snapshot, limits.seconds, end
         )
@@ -169,7 +170,8 @@ class Judge:
         self._deadline.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
         try:
             self._deadline.check()
-            judge()
+            with Budget(self._deadline.left, self.run.store.budget).applied():
+                judge()
             return None
         except (OutOfTime, Stopped):
             clause = self._deadline.clause

@@ -14,7 +14,7 @@ from typing import Literal, Protocol
 
 from attrs import evolve, field, frozen
 
-from modelcheck.compile.apart import compile_apart
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.kernel.components import add_components
 from modelcheck.compile.kernel.store import add_accessors
 from modelcheck.compile.kernel.whole import add_bits, add_goals
@@ -146,7 +146,7 @@ class FairRuns:
         add_bits(module)
         add_components(module, shape, key_words(model))
         add_goals(module, shape, len(self.predicates), program.goals.unclear)
-        native = compile_apart(module.text(), self.level)
+        native = compile_ir(module.text(), self.level)
         return Predicates(native, program, places_of(program, run.settings.threads))
 
     @property

@@ -11,6 +11,8 @@ from pathlib import Path
 import psutil
 from attrs import define, field
 
+from modelcheck.compile.budget import OutOfMemory
+
 try:
     import resource
 except ImportError:  # not on Windows
@@ -23,10 +25,6 @@ _PAGE = mmap.PAGESIZE
 _HUGE_PAGE = 1 << 21
 # Not in `mmap` before Python 3.13.
 _NO_RESERVE = 0x4000 if sys.platform == "linux" else 0
-
-
-class OutOfMemory(Exception):
-    """The budget is spent, or the system has no more."""
 
 
 def available_memory() -> int:

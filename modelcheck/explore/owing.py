@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.compile.budget import OutOfMemory
 from modelcheck.compile.lower.owing import Known, lower_owing
 from modelcheck.core.limits import Limits
 from modelcheck.core.trace import Trace
 from modelcheck.explore.deadline import Deadline
 from modelcheck.explore.engine import MOST_STEPS, Run, TooLong
-from modelcheck.explore.memory import OutOfMemory
 from modelcheck.explore.passes import Bitmap
 from modelcheck.explore.prepare import (
     AT_ONCE,

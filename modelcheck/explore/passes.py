@@ -8,11 +8,12 @@ import threading
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
+from modelcheck.compile.budget import OutOfTime
 from modelcheck.compile.jit import Native
 from modelcheck.compile.kernel.slots import Shared, Status
 from modelcheck.compile.kernel.whole import TOGETHER, Whole
 from modelcheck.explore.crew import Crew
-from modelcheck.explore.deadline import Deadline, OutOfTime
+from modelcheck.explore.deadline import Deadline
 from modelcheck.explore.levels import Range
 from modelcheck.explore.memory import Region
 from modelcheck.explore.store import Store

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from attrs import evolve, field, frozen
 
-from modelcheck.compile.apart import compile_apart
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.jit import Native
 from modelcheck.compile.kernel.shape import Shape
 from modelcheck.compile.kernel.store import add_accessors
@@ -56,7 +56,7 @@ class Possibility:
         judged = tuple(as_invariant(each) for each in properties)
         program = lower(evolve(without_faults(model), properties=judged, stops=None), level)
         add_possibility(program.module, shape, self.count, program.goals.unclear)
-        self.native: Native = compile_apart(program.module.text(), level)
+        self.native: Native = compile_ir(program.module.text(), level)
         self.places = places_of(program, threads)
         self._predicates = Predicates(self.native, program, self.places)
 
@@ -97,7 +97,7 @@ class Back:
         add_accessors(program.module, shape)
         add_bits(program.module)
         add_spread(program.module, shape)
-        self.native: Native = compile_apart(program.module.text(), level)
+        self.native: Native = compile_ir(program.module.text(), level)
         self.places = places_of(program, threads)
 
     def spread(self, bits: Bitmap, passes: Passes) -> None:

@@ -10,9 +10,9 @@ from functools import lru_cache
 from attrs import frozen
 
 from modelcheck.compile import record
-from modelcheck.compile.apart import Apart
+from modelcheck.compile.apart import compile_ir, object_code_apart
 from modelcheck.compile.ir import Module
-from modelcheck.compile.jit import Native, compile_ir
+from modelcheck.compile.jit import Native, link
 from modelcheck.compile.kernel import OF_KERNEL, Shape, Tuning, add_search, of_model
 from modelcheck.compile.layout import WORD, unpack
 from modelcheck.compile.lower.program import Program as Lowered
@@ -80,7 +80,11 @@ def prepare_code(
     lowered = write(AT_ONCE)
     shape = shape_of(lowered, tuning, arrives=arrives)
     own, kernel = lowered.module.open_text(OF_KERNEL), _kernel(shape).open_text(of_model(shape))
-    better = Apart(lambda: _whole(write(FOR_LONG_SEARCHES), shape), FOR_LONG_SEARCHES)
+
+    def better(memory: int) -> Native:
+        text = _whole(write(FOR_LONG_SEARCHES), shape)
+        return link(object_code_apart(text, FOR_LONG_SEARCHES, memory))
+
     program = Program(compile_ir(own, AT_ONCE, common=kernel), shape, better)
     return Prepared(lowered, program, time.perf_counter() - began)
 

@@ -15,7 +15,7 @@ from typing import Any
 from attrs import evolve, field, frozen
 
 from modelcheck.compile import record
-from modelcheck.compile.apart import compile_apart
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.histories import histories_of
 from modelcheck.compile.ir import MASK, WORD, Function
 from modelcheck.compile.kernel import Shape, add_accessors
@@ -169,7 +169,7 @@ class Probe:
             columns = len(self.processes) + 1
             add_backward(program.module, shape, columns, program.goals.count + 1)
         program.module.add_text(_ENTRIES)
-        self.native = compile_apart(program.module.text(), level)
+        self.native = compile_ir(program.module.text(), level)
         words = program.layout.words
         self._state = (ctypes.c_uint64 * (words + 1))()
         self._cur = (ctypes.c_uint64 * (words + 1))()

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 
 from attrs import field, frozen
 
-from modelcheck.compile.apart import compile_apart
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.ir import WORD
 from modelcheck.compile.jit import Native
 from modelcheck.compile.kernel.shape import Shape
@@ -63,11 +63,11 @@ class Refining:
         program, layout = lower_mapped(model, each, level)
         self.words, self.may_meet = layout.words, program.may_meet
         add_refinement(program.module, shape, self.words)
-        self.native: Native = compile_apart(program.module.text(), level)
+        self.native: Native = compile_ir(program.module.text(), level)
         abstract = lower(abstract_of(each), level)
         assert abstract.layout == layout
         add_abstract(abstract.module, self.words)
-        self.abstract: Native = compile_apart(abstract.module.text(), level)
+        self.abstract: Native = compile_ir(abstract.module.text(), level)
         self.first = _First(combinations(abstract, self.abstract))
         leads = Test(self.abstract.function("leads", 1), 0).address
         self.places = list[Place]()

@@ -12,8 +12,8 @@ from enum import IntEnum, unique
 from typing import TypeAlias
 
 from modelcheck.compile import record
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.ir import MASK, WORD, Flag, Operand
-from modelcheck.compile.jit import compile_ir
 from modelcheck.compile.kernel.code import Code
 from modelcheck.compile.lower.program import Program, lower
 from modelcheck.core.model import Model

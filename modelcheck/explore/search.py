@@ -14,13 +14,14 @@ from typing import TypeAlias
 
 from attrs import field, frozen
 
+from modelcheck.compile.budget import OutOfMemory
 from modelcheck.compile.kernel.slots import Job, Shared, Status, Thread
 from modelcheck.core.limits import INTERRUPTION, Limits
 from modelcheck.core.progress import Progress, Reports, Snapshot
 from modelcheck.explore.crew import Crew
 from modelcheck.explore.initial import Combinations, InitialTables
 from modelcheck.explore.levels import Levels
-from modelcheck.explore.memory import SHARE, OutOfMemory, available_memory
+from modelcheck.explore.memory import SHARE, available_memory
 from modelcheck.explore.store import Program, Stopped, Store
 from modelcheck.explore.upgrade import Upgrade
 
@@ -123,6 +124,11 @@ def explore(
     return search.explored()
 
 
+def memory_allowed(limits: Limits) -> int:
+    """The bytes that a search may take: the limit, or most of what is free."""
+    return int(SHARE * available_memory()) if limits.memory is None else limits.memory
+
+
 def memory_clause(size: int) -> str:
     """A limit of memory as it is written: "memory: 50M"."""
     for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
@@ -148,15 +154,12 @@ class _Search:
         self.crew = Crew(threads, self._stop, self._tick)
         self.levels = Levels()
         self.first_hit = [NEVER] * program.shape.hits
-        self.upgrade = Upgrade(program)
         self.growing = False
         self.cut: tuple[str, ...] = ()
         self.complete = False
         self.between_levels = True
-        if limits.memory is None:
-            self.budget = int(SHARE * available_memory())
-        else:
-            self.budget = limits.memory
+        self.budget = memory_allowed(limits)
+        self.upgrade = Upgrade(program, self.budget)
         self.store: Store | None = None
         self.depth = 0
         self.level_inside = 0

@@ -15,7 +15,7 @@ from collections.abc import Callable, Sequence
 
 from attrs import define, field
 
-from modelcheck.compile.apart import Apart
+from modelcheck.compile.budget import OutOfMemory
 from modelcheck.compile.jit import Native
 from modelcheck.compile.kernel.code import LINE_BYTES, LINE_SLOTS
 from modelcheck.compile.kernel.grow import ASIDE_ROOM
@@ -24,7 +24,7 @@ from modelcheck.compile.kernel.shape import Shape
 from modelcheck.compile.kernel.slots import Job, Shared, Status, Thread
 from modelcheck.explore.crew import Crew
 from modelcheck.explore.levels import Range
-from modelcheck.explore.memory import OutOfMemory, Region, address_space_is_limited
+from modelcheck.explore.memory import Region, address_space_is_limited
 
 _LOAD = 0.8
 _GROWTH = 1.4
@@ -54,7 +54,7 @@ class Program:
 
     native: Native = field(repr=False)
     shape: Shape
-    better: Apart | None = field(default=None, repr=False)
+    better: Callable[[int], Native] | None = field(default=None, repr=False)
 
 
 class Stopped(Exception):

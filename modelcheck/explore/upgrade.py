@@ -9,9 +9,10 @@ know lies in memory, so nothing else changes.
 from __future__ import annotations
 
 import atexit
+from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 
-from modelcheck.compile.apart import Apart
+from modelcheck.compile.budget import Budget
 from modelcheck.compile.jit import Native
 from modelcheck.explore.store import Program
 
@@ -21,12 +22,12 @@ _pool: ThreadPoolExecutor | None = None
 
 
 class Upgrade:
-    """The change to a program's better code."""
+    """The change to a program's better code, whose compiler may take `memory` bytes."""
 
-    def __init__(self, program: Program) -> None:
-        self._program = program
-        self._apart: Apart | None = None
-        self._coming: Future[Native | None] | None = None
+    def __init__(self, program: Program, memory: int) -> None:
+        self._program, self._memory = program, memory
+        self._budget = Budget()
+        self._coming: Future[Native] | None = None
 
     def is_ready(self, elapsed: float) -> bool:
         """Whether the program has just changed to better code.
@@ -43,20 +44,16 @@ class Upgrade:
         program.better = None
         if self._coming.exception() is not None:  # no memory for it: what there is will do
             return False
-        native = self._coming.result()
-        if native is not None:
-            program.native = native
-        return native is not None
+        program.native = self._coming.result()
+        return True
 
     def close(self) -> None:
         """The search has ended: what has not come is not wanted."""
-        if self._apart is not None and self._coming is not None and not self._coming.done():
-            self._apart.give_up()
+        self._budget.cancel()
 
-    def _order(self, better: Apart) -> None:
+    def _order(self, better: Callable[[int], Native]) -> None:
         try:
-            self._coming = _in_background().submit(better.result)
-            self._apart = better
+            self._coming = _in_background().submit(self._budget.applied()(better), self._memory)
         except (RuntimeError, MemoryError):  # no room for a thread: what there is will do
             self._program.better = None
 

@@ -10,8 +10,9 @@ from itertools import accumulate
 
 from attrs import field, frozen
 
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.ir import MASK, signed
-from modelcheck.compile.jit import Native, compile_ir
+from modelcheck.compile.jit import Native
 from modelcheck.compile.kernel.shape import Shape
 from modelcheck.compile.kernel.slots import Initial
 from modelcheck.compile.kernel.walk import GAMMA, Answer, Walk, add_walk, mix

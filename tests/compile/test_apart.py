@@ -12,7 +12,7 @@ import psutil
 import pytest
 
 from modelcheck.compile import apart
-from modelcheck.compile.apart import compile_apart
+from modelcheck.compile.apart import compile_ir
 
 ADD = "define i64 @add(i64 %a, i64 %b) {{\n  %c = add i64 %a, {}\n  ret i64 %c\n}}\n"
 
@@ -27,8 +27,8 @@ def test_what_is_compiled_apart_runs_here(monkeypatch: pytest.MonkeyPatch) -> No
     def refuse(*_: object) -> None:
         raise AssertionError("it was compiled in this process")
 
-    monkeypatch.setattr(apart, "compile_ir", refuse)
-    assert compile_apart(ADD.format("%b"), 2).function("add", 2)(2, 3) == 5
+    monkeypatch.setattr(apart, "object_code", refuse)
+    assert compile_ir(ADD.format("%b"), 2).function("add", 2)(2, 3) == 5
 
 
 @pytest.mark.skipif(os.name == "nt", reason="a script as a program")
@@ -47,6 +47,6 @@ def test_an_interruption_does_not_wait_for_the_compiler(
 
     threading.Thread(target=interrupt).start()
     with pytest.raises(KeyboardInterrupt):
-        compile_apart(ADD.format("7"), 2)
+        compile_ir(ADD.format("7"), 2)
     _, alive = psutil.wait_procs(psutil.Process().children(), timeout=30)
     assert not alive

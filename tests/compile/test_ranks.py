@@ -6,8 +6,8 @@ import ctypes
 
 import pytest
 
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.ir import Function, Module
-from modelcheck.compile.jit import compile_ir
 from modelcheck.compile.layout import pack
 from modelcheck.compile.lower.values import Values
 from modelcheck.core.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union

@@ -11,8 +11,8 @@ from typing import TypeAlias
 
 from attrs import field, frozen
 
+from modelcheck.compile.apart import compile_ir
 from modelcheck.compile.ir import Module
-from modelcheck.compile.jit import compile_ir
 from modelcheck.compile.kernel import Shape, Tuning, add_search
 from modelcheck.compile.kernel.code import Code
 from modelcheck.explore.initial import Combinations

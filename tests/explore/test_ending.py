@@ -6,12 +6,12 @@ import pytest
 from generate.loading import load
 
 from modelcheck import api
+from modelcheck.compile.budget import OutOfTime
 from modelcheck.core import progress
 from modelcheck.core.limits import INTERRUPTION, Limits
 from modelcheck.core.model import Check
 from modelcheck.core.outcome import Outcome, Verdict
 from modelcheck.core.progress import Snapshot
-from modelcheck.explore.deadline import OutOfTime
 from modelcheck.explore.liveness import FairRuns
 
 WIDE = """protocol Wide
@@ -258,7 +258,7 @@ def test_an_interruption_of_the_compiler_leaves_liveness_open(
         raise KeyboardInterrupt
 
     came: list[bool] = []
-    monkeypatch.setattr("modelcheck.explore.liveness.compile_apart", interrupt)
+    monkeypatch.setattr("modelcheck.explore.liveness.compile_ir", interrupt)
     outcome = api.check(lively("it.at == 6"), progress=lambda so_far: bool(came))
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["Low"].verdict is Verdict.HOLDS

@@ -13,15 +13,15 @@ from generate.size import size_of
 
 import modelcheck
 from modelcheck import engines
+from modelcheck.compile.budget import OutOfMemory, OutOfTime
 from modelcheck.compile.kernel import SANITY, Tuning
 from modelcheck.core import referee
 from modelcheck.core.limits import Limits
 from modelcheck.core.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
 from modelcheck.core.outcome import Found, Outcome, Verdict
 from modelcheck.explore import passes, predicates
-from modelcheck.explore.deadline import Deadline, OutOfTime
+from modelcheck.explore.deadline import Deadline
 from modelcheck.explore.engine import Settings
-from modelcheck.explore.memory import OutOfMemory
 
 ROOT = Path(__file__).resolve().parents[2]
 

@@ -10,9 +10,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from modelcheck.compile.budget import OutOfMemory
 from modelcheck.explore import memory
 from modelcheck.explore.levels import Levels
-from modelcheck.explore.memory import OutOfMemory, Region, available_memory
+from modelcheck.explore.memory import Region, available_memory
 from modelcheck.explore.search import memory_clause
 
 from .models import depth_of

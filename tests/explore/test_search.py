@@ -12,12 +12,12 @@ from functools import cache
 import pytest
 from attrs import evolve
 
+from modelcheck.compile.budget import OutOfMemory
 from modelcheck.compile.kernel import SANITY, Tuning
 from modelcheck.core.limits import Limits
 from modelcheck.core.progress import Snapshot
 from modelcheck.explore.crew import Crew
 from modelcheck.explore.initial import Choice, Combinations
-from modelcheck.explore.memory import OutOfMemory
 from modelcheck.explore.search import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.explore.store import Program, Store
 

@@ -1,0 +1,69 @@
+"""`--seconds` and `--memory` stop the compiler: where code is written, and in LLVM."""
+
+from __future__ import annotations
+
+import psutil
+import pytest
+
+from modelcheck import api
+from modelcheck.compile import apart, budget
+from modelcheck.compile.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.core.limits import Limits
+from modelcheck.core.model import Check
+from modelcheck.core.outcome import Verdict
+from modelcheck.enabling import first_taken
+
+LONG = "".join(f"define i64 @f{n}(i64 %a) {{\n  ret i64 %a\n}}\n" for n in range(100_000))
+
+
+def doubling(claim: str) -> Check:
+    """A few lines, whose `let`s unfold to 65,536 comparisons."""
+    lets = "".join(f"let l{n}(k: int) = l{n - 1}(k) or l{n - 1}(k + 1)\n" for n in range(1, 17))
+    text = (
+        "protocol Doubling\nstate\n  s\n    x: 0..99 = 0\nfair action go\n  s.x := 1 - s.x\n"
+        f"let l0(k: int) = s.x == k\n{lets}{claim}\ncheck it\n  expect holds\n"
+    )
+    return api.load_source(api.decode("doubling.model", text.encode()))["it"]
+
+
+@pytest.fixture
+def growing(monkeypatch: pytest.MonkeyPatch) -> None:
+    """This process has another gigabyte whenever somebody looks."""
+    sizes = iter(range(0, 1 << 60, 1 << 30))
+    monkeypatch.setattr(budget, "_resident", lambda: next(sizes))
+
+
+@pytest.mark.parametrize(
+    ("limits", "clause"),
+    [(Limits(seconds=0), "seconds: 0"), (Limits(memory=64 << 20), "memory: 64M")],
+)
+def test_nothing_is_decided_of_what_was_not_compiled(limits, clause, growing):
+    check = doubling("invariant Low\n  l16(0)")
+    outcome = api.check(check, limits)
+    assert (outcome.verdict, outcome.as_expected, outcome.limits) == ("unfinished", None, (clause,))
+    assert {found.verdict for found in outcome.found} == {Verdict.UNDECIDED}
+    assert outcome.stats.measured is None, "the search has begun"
+
+
+def test_the_code_for_liveness_is_within_the_limits_too(growing):
+    outcome = api.check(doubling("liveness Low\n  eventually l16(0)"), Limits(memory=64 << 20))
+    assert outcome["Low"].reason == "a limit stopped the search (memory: 64M)"
+    assert outcome.as_expected is None
+
+
+def test_why_not_says_that_it_has_not_searched():
+    check = doubling("stops when l16(0)")
+    found = first_taken(check, check.model.actions[0], (), Limits(seconds=0))
+    assert (found.trace, found.why_open) == (None, "a limit stopped the search (seconds: 0)")
+
+
+def test_llvm_is_ended_when_time_is_up():
+    before = set(psutil.Process().children())
+    with pytest.raises(OutOfTime), Budget(seconds=0).applied():
+        apart.compile_ir(LONG, 0)
+    assert set(psutil.Process().children()) <= before
+
+
+def test_llvm_is_ended_when_it_has_grown_too_much():
+    with pytest.raises(OutOfMemory):
+        apart.object_code_apart(LONG, 2, 1 << 20)
