@@ -286,6 +286,19 @@ class Function:
         self.jump(head)
         self.begin(end)
 
+    def loop_through(self, first: Operand, last: Operand, body: Callable[[str], None]) -> None:
+        """`body(i)` for i from `first` to `last` (signed), which may be the greatest i64."""
+        inside, end = self.label("body"), self.label("done")
+        cell = self.alloca(hint="n")
+        self.store(first, cell)
+        self.branch(self.icmp("sle", first, last), inside, end)
+        self.begin(inside)
+        index = self.load(cell, "n")
+        body(index)
+        self.store(self.add(index, 1), cell)
+        self.branch(self.icmp("slt", index, last), inside, end)
+        self.begin(end)
+
     # --- memory ---
 
     def load(self, pointer: str, hint: str = "v") -> str:

@@ -134,7 +134,7 @@ class Domains(Collections):
                 inside = f.both(f.icmp("sle", first, number), f.icmp("sge", last, number))
                 f.when(inside, lambda number=number: body(Word(type_, number)))  # type: ignore[misc]
             return
-        f.loop(first, f.add(last, 1), lambda i: body(Word(type_, i)), "n")
+        f.loop_through(first, last, lambda i: body(Word(type_, i)))
 
     def _number_bounds(self, low: Type, high: Type) -> Range | None:
         if isinstance(low, Range) and isinstance(high, Range):
