@@ -16,6 +16,7 @@ from modelcheck.core.clauses import (
 from modelcheck.core.terms import AtField, fields_of
 from modelcheck.core.types import (
     Map,
+    Nothing,
     Seq,
     Union,
 )
@@ -83,6 +84,8 @@ class Meeting(Places):
         no, end = f.label("no"), f.label("agree")
         value, type_, covered = outer.value, outer.place.type, len(outer.keys)
         for at, key in zip(inner.place.path[covered:], inner.keys[covered:], strict=True):
+            if isinstance(value.type, Nothing):  # the element of `[]`
+                f.jump(no)
             if not f.reachable:
                 break
             if isinstance(at, AtField) and isinstance(key, Field):
