@@ -70,10 +70,10 @@ class Scope:
 
 
 def both(left: Facts, right: Facts) -> Facts:
-    """What is known if both are."""
+    """What is known if both are. What contradicts itself is never reached: the later one wins."""
     merged = dict(left)
     for term, forms in right.items():
-        merged[term] = merged[term] & forms if term in merged else forms
+        merged[term] = merged.get(term, forms) & forms or forms
     return merged
 
 
