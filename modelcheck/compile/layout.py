@@ -121,7 +121,7 @@ def _width(type_: Type) -> int:
         case Nothing():
             return 0
         case _:
-            raise ValueError(f"{type_} has no width")
+            raise Unsupported("a record with a field of type `int`")
 
 
 def form_width(form: Form) -> int:
@@ -142,12 +142,12 @@ def is_small(type_: Type) -> bool:
 @lru_cache(maxsize=65536)
 def is_bit_set(set_: Set) -> bool:
     """Whether the set has a bit per possible element, and no list of elements."""
-    count = cardinality(set_.element)
+    bits, count = width(set_.element), cardinality(set_.element)
     if count <= WORD or set_.bound is None:
         return True
     if count > WIDEST_BIT_SET:
         return False
-    return count <= set_.bound.bit_length() + set_.bound * width(set_.element)
+    return count <= set_.bound.bit_length() + set_.bound * bits
 
 
 def capacity(collection: Set | Bag | Seq) -> int:

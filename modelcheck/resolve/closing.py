@@ -18,7 +18,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.binders import subsets_of
 from modelcheck.resolve.elaborating import bare
 from modelcheck.resolve.forms import universe
-from modelcheck.resolve.intervals import exactly, is_number
+from modelcheck.resolve.intervals import exactly, is_number, narrowed
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity
 from modelcheck.resolve.scope import Scope, Site
 from modelcheck.resolve.state import evaluate, shown_misfit
@@ -241,7 +241,7 @@ class Closing:
         if is_number(type_) and isinstance(value, int):
             return core.Number(value, type=exactly(value, type_), span=span)
         # `{}` alone would not say what it is a set of.
-        return evolve(term, type=type_)
+        return evolve(term, type=narrowed(type_, term.type))
 
     def _judge_value(self, entity: ParameterEntity, value: Value, type_: Type, span: Span) -> None:
         outside = misfit(type_, value)

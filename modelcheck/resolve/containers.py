@@ -36,7 +36,7 @@ def set_literal(
     element = hint.element if isinstance(hint, Set | Bag) else None
     items, type_ = _items(e, term.items, scope, element)
     if isinstance(hint, Bag):
-        return core.BagOf(items, type=Bag(type_), span=term.span)
+        return core.BagOf(items, type=Bag(type_, len(items)), span=term.span)
     return core.SetOf(items, type=Set(type_), span=term.span)
 
 

@@ -36,6 +36,7 @@ from modelcheck.core.variables import Owner
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.parse import tree
 from modelcheck.resolve import intervals
+from modelcheck.resolve.builtins import size_interval
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import (
     LetEntity,
@@ -280,14 +281,18 @@ class Elaborating(ABC):
         return first, second
 
     def as_option(self, term: core.Term, type_: Option) -> core.Term:
+        if isinstance(term, core.Absent):
+            return evolve(term, type=intervals.narrowed(type_, Option(NOTHING)))
         if isinstance(term.type, Option):
-            return evolve(term, type=type_) if isinstance(term, core.Absent) else term
-        return core.Present(term, type=type_, span=term.span)
+            return term
+        return core.Present(term, type=intervals.narrowed(type_, Option(term.type)), span=term.span)
 
     def as_bag(self, term: core.Term) -> core.Term:
         if not isinstance(term.type, Set):
             return term
-        return core.AsBag(term, type=Bag(term.type.element), span=term.span)
+        size = size_interval(term)
+        most = size.high if isinstance(size, Range) else None
+        return core.AsBag(term, type=Bag(term.type.element, most), span=term.span)
 
     def checked(self, term: core.Term, span: Span) -> core.Term:
         """A number, refused if it might leave 64 bits."""

@@ -12,7 +12,19 @@ from typing import TypeGuard
 
 from attrs import evolve
 
-from modelcheck.core.types import INT, DeclaredRange, Int, Range, Type
+from modelcheck.core.types import (
+    INT,
+    Bag,
+    DeclaredRange,
+    Int,
+    Map,
+    Nothing,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Type,
+)
 
 LOWEST, HIGHEST = -(2**63), 2**63 - 1
 """What a number of the language can be. A term that might leave it is refused: nothing wraps."""
@@ -121,10 +133,40 @@ def times(count: int | None, item: Type) -> Int | Range:
 
 
 def narrowed(declared: Type, given: Type) -> Type:
-    """A declared type in one use: an `int` has the interval of what is given for it."""
-    if is_number(declared) and declared == INT and is_number(given):
-        return evolve(given, declared=declared.declared)
-    return declared
+    """A declared type in one use: each `int` in it has the interval of what is given for it.
+
+    Without that nobody would know whether what is computed from it fits into 64 bits.
+    """
+    match declared, given:
+        case Int(None, None), Int() | Range():
+            return evolve(given, declared=declared.declared)
+        case Option(item), Option(known):
+            return Option(_narrowed_part(item, known))
+        case Map(key, value), Map(_, known):
+            return Map(key, _narrowed_part(value, known))
+        case Set() | Bag() | Seq(), Set() | Bag() | Seq():
+            element = _narrowed_part(declared.element, given.element)
+            unbounded = declared.bound is None and element != declared.element
+            return type(declared)(element, given.bound if unbounded else declared.bound)
+        case _:
+            return declared
+
+
+def _narrowed_part(declared: Type, given: Type) -> Type:
+    """The same inside a value. In `{}` and `none` there is no number, so any interval will do."""
+    if not isinstance(given, Nothing):
+        return narrowed(declared, given)
+    match declared:
+        case Int(declared=None):
+            return narrowed(declared, Range(0, 1))
+        case Option():
+            return narrowed(declared, Option(given))
+        case Map(key):
+            return narrowed(declared, Map(key, given))
+        case Set() | Bag() | Seq():
+            return narrowed(declared, Set(given, 0))
+        case _:
+            return declared
 
 
 def exactly(value: int, of: Type) -> Range:

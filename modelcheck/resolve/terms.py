@@ -36,6 +36,7 @@ from modelcheck.resolve.forms import (
     upper_word,
     with_fields,
 )
+from modelcheck.resolve.intervals import narrowed
 from modelcheck.resolve.names import (
     BoundValue,
     ParameterEntity,
@@ -106,7 +107,7 @@ class Elaborator(Elaborating):
                 return core.Truth(truth, span=term.span)
             case tree.NoneLiteral():
                 type_ = hint if isinstance(hint, Option) else Option(NOTHING)
-                return core.Absent(type=type_, span=term.span)
+                return core.Absent(type=narrowed(type_, Option(NOTHING)), span=term.span)
             case tree.SetLiteral():
                 return set_literal(self, term, scope, hint)
             case tree.SeqLiteral():

@@ -444,9 +444,9 @@ def join(left: Type, right: Type) -> Type | None:
         case Set(a), Set(b):
             element = join(a, b)
             return None if element is None else Set(element)
-        case Bag(a), Bag(b):
+        case Bag(a, k), Bag(b, m):
             element = join(a, b)
-            return None if element is None else Bag(element)
+            return None if element is None else Bag(element, _larger(k, m))
         case Seq(a, k), Seq(b, m):
             element = join(a, b)
             return None if element is None else Seq(element, _larger(k, m))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from functools import reduce
 from typing import Any, assert_never
 
 from modelcheck.compile.ir import Flag, Function, Operand
@@ -16,7 +15,7 @@ from modelcheck.compile.lower.bits import Value, Word
 from modelcheck.compile.lower.collections import length_type, most_of
 from modelcheck.compile.lower.failures import Failures
 from modelcheck.compile.lower.scope import Scope, Site
-from modelcheck.compile.lower.values import WRITTEN_OUT, bounded, join, set_type
+from modelcheck.compile.lower.values import WRITTEN_OUT, join, set_type
 from modelcheck.compile.lower.weight import most_values
 from modelcheck.core.clauses import (
     empty_clause,
@@ -51,14 +50,13 @@ from modelcheck.core.types import (
     INT,
     NOTHING,
     Bag,
-    Int,
     Map,
     Range,
     Seq,
     Set,
     Type,
 )
-from modelcheck.core.values import cardinality, is_finite, values_of
+from modelcheck.core.values import cardinality, values_of
 from modelcheck.source import Span
 
 
@@ -144,7 +142,7 @@ class ContainerTerms(Failures):
 
     def _collect(self, term: Collect, scope: Scope) -> Value:
         assert isinstance(term.type, Set)
-        element = self._collected(term, term.type.element, scope)
+        element = term.type.element
         most = 1
         for binder in term.binders:
             most = min(1 << 40, most * _most_chosen(binder.domain, scope))
@@ -161,19 +159,6 @@ class ContainerTerms(Failures):
 
         self.choices(term.binders, scope, one, self.weights.of(term.head))
         return self.bits_value(base, to) if bits else self.finished(base, count, to)
-
-    def _collected(self, term: Collect, element: Type, scope: Scope) -> Type:
-        """The type of the elements, with all its bounds."""
-        if is_finite(element) or isinstance(element, Int):
-            return bounded(element)
-        heads: list[Type] = [NOTHING]
-
-        def one(inner: Scope) -> None:
-            heads.append(self.value(term.head, inner).type)
-
-        with self.aside():
-            self.choices(term.binders, scope, one, self.weights.of(term.head))
-        return reduce(join, heads)
 
     def _in(self, element: Term, collection: Term, scope: Scope) -> Flag:
         value = self.value(element, scope)

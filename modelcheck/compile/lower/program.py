@@ -28,6 +28,7 @@ from modelcheck.compile.lower.steps import Steps, result_type
 from modelcheck.compile.lower.weight import Weights
 from modelcheck.core.model import (
     ERROR_KINDS,
+    Action,
     Claim,
     ErrorKind,
     Invariant,
@@ -76,6 +77,11 @@ def lower(model: Model, level: int, *, detailed: bool = False) -> Program:
     return Lowering(model, level, detailed).program()
 
 
+def _argument_words(action: Action) -> int:
+    with placed(action.span):
+        return sum(record.words_of(binder.type) for binder in action.binders)
+
+
 class Lowering(Steps):
     """Writes the code of a model into a module of its own."""
 
@@ -89,9 +95,7 @@ class Lowering(Steps):
         self.sites: list[Site] = []
         self.result_types: dict[int, Type] = {}
         self.property_names: dict[tuple[object, ...], str] = {}
-        self.argument_words = max(
-            (sum(record.words_of(b.type) for b in a.binders) for a in model.actions), default=0
-        )
+        self.argument_words = max(map(_argument_words, model.actions), default=0)
         self.result_words = 0
         self.payload_words = 0
         self.may_meet: set[ErrorKind] = set()

@@ -19,7 +19,7 @@ from modelcheck.compile.lower.bits import Value, Word
 from modelcheck.compile.lower.containers import ContainerTerms
 from modelcheck.compile.lower.kept import Kept
 from modelcheck.compile.lower.scope import Scope
-from modelcheck.compile.lower.values import ANY, join
+from modelcheck.compile.lower.values import join
 from modelcheck.core.clauses import (
     NO_ITEM,
     NO_RESULT,
@@ -486,9 +486,7 @@ class Terms(ContainerTerms):
         left, right = self.value(term.left, scope), self.value(term.right, scope)
         assert isinstance(left, Word) and isinstance(right, Word)
         a, b = left.operand, right.operand
-        type_ = term.type
-        if not isinstance(type_, Range):
-            type_ = _interval(term, left.type, right.type)
+        type_ = _interval(term)
         if isinstance(term, ExtremeOfTwo):
             predicate = "slt" if term.which == "min" else "sgt"
             return Word(type_, f.select(f.icmp(predicate, a, b), a, b))
@@ -544,8 +542,7 @@ class Terms(ContainerTerms):
             f.begin(no)
 
         self.choices(term.binders, scope, one, self.weights.of(term.body), occurrences=True)
-        unknown = ANY if isinstance(term, Sum) else Range(0, ANY.high)
-        return Word(term.type if isinstance(term.type, Range) else unknown, f.load(cell))
+        return Word(_interval(term), f.load(cell))
 
     def _the(self, term: The, scope: Scope) -> Value:
         f, binder = self.f, term.binder
@@ -588,27 +585,8 @@ class Terms(ContainerTerms):
         return kept[0].get()
 
 
-def _interval(term: Arithmetic | ExtremeOfTwo, left: Type, right: Type) -> Type:
-    """The interval of a result whose term does not know it; ANY where it has none."""
-    if not (isinstance(left, Range) and isinstance(right, Range)):
-        return ANY
-    ends = [(a, b) for a in (left.low, left.high) for b in (right.low, right.high)]
-    if isinstance(term, ExtremeOfTwo):
-        choose = min if term.which == "min" else max
-        return Range(choose(left.low, right.low), choose(left.high, right.high))
-    match term.operator:
-        case "+":
-            results = [a + b for a, b in ends]
-        case "-":
-            results = [a - b for a, b in ends]
-        case "*":
-            results = [a * b for a, b in ends]
-        case "div":
-            if right.low < 1:
-                return ANY
-            results = [a // b for a, b in ends]
-        case "mod":
-            return Range(0, max(0, right.high - 1))
-        case _:
-            return ANY
-    return Range(max(ANY.low, min(results)), min(ANY.high, max(results)))
+def _interval(term: Term) -> Range:
+    """Where the result of a computation lies. Raises Unsupported if it might wrap around."""
+    if not isinstance(term.type, Range):
+        raise Unsupported("a number without known bounds", term.span)
+    return term.type

@@ -42,7 +42,7 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import cardinality, is_finite, misfit, values_of
+from modelcheck.core.values import cardinality, misfit, values_of
 
 Explain: TypeAlias = "Callable[[int], tuple[Type, int]]"
 """From the number recorded where a part does not fit to the part's type, and the number that does
@@ -54,22 +54,6 @@ Misfit: TypeAlias = 'Callable[[Literal["range", "capacity"], Operand, Explain], 
 
 WRITTEN_OUT = WORD
 """A map of more keys is made in a loop. It is in memory, unless its values have no bits."""
-
-ANY = Range(-(1 << (WORD - 1)), (1 << (WORD - 1)) - 1)
-"""The type of a number whose bounds are not known."""
-
-
-def bounded(type_: Type) -> Type:
-    """The type of a term that has numbers without known bounds, as one that has a width."""
-    match type_:
-        case Int():
-            return ANY
-        case Option(item):
-            return Option(bounded(item))
-        case Map(key, value):
-            return Map(key, bounded(value))
-        case _:
-            return type_
 
 
 def join(a: Type, b: Type) -> Type:
@@ -91,8 +75,6 @@ def join(a: Type, b: Type) -> Type:
             return Option(join(x, y))
         case Set(x, m), Set(y, n):
             element = join(x, y)
-            if not is_finite(element):
-                return Set(element)
             if m is not None and n is not None:
                 return Set(element, max(m, n))
             sizes = (cardinality(x) if m is None else m, cardinality(y) if n is None else n)
@@ -107,31 +89,12 @@ def join(a: Type, b: Type) -> Type:
             raise Unsupported("values of several types in one place")
 
 
-def _with_bounds(type_: Type, known: Type) -> Type:
-    """The type, with the bounds of another one of its form where it has numbers without any."""
-    if is_finite(type_):
-        return type_
-    match type_, known:
-        case Option(a), Option(b):
-            return Option(_with_bounds(a, b))
-        case Set(a, m), Set(b, n):
-            return Set(_with_bounds(a, b), n if m is None else m)
-        case Bag(a, m), Bag(b, n):
-            return Bag(_with_bounds(a, b), n if m is None else m)
-        case Seq(a, m), Seq(b, n):
-            return Seq(_with_bounds(a, b), n if m is None else m)
-        case Map(key, a), Map(_, b):
-            return Map(key, _with_bounds(a, b))
-        case _:
-            return known
-
-
 def set_type(element: Type, most: int) -> Set:
     """The type of a set that comes about in a term and has at most so many elements.
 
     It has a bit for each value there is, unless they are many and a list is shorter.
     """
-    count, listed = cardinality(element), most * width(element)
+    listed, count = most * width(element), cardinality(element)
     if count <= max(WIDEST_BIT_SET, min(listed, WIDEST_VALUE)):
         return Set(element)
     if listed > WIDEST_VALUE:
@@ -317,7 +280,6 @@ class Values(Ranks):
             return value
         if isinstance(value.type, Nothing):
             return self.nothing(to)
-        to = _with_bounds(to, value.type)
         match to:
             case Range():
                 return self._to_range(value, to, misfit)
@@ -340,7 +302,7 @@ class Values(Ranks):
         assert isinstance(value, Word)
         f, low, high, number = self.f, to.low, to.high, value.operand
         source = value.type
-        if to == ANY or (isinstance(source, Range) and low <= source.low and source.high <= high):
+        if isinstance(source, Range) and low <= source.low and source.high <= high:
             return Word(to, number)
         outside = f.icmp("ugt", f.sub(number, low), high - low) if low <= high else True
         self.otherwise(outside, lambda: misfit("range", number, lambda n: (to, n)))
