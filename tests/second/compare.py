@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from functools import cache
+from functools import cache, lru_cache
 from itertools import count
 from typing import Any
 from unittest.mock import patch
 
-from attrs import frozen
+from attrs import field, frozen
 
 from modelcheck import api, engines
+from modelcheck.compile.lower.program import lower
+from modelcheck.core.model import Check
 from modelcheck.core.outcome import Verdict
+from modelcheck.core.trace import Trace
+from modelcheck.explore import prepare
 from modelcheck.explore.engine import Run
 from tests.compile.checked import checked
 
@@ -36,6 +40,8 @@ class Result:
     found    for each property, error and `deadlock`: "holds", "fails" or "undecided", and the steps
              of the shortest way there
     states   how many steps away each is; the slow engine does not say
+    traces   the tool's, by the name of what they show
+    search   the Python program's, which knows every step
     """
 
     distinct: int
@@ -43,7 +49,21 @@ class Result:
     depth: int
     enabled: dict[str, int]
     found: dict[str, tuple[str, int | None]]
-    states: dict[Any, int] | None = None
+    states: dict[Any, int] | None = field(default=None, repr=False)
+    traces: dict[str, Trace] = field(factory=dict, repr=False)
+    search: Any = field(default=None, repr=False)
+
+    def has_run(self, name: str, trace: Trace) -> bool:
+        """Whether the Python program takes these steps, and `name` comes up at their end."""
+        steps = zip(trace.states, trace.steps, (*trace.states[1:], None), strict=False)
+        return (
+            self.search.seen.get(trace.states[0]) == 0
+            and all(
+                self.search.edges.get((a, s.action.name, s.arguments), 0) == b for a, s, b in steps
+            )
+            and (name, trace.states[-1]) in self.search.ends
+            and len(trace.steps) == self.found[name][1]
+        )
 
 
 def small(number: int) -> tuple[Protocol, Result]:
@@ -63,7 +83,7 @@ def small(number: int) -> tuple[Protocol, Result]:
 
 def differences(protocol: Protocol, right: Result) -> list[str]:
     """What engines find else than the Python program, by name: `native: undefined`."""
-    found = []
+    found, traces = [], []
     for engine in ["native", "referee"][: 1 + (right.generated <= SLOWLY)]:
         try:
             result = by_tool(protocol, engine)
@@ -81,6 +101,11 @@ def differences(protocol: Protocol, right: Result) -> list[str]:
         ]
         if result.states not in (None, right.states):
             found.append(f"{engine}: states")
+        wrong = (name for name, trace in result.traces.items() if not right.has_run(name, trace))
+        found += [f"{engine}: the trace of {name}" for name in wrong]
+        traces.append(result.traces)
+    if traces and traces[0] != traces[-1]:
+        found.append("the engines' traces")
     return found
 
 
@@ -108,14 +133,33 @@ def by_python(protocol: Protocol, most: float = MOST) -> Result | None:
             verdict = "undecided"
         found[name] = verdict, steps
     return Result(
-        len(search.seen), search.generated, search.depth, search.enabled, found, search.seen
+        len(search.seen),
+        search.generated,
+        search.depth,
+        search.enabled,
+        found,
+        search.seen,
+        search=search,
     )
+
+
+@lru_cache(maxsize=1)
+def _check(text: str) -> Check:
+    return api.load_source(api.decode("drawn.model", text.encode()))["all"]
+
+
+def tier(protocol: Protocol) -> tuple[int, int]:
+    """For which level the code of its search is written, and at which it is compiled.
+
+    No drawn search lasts until better code takes over. So every other one begins with the code
+    that is written for long searches; one in sixteen has it optimised, which takes longest.
+    """
+    long = prepare.FOR_LONG_SEARCHES
+    return long * (protocol.seed % 2), long * (protocol.seed % 16 == 1)
 
 
 def by_tool(protocol: Protocol, engine: str) -> Result:
     """What the tool finds. Raises Refused."""
-    text = protocol.model().encode()
-    file = api.load_source(api.decode(f"seed {protocol.seed}", text))
     runs: list[Run] = []
 
     class Kept(Run):
@@ -123,8 +167,10 @@ def by_tool(protocol: Protocol, engine: str) -> Result:
             super().__init__(*args)
             runs.append(self)
 
-    with checked(), patch.object(engines, "Run", Kept):
-        outcome = api.check(file["all"], keep_going=True, engine=engine, threads=1)
+    written, level = tier(protocol)
+    code = patch.multiple(prepare, AT_ONCE=level, lower=lambda model, _: lower(model, written))
+    with checked(), code, patch.object(engines, "Run", Kept):
+        outcome = api.check(_check(protocol.model()), keep_going=True, engine=engine, threads=1)
     words = {Verdict.HOLDS: "holds", Verdict.UNDECIDED: "undecided"}
     found = {each.name: (words.get(each.verdict, "fails"), each.steps) for each in outcome.found}
     stats, states = outcome.stats, None
@@ -132,4 +178,6 @@ def by_tool(protocol: Protocol, engine: str) -> Result:
         unpack = run.prepared.lowered.layout.unpack
         depths = range(stats.depth)
         states = {unpack(code): steps for steps in depths for code in run.codes(steps)}
-    return Result(stats.distinct, stats.generated, stats.depth, dict(stats.enabled), found, states)
+    traces = {each.name: each.trace for each in outcome.found if each.trace is not None}
+    counts = stats.distinct, stats.generated, stats.depth, dict(stats.enabled)
+    return Result(*counts, found, states, traces)

@@ -14,10 +14,11 @@ import time
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from .compare import Result, differences, small
+from .compare import Result, differences, small, tier
 from .kinds import BagOf, MapTo, SeqOf, SetOf, bits, size
 from .protocol import Protocol
 
@@ -51,6 +52,7 @@ def contents(protocol: Protocol, right: Result) -> Iterator[str]:
     """The sizes and constructs of a protocol, and the errors of the model that it shows."""
     yield from (f"construct {each}" for each in CONSTRUCT.findall(protocol.model()))
     yield from (f"choices in a head: {among(each, SIZES)}" for each in protocol.heads)
+    yield "code written for level {}, compiled at {}".format(*tier(protocol))
     taken = 0
     for variable in protocol.variables:
         kind = variable.kind
@@ -71,14 +73,18 @@ def main() -> None:
     parser.add_argument("file", type=Path)
     parser.add_argument("--models", type=int, default=10_000)
     parser.add_argument("--seconds", type=float, default=600)
+    parser.add_argument("-j", type=int, help="processes; by default one for each processor")
     options = parser.parse_args()
     options.file.touch()
     rows = [json.loads(line) for line in options.file.read_text("utf-8").splitlines()]
     end = time.monotonic() + options.seconds
-    with options.file.open("a", encoding="utf-8") as file:
-        while len(rows) < options.models and time.monotonic() < end:
-            rows.append(row(len(rows)))
-            print(json.dumps(rows[-1]), file=file, flush=True)
+    with options.file.open("a", encoding="utf-8") as file, ProcessPoolExecutor(options.j) as pool:
+        for one in pool.map(row, range(len(rows), options.models)):
+            rows.append(one)
+            print(json.dumps(one), file=file, flush=True)
+            if time.monotonic() > end:
+                break
+        pool.shutdown(cancel_futures=True)
     shares = Counter(each for one in rows for each in one["has"])
     for each, many in sorted(shares.items()):
         print(f"{100 * many / len(rows):5.1f} %  {each}")

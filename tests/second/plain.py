@@ -1,6 +1,6 @@
 """What a protocol does, in plain Python, as docs/language.md has it: no line of this is the tool's.
 
-A printed program is this file and, below it, a protocol (see `written.py`): its kinds, `STATE`,
+A printed program is this file and, below it, a protocol (see `protocol.py`): its kinds, `STATE`,
 `INITIAL`, `ACTIONS`, `ENOUGH` and `PROPERTIES`. `search` visits what it can reach.
 
     number, truth     int, bool                member of a sort   0, 1, ...
@@ -272,7 +272,9 @@ def ENOUGH(s: State) -> bool:
 def frozen(value: Value) -> Value:
     """A state, or a part of one, as a tuple."""
     if isinstance(value, dict):
-        return tuple(map(frozen, value.values()))
+        parts = value.values()
+        flat = {dict, frozenset}.isdisjoint(map(type, parts))
+        return tuple(parts if flat else map(frozen, parts))
     return tuple(sorted(value)) if isinstance(value, frozenset) else value
 
 
@@ -296,6 +298,10 @@ class Search:
         """What came up, and after how many steps first: errors, deadlock, false properties."""
         self.no_value: set[str] = set()
         """Properties that have no value somewhere."""
+        self.edges: dict[tuple[Value, str, Value], Value] = {}
+        """Where a state, an action and its arguments lead; None if the step is an error."""
+        self.ends: set[tuple[str, Value]] = set()
+        """What came up, and the last state of a shortest way there."""
 
     def run(self) -> None:
         level = []
@@ -305,7 +311,7 @@ class Search:
             limited = (each["name"] for each in ACTIONS if each.get("most", inf) < inf)
             state.update({"at most " + name: 0 for name in limited})
             self.generated += 1
-            if self.is_new(state, 0):
+            if self.is_new(state, frozen(state), 0):
                 level.append(state)
         while level:
             self.depth += 1
@@ -337,34 +343,38 @@ class Search:
                 continue
             yield from self.choices(state, head, (*chosen, value), wrong)
 
-    def came_up(self, name: str, steps: int) -> None:
-        self.found[name] = min(steps, self.found.get(name, steps))
+    def came_up(self, name: str, steps: int, last: Value) -> None:
+        if steps <= self.found.get(name, steps):
+            self.found[name] = steps
+            self.ends.add((name, last))
 
-    def is_new(self, state: State, steps: int) -> bool:
-        one = frozen(state)
+    def is_new(self, state: State, one: Value, steps: int) -> bool:
         if one in self.seen:
             return False
         self.seen[one] = steps
         for name, what, holds in PROPERTIES:
             if what != "step":
-                self.judge(name, what, holds, steps, state)
+                self.judge(name, what, holds, steps, one, state)
         return True
 
-    def judge(self, name: str, what: str, holds: Any, steps: int, *states: State) -> None:
+    def judge(
+        self, name: str, what: str, holds: Any, steps: int, last: Value, *states: State
+    ) -> None:
         try:
             if holds(*states) == (what == "reachable"):
-                self.came_up(name, steps)
+                self.came_up(name, steps, last)
         except Wrong as error:
-            self.came_up(str(error), steps)
+            self.came_up(str(error), steps, last)
             self.no_value.add(name)
 
     def expand(self, state: State) -> list[State]:
         """The new states after this one."""
         steps, after, goes_on = self.depth - 1, [], False
+        here = frozen(state)
 
         def wrong(error: Wrong) -> None:
             nonlocal goes_on
-            self.came_up(str(error), steps)
+            self.came_up(str(error), steps, here)
             goes_on = goes_on or "most" not in action
 
         for action in ACTIONS:
@@ -381,7 +391,8 @@ class Search:
                     self.spend(len(step.said))
                     new = step.result()
                 except Wrong as error:
-                    self.came_up(str(error), steps + step.taken)
+                    self.came_up(str(error), steps + step.taken, here)
+                    self.edges[here, name, tuple(map(frozen, arguments))] = None
                     self.count(name, step.taken)
                     goes_on = goes_on or "most" not in action
                     continue
@@ -389,13 +400,14 @@ class Search:
                 if counter in state:
                     new[counter] += 1
                 goes_on = goes_on or ("most" not in action and new != state)
+                there = self.edges[here, name, tuple(map(frozen, arguments))] = frozen(new)
                 for one, what, holds in PROPERTIES:
                     if what == "step":
-                        self.judge(one, what, holds, steps + 1, state, new)
-                if self.is_new(new, steps + 1):
+                        self.judge(one, what, holds, steps + 1, there, state, new)
+                if self.is_new(new, there, steps + 1):
                     after.append(new)
         if not goes_on:
-            self.judge("deadlock", "invariant", ENOUGH, steps, state)
+            self.judge("deadlock", "invariant", ENOUGH, steps, here, state)
         return after
 
     def count(self, name: str, taken: bool) -> None:
