@@ -8,7 +8,8 @@ from attrs import frozen
 
 from modelcheck import api
 from modelcheck.core.limits import Limits
-from modelcheck.core.outcome import Outcome
+from modelcheck.core.model import ERROR_KINDS, ExpectError
+from modelcheck.core.outcome import VIOLATED, Outcome
 from modelcheck.diagnostics import Refused
 from modelcheck.parse.parser import parse
 from modelcheck.report.vacuity import file_warnings
@@ -35,14 +36,16 @@ class Original:
     path: str
     source: Source
     warnings: frozenset[str]
+    checks: list[str]
+    """The one that has last noticed a mutant comes first: neighbours fail alike."""
 
     @classmethod
     def read(cls, path: Path) -> Original:
         """The file, which must come out as it says it should."""
         file = api.load_file(path)
         outcomes = [api.check(file[name], surprises=True) for name in file if name != LARGER]
-        assert all(outcome.as_expected for outcome in outcomes)
-        return cls(path.as_posix(), api.read_source(path), _warnings(outcomes))
+        assert all(outcome.as_expected and not _surprise(outcome) for outcome in outcomes)
+        return cls(path.as_posix(), api.read_source(path), _warnings(outcomes), _checks(file))
 
 
 def mutants_of(path: Path) -> list[Mutant]:
@@ -52,8 +55,7 @@ def mutants_of(path: Path) -> list[Mutant]:
 def noticed(original: Original, mutant: Mutant) -> str | None:
     """How the mutant is noticed, None if it survives. Raises Unfinished."""
     try:
-        file = _file(original, mutant)
-        return _noticed_soon(file) or _noticed_late(file, original)
+        return _noticed_at_all(_file(original, mutant), original)
     except Refused as refused:
         return f"refused: {refused.diagnostics[0].id}"
 
@@ -86,25 +88,31 @@ def _noticed_soon(file: api.File) -> str | None:
     return None
 
 
-def _noticed_late(file: api.File, original: Original) -> str | None:
-    outcomes = []
-    for name in _checks(file):
-        outcome = api.check(file[name], WHOLE, surprises=True)
-        surprise = _surprise(outcome)
-        if surprise is not None:
+def _noticed_at_all(file: api.File, original: Original) -> str | None:
+    outcomes = {}
+    for name in original.checks:
+        outcomes[name] = api.check(file[name], SHORT[0], "referee")
+        if _surprise(outcomes[name]) is None and outcomes[name].limits:
+            outcomes[name] = api.check(file[name], WHOLE, surprises=True, threads=1)
+        if (surprise := _surprise(outcomes[name])) is not None:
+            original.checks.sort(key=name.__ne__)
             return surprise
+    for name, outcome in outcomes.items():
         if outcome.as_expected is None:
             raise Unfinished(f"{name}: {outcome.stats.distinct} states")
-        outcomes.append(outcome)
-    return min(_warnings(outcomes) - original.warnings, default=None)
+    warnings = _warnings([outcomes[name] for name in _checks(file)])
+    return min(warnings - original.warnings, default=None)
 
 
 def _surprise(outcome: Outcome) -> str | None:
-    """What differs from what the check expects; None if nothing does, or it is not decided."""
-    if outcome.as_expected is not False:
-        return None
-    came = ", ".join(what for _, what in outcome.unmet) or "an error that it does not list"
-    return f"{outcome.check.name}: {came}"
+    """What is not as expected, or an error of the model that the report names beside the list."""
+    came = [what for _, what in outcome.unmet] if outcome.as_expected is False else []
+    came += [
+        kind
+        for kind in ERROR_KINDS
+        if outcome[kind].verdict in VIOLATED and ExpectError(kind) not in outcome.check.expectations
+    ]
+    return f"{outcome.check.name}: {', '.join(came)}" if came else None
 
 
 def _warnings(outcomes: list[Outcome]) -> frozenset[str]:
