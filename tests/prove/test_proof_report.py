@@ -47,6 +47,7 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         "               FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
         "",
         "    step       service  store  n1",
+        "               granted  fence  token",
         " 0  assumed    0        0      1",
         " 1  write(n1)           1",
         "",

@@ -101,10 +101,10 @@ def test_a_fault_does_not_end_a_deadlock():
     assert run(b.model())["deadlock"].steps == 0
 
 
-def test_deadlock_is_judged_only_where_the_check_cares():
+def test_deadlock_is_judged_where_a_check_lists_only_a_count():
     outcome = run(counter(3), ExpectCount("distinct", 4))
-    assert outcome.as_expected
-    assert all(found.kind != "deadlock" for found in outcome.found)
+    assert outcome.as_expected is False
+    assert outcome["deadlock"].steps == 3
 
 
 def test_a_bounded_fault_counts_in_the_state():
@@ -146,13 +146,13 @@ def test_a_step_out_of_range_is_reported_and_not_taken():
     assert replay(model, found.trace) is None
 
 
-def test_an_unlisted_error_is_never_as_expected():
+def test_an_error_is_not_as_expected_where_no_failure_is_listed():
     b = Building()
     x = b.number("x", 0, 1)
     b.action("up", add(x, 1))
     outcome = run(b.model(), ExpectCount("distinct", 2))
     assert outcome.as_expected is False
-    assert outcome.unmet == ()
+    assert [came for _, came in outcome.unmet] == ["range after 2 steps"]
 
 
 def one_over(variable):
