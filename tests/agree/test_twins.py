@@ -29,6 +29,7 @@ TWINS = [
 ]
 LARGE = {
     "ct_consensus-correct",
+    "ct_consensus-never_calm",
     "paxos-quorum_of_one",
     "paxos-ignores_votes",
     "paxos-forgets",
