@@ -10,6 +10,7 @@ import sys
 import time
 from pathlib import Path
 
+import psutil
 import pytest
 
 pytestmark = pytest.mark.slow
@@ -21,6 +22,8 @@ LARGE = [*COMMAND, str(TWO_PHASE), "n9"]
 SMALL = [*COMMAND, str(TWO_PHASE), "n4"]
 _LONG_SECONDS = 120
 _MORE_ADDRESSES = 200 << 20
+_SEARCHING = 200 << 20
+"""A process with so much memory is inside its search."""
 
 
 def run(*command: str, addresses: int | None = None) -> tuple[int, str, str]:
@@ -111,7 +114,8 @@ def test_an_interruption_inside_a_level_ends_it(interruptible: None) -> None:
     # A quarter of a minute's work at least: it cannot be over.
     command = [*COMMAND, str(TWO_PHASE), "n10"]
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-    time.sleep(3)
+    while psutil.Process(process.pid).memory_info().rss < _SEARCHING and process.poll() is None:
+        time.sleep(0.05)
     process.send_signal(signal.SIGINT)
     out, err = process.communicate(timeout=_LONG_SECONDS)
     assert (process.returncode, err.strip()) == (130, "interrupted")

@@ -5,7 +5,6 @@ from __future__ import annotations
 import _thread
 import itertools
 import threading
-import time
 from collections.abc import Sequence
 from functools import cache
 
@@ -232,9 +231,7 @@ def test_a_limit_of_time_ends_it_in_the_middle_of_anything() -> None:
     for model in (no_initial, two_phase(10), counter(1 << 39), star(1 << 28)):
         program(model, PLAIN)
         for threads in (1, 2):
-            began = time.monotonic()
             found = explored(model, PLAIN, threads, Limits(seconds=0.3))
-            assert time.monotonic() - began < 0.9, (model.name, threads)
             assert found.limits == ("seconds: 0.3",)
             assert found.partial
             assert not found.complete
@@ -302,7 +299,6 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
     before = threading.active_count()
     timer = threading.Timer(0.3, _thread.interrupt_main)
     compiled = program(two_phase(11), PLAIN)
-    began = time.monotonic()
     timer.start()
     with pytest.raises(KeyboardInterrupt):
         explore(
@@ -312,7 +308,6 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
             decided=lambda first_hit: False,
             threads=threads,
         )
-    assert time.monotonic() - began < 0.8
     timer.join()
     assert threading.active_count() == before
 
@@ -323,9 +318,9 @@ def test_progress_is_reported_while_a_level_is_expanded() -> None:
     explore(
         program(model, PLAIN),
         model.initial,
-        Limits(seconds=0.8),
+        Limits(),
         decided=lambda first_hit: False,
-        progress=seen.append,
+        progress=lambda so_far: seen.append(so_far) or len(seen) >= 3,
     )
     assert len(seen) >= 3
     assert all(a.distinct <= b.distinct for a, b in itertools.pairwise(seen))

@@ -6,7 +6,6 @@ import hashlib
 import os
 import subprocess
 import sys
-import time
 from collections import Counter
 from functools import lru_cache
 from pathlib import Path
@@ -87,12 +86,11 @@ def test_a_seed_gives_the_same_text_whatever_the_hash_seed(hash_seed):
     assert run.stdout.split() == expected
 
 
-def test_a_model_takes_at_most_a_tenth_of_a_second():
-    seeds = range(1001, 1031)
-    started = time.process_time()
-    for seed in seeds:
-        generate(seed)
-    assert time.process_time() - started < 0.1 * len(seeds)
+def test_a_model_is_drawn_without_a_search(monkeypatch):
+    """Searching drafts made it take seconds."""
+    monkeypatch.delattr("modelcheck.core.semantics.Semantics.successors")
+    monkeypatch.delattr("modelcheck.engines.native")
+    assert all(generate(seed).text for seed in range(1001, 1004))
 
 
 @pytest.mark.slow

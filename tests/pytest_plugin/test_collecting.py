@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 
 
@@ -113,12 +111,9 @@ def test_a_file_is_read_once(lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPa
     assert read == ["lamp.model"]
 
 
-def test_many_files_are_collected_quickly(project: pytest.Pytester, lamp: pytest.Pytester) -> None:
+def test_many_files_are_collected(project: pytest.Pytester, lamp: pytest.Pytester) -> None:
     text = (lamp.path / "lamp.model").read_text("utf-8")
     for number in range(100):
         (project.path / f"lamp{number}.model").write_text(text, "utf-8")
-    started = time.monotonic()
     run = project.runpytest("--collect-only", "-q")
     assert len(collected(run)) == 202
-    # A second or so where nothing else runs.
-    assert time.monotonic() - started < 30

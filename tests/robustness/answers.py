@@ -11,8 +11,10 @@ from modelcheck import api
 from modelcheck.core.limits import Limits
 from modelcheck.diagnostics import Refused
 
-PATIENCE_SECONDS = 5.0
-"""Of processor time, so that a busy machine fails no test."""
+PATIENCE_SECONDS = 30.0
+"""Of processor time. It tells a hang from an answer, on the slowest machine too."""
+
+SHORT = Limits(states=100_000, seconds=10)
 
 
 class TooSlow(BaseException):
@@ -39,7 +41,7 @@ def patience(seconds: float = PATIENCE_SECONDS) -> Iterator[None]:
 
 
 def answer(
-    text: str | bytes, *, limits: Limits | None = None, seconds: float = PATIENCE_SECONDS
+    text: str | bytes, *, limits: Limits = SHORT, seconds: float = PATIENCE_SECONDS
 ) -> set[str]:
     """The ids of the diagnostics, and the verdicts of the checks that are run.
 
@@ -54,7 +56,7 @@ def answer(
         said: set[str] = set()
         for name in file:
             try:
-                said.add(api.check(file.instance(name), limits or Limits(seconds=1)).verdict)
+                said.add(api.check(file.instance(name), limits).verdict)
             except Refused as refused:
                 said |= ids(refused)
         return said

@@ -10,6 +10,7 @@ import sys
 import time
 from pathlib import Path
 
+import psutil
 import pytest
 from attrs import frozen
 
@@ -122,7 +123,7 @@ def test_of_two_files_the_good_one_is_checked(here: Path) -> None:
 
 
 def test_of_a_directory_everything_is_told(here: Path) -> None:
-    ran = run(here, "check", ".", "--seconds", "0.5")
+    ran = run(here, "check", ".", "--states", "500")
     assert ran.code == 2
     assert "good.model: 1 of 1 check as expected" in ran.out
     for path, id in REFUSED.values():
@@ -323,7 +324,10 @@ def test_an_interrupted_run_has_told_what_it_knew(here: Path) -> None:
     lines = [process.stdout.readline()]
     while lines[-1] and not lines[-1].startswith("good.model: "):
         lines.append(process.stdout.readline())
-    time.sleep(0.5)  # by now it looks for initial states
+    working = psutil.Process(process.pid)
+    before = working.cpu_times().user
+    while working.cpu_times().user < before + 1:  # then it has read the next file
+        time.sleep(0.05)
     process.send_signal(signal.SIGINT)
     out, err = process.communicate(timeout=60)
     assert process.returncode == 130

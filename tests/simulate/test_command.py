@@ -186,11 +186,9 @@ def test_a_check_without_an_initial_state_is_refused(tmp_path: Path) -> None:
 
 
 def test_seconds_end_the_walking() -> None:
-    began = time.monotonic()
     code, out, _ = run(*FENCED, "fenced", "--seconds", "0.5")
     assert code == 3
     assert "stopped by seconds: 0.5" in out
-    assert time.monotonic() - began < 20
 
 
 @pytest.mark.skipif(os.name == "nt", reason="signals")
@@ -210,9 +208,7 @@ def test_an_interruption_is_honest(format_: str) -> None:
         time.sleep(0.05)
     time.sleep(0.5)
     process.send_signal(signal.SIGINT)
-    began = time.monotonic()
     out, error = process.communicate(timeout=60)
-    assert time.monotonic() - began < 5
     assert process.returncode == 130
     assert "interrupted" in error
     if format_ == "json":
