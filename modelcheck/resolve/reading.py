@@ -253,6 +253,8 @@ def _field(
         position = form.position(name)
         if position is not None:
             joined = join(result, form.fields[position].type)
+            if joined is None and not possible:  # behind matches that contradict each other
+                return e.wrong(term.span)
             if joined is None:
                 e.collector.error(
                     "field-types-differ",

@@ -70,10 +70,10 @@ class Scope:
 
 
 def both(left: Facts, right: Facts) -> Facts:
-    """What is known if both are. What contradicts itself is never reached: the later one wins."""
+    """What is known if both are."""
     merged = dict(left)
     for term, forms in right.items():
-        merged[term] = merged.get(term, forms) & forms or forms
+        merged[term] = merged[term] & forms if term in merged else forms
     return merged
 
 
