@@ -232,7 +232,11 @@ class Step:
 
     def must_agree(self, outer: Any, ways: Place, inner: Any) -> None:
         """Of two places, one in the other, both are given a value, and the same."""
-        if outer[0] != ":=" or inner[0] != ":=" or look(outer[1], ways) != inner[1]:
+        try:
+            agree = outer[0] == inner[0] == ":=" and look(outer[1], ways) == inner[1]
+        except Wrong:  # the outer value has no such part
+            agree = False
+        if not agree:
             raise Wrong("two-writes")
 
     def result(self) -> State:
