@@ -163,7 +163,13 @@ def _program(lowering: Any, old: Callable[[Any], Program]) -> Program:
 
 @contextmanager
 def checked() -> Iterator[None]:
-    """Every write of the code that is lowered meanwhile is checked."""
+    """Every write of the code that is lowered meanwhile is checked.
+
+    No search changes over to better code: another thread would write it with these methods.
+    """
     program = Lowering.program
-    with mock.patch.object(Lowering, "program", lambda self: _program(self, program)):
+    with (
+        mock.patch.object(Lowering, "program", lambda self: _program(self, program)),
+        mock.patch("modelcheck.explore.upgrade._AFTER_SECONDS", float("inf")),
+    ):
         yield
