@@ -26,6 +26,9 @@ MOST = 8_000
 TRIES, MANY = 3, 12
 """So many protocols are drawn for one, unless one before has so many states."""
 
+_APART = 1_000_000
+"""The seeds that are tried for one number lie so far apart, so no two numbers share one."""
+
 SLOWLY = 300
 """Up to so many steps the slow engine has its say too."""
 
@@ -69,14 +72,14 @@ class Result:
 def small(number: int) -> tuple[Protocol, Result]:
     """The drawn protocol of this number: one of a few, which has many states."""
     found: list[tuple[Protocol, Result]] = []
-    for seed in count(TRIES * number):
+    for tried, seed in enumerate(count(number, _APART), start=1):
         for clock in (None, 5, 3, 2, 1):
             protocol = draw(seed, clock)
             result = by_python(protocol)
             if result is not None:
                 found.append((protocol, result))
                 break
-        if found and (found[-1][1].distinct >= MANY or seed >= TRIES * (number + 1)):
+        if found and (found[-1][1].distinct >= MANY or tried >= TRIES):
             break
     return max(found, key=lambda one: one[1].distinct)
 
