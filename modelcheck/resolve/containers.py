@@ -23,6 +23,7 @@ from modelcheck.resolve.builtins import (
     size_interval,
 )
 from modelcheck.resolve.elaborating import Elaborating, between
+from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import (
     Scope,
 )
@@ -208,7 +209,10 @@ def combine(
     if joined is None:
         return mixed(e, left.type, right.type, term, operator)
     type_ = joined if operator == "union" else left.type
-    if isinstance(element_type(type_), Nothing):
+    # What two named ranges have in common belongs to neither: the order must not decide.
+    elements = element_type(left.type), element_type(right.type)
+    ranges = {each.declared for each in elements if is_number(each) and each.declared}
+    if isinstance(element_type(type_), Nothing) or (operator == "intersect" and len(ranges) > 1):
         type_ = joined
     return core.Combine(operator, left, right, type=type_, span=term.span)
 

@@ -134,3 +134,17 @@ invariant Most
   majority({members})
 """
     assert refused(text) == ["builtin-type"]
+
+
+@pytest.mark.parametrize("both", ["Disk intersect Few", "Few intersect Disk"])
+def test_what_two_ranges_have_in_common_has_no_majority(both: str) -> None:
+    text = f"""
+type Disk = 0..4
+type Few = 0..1
+state
+  main
+    up: bool = true
+invariant Most
+  majority({both})
+"""
+    assert refused(text) == ["builtin-type"]
