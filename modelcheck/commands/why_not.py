@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from attrs import define, field, frozen
@@ -18,7 +18,7 @@ from modelcheck.commands.console import (
 )
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.session import Session
-from modelcheck.core.hindrance import Attempt, attempts, furthest
+from modelcheck.core.hindrance import Attempt, NothingToChoose, attempts, furthest
 from modelcheck.core.model import Action, Check
 from modelcheck.core.outcome import VIOLATED, Found, Outcome
 from modelcheck.core.semantics import Semantics
@@ -136,11 +136,7 @@ class WhyNot(Session):
 
     def _answer(self, check: Check, action: Action, wanted: Wanted, place: _Place) -> None:
         semantics = Semantics(check.model)
-        tried = [
-            each
-            for each in attempts(semantics, action, place.state)
-            if fits(each.arguments, wanted)
-        ]
+        tried = _about(wanted, attempts(semantics, action, place.state))
         name = _shown(action, wanted)
         enabled = [each for each in tried if each.enabled]
         word = "can be taken" if enabled else "cannot be taken"
@@ -223,7 +219,7 @@ class WhyNot(Session):
         counted: Counter[str] = Counter()
         first: dict[str, Span | None] = {}
         for state in states:
-            tried = [a for a in attempts(semantics, action, state) if fits(a.arguments, wanted)]
+            tried = _about(wanted, attempts(semantics, action, state))
             text, span = _stops(action, wanted, tried, state)
             counted[text] += 1
             first.setdefault(text, span)
@@ -233,6 +229,17 @@ class WhyNot(Session):
         stops = [{"reason": text, "states": count} for text, count in ordered]
         self._record("never", {"complete": complete, "states": len(states), "stops": stops})
         self._say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
+
+
+def _about(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
+    """Those that speak of the wanted arguments. What a `where` says of other values does not."""
+
+    def is_of_others(each: Attempt) -> bool:
+        at, answer = len(each.arguments), each.answer
+        named = at < len(wanted) and wanted[at] is not None
+        return named and isinstance(answer, NothingToChoose) and answer.ruled_out
+
+    return [each for each in tried if fits(each.arguments, wanted) and not is_of_others(each)]
 
 
 def _start(span: Span | None) -> int:

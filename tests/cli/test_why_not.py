@@ -390,3 +390,10 @@ def test_what_the_fast_engine_cannot_take_is_searched_by_the_slow_one(here: Path
     _, out = ask("small", "drop")
     # Nothing, one of three, two of three.
     assert "  in all 7: `size(store.kept) == 3` is false" in out
+
+
+def test_a_where_is_not_blamed_for_a_value_that_is_not_there(here: Path) -> None:
+    more = "\naction dim(k in {lamp.level} where k > 0)\n  lamp.level := 0\n"
+    (here / "lamp.model").write_text(LAMP + more, "utf-8")
+    _, out = ask("small", "dim", "1")
+    assert "there is no `k` = 1 to choose" in out
