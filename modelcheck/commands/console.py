@@ -158,7 +158,7 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
         shown["violated"] = ", ".join(found.name for found in so_far.violated)
     if so_far.judging is not None:
         done = so_far.expanded / max(1, so_far.frontier)
-        return {**shown, "judging": so_far.judging, "gone through": f"{done:.0%}"}
+        return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
     shown["frontier"] = f"{so_far.frontier:,}"
     if so_far.bytes:
         shown["memory"] = size_text(so_far.bytes)

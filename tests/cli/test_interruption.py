@@ -260,7 +260,7 @@ def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) 
         for done in (25, 50):
             time.sleep(0.11)  # it is not written more often
             advance(Snapshot(100, 200, 3, 100, done, 0, 1.0, judging="Answered"))
-    assert "judging=Answered, gone through=50%" in sys.stderr.getvalue()
+    assert "judging=Answered, this pass=50%" in sys.stderr.getvalue()
 
 
 # --- a trace that is asked for ------------------------------------------------------------------
