@@ -127,6 +127,15 @@ class Function:
         allocas = "\n".join(self._allocas)
         return f"define {self._heading} {{\nentry:\n{allocas}\n{lines}\n}}\n"
 
+    def draft(self) -> Function:
+        """A function to be thrown away, which may use the values of this one.
+
+        Its own have other names: two values of one name count as equal.
+        """
+        other = Function(self.module, "")
+        other._numbers = self._numbers
+        return other
+
     # --- names, raw lines ---
 
     def name(self, hint: str = "v") -> str:

@@ -274,3 +274,24 @@ def test_terms_over_no_value_at_all(nothing):
     actions = [f"action a{i}\n  {each}" for i, each in enumerate(statements)]
     text = "\n".join(["state", "  v", "    x: 0..3 = 0", *actions])
     compare(model(text.replace("NOTHING", nothing)), 3)
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("conditions", range(3))
+def test_a_draft_of_a_loop_does_not_take_its_number_for_an_argument(conditions):
+    """Code that is written to be thrown away gave its values names that were in use."""
+    for guards in range(4):
+        compare(
+            model(f"""
+            state
+              v
+                s: set of 1..2 = {{1}}
+            action go(k in 0..128 where k < 2)
+              {"when true" + " and 1 in v.s" * guards}
+              v.s := v.s
+              for i in 1..7 where {"true" + " and 1 in v.s" * conditions}
+                if k < i
+                  v.s -= v.s
+            """),
+            1,
+        )

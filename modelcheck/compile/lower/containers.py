@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any, assert_never
 
-from modelcheck.compile.ir import Flag, Function, Operand
+from modelcheck.compile.ir import Flag, Operand
 from modelcheck.compile.layout import (
     capacity,
     is_bit_set,
@@ -116,7 +116,7 @@ class ContainerTerms(Failures):
     def aside(self) -> Iterator[None]:
         """Code that is written meanwhile is thrown away: to learn the types of values."""
         kept, sites = self.f, len(self.sites)
-        self.f = Function(self.module, "")
+        self.f = kept.draft()
         yield
         self.f = kept
         del self.sites[sites:]
