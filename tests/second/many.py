@@ -74,12 +74,14 @@ def main() -> None:
     parser.add_argument("--models", type=int, default=10_000)
     parser.add_argument("--seconds", type=float, default=600)
     parser.add_argument("-j", type=int, help="processes; by default one for each processor")
+    parser.add_argument("--first", type=int, default=0, help="where a new file begins")
     options = parser.parse_args()
     options.file.touch()
     rows = [json.loads(line) for line in options.file.read_text("utf-8").splitlines()]
+    first = rows[-1]["number"] + 1 if rows else options.first
     end = time.monotonic() + options.seconds
     with options.file.open("a", encoding="utf-8") as file, ProcessPoolExecutor(options.j) as pool:
-        for one in pool.map(row, range(len(rows), options.models)):
+        for one in pool.map(row, range(first, options.models)):
             rows.append(one)
             print(json.dumps(one), file=file, flush=True)
             if time.monotonic() > end:
