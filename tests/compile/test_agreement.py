@@ -50,9 +50,9 @@ def test_the_models_of_this_repository_agree_in_many_states(path):
         compare(file[name].model, _FULL_FILE)
 
 
-@pytest.mark.parametrize("block", range(4))
+@pytest.mark.parametrize("block", range(10))
 def test_generated_models_agree(block):
-    for seed in range(1 + 25 * block, 26 + 25 * block):
+    for seed in range(1 + 10 * block, 11 + 10 * block):
         _agrees(seed, _QUICK_DRAFT)
 
 

@@ -151,6 +151,7 @@ def test_deep_connectives_agree():
     )
 
 
+@pytest.mark.slow
 def test_three_hundred_actions_agree():
     actions = "\n".join(
         f"action a{i}(k in 0..{i % 3})\n  when v.n <= {i % 5} + k\n  v.n := (v.n * {i} + k) mod 11"

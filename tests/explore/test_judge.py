@@ -315,6 +315,7 @@ def judged_late(check: Check) -> bool:
     return searched and any(isinstance(each, late) for each in check.model.properties)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("block", range(4))
 def test_generated_models_agree(small: None, block: int) -> None:
     seeds = range(1 + 10 * block, 11 + 10 * block)

@@ -20,6 +20,7 @@ from .random_graph import model_of, random_formula, random_graph
 GRAPHS, FORMULAS, BATCHES = 200, 100, 4
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("batch", range(BATCHES))
 def test_verdicts_traces_and_lengths_agree_with_brute_force(batch):
     shares: Counter[str] = Counter()

@@ -58,12 +58,14 @@ def unnoticed(name: str, chosen: Collection[str]) -> set[str]:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("sample", [True, pytest.param(False, marks=pytest.mark.full)])
 @pytest.mark.parametrize("name", LISTED)
-def test_what_is_left_out_is_noticed_or_listed_with_a_reason(name: str) -> None:
+def test_what_is_left_out_is_noticed_or_listed_with_a_reason(name: str, sample: bool) -> None:
     """What nothing notices is a missing property, or a redundant line."""
     needs_all = survivors(name) + late(name)
-    soon = {each.name for each in mutants(name)} - set(needs_all)
-    assert unnoticed(name, soon) == set()
+    soon = [each.name for each in mutants(name) if each.name not in needs_all]
+    fifth = set(soon[::5])
+    assert unnoticed(name, fifth if sample else set(soon) - fifth) == set()
 
 
 @pytest.mark.full

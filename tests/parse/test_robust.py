@@ -52,6 +52,7 @@ def damaged_texts(draw: st.DrawFn) -> str:
     return text
 
 
+@pytest.mark.slow
 @given(damaged_texts())
 def test_a_damaged_text_parses_or_is_refused(text: str) -> None:
     source = Source("test.model", text)

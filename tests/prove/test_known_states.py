@@ -45,6 +45,7 @@ def test_every_operation(name: str) -> None:
     specimen(name).compare()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_the_first_check_of_a_file(path: Path) -> None:
     file = api.load(path)

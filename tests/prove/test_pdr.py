@@ -86,6 +86,7 @@ SHIPPED = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "name", "goals"), SHIPPED)
 def test_shipped_proofs_need_no_lemmas_by_hand(
     path: str, name: str, goals: tuple[str, ...]
@@ -155,6 +156,7 @@ def failing(
     return proof, wanting, found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("without", "line"),
     [

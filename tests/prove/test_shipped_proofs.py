@@ -36,6 +36,8 @@ FILES = sorted(
 )
 SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
 SETTINGS = Settings(seconds=20.0)
+SLOW = ("paxos", "raft_election", "stored_results", "tas_epoch")
+"""With a rule or a lemma less these take the solver long to be sure of anything."""
 
 
 def shown(path: Path) -> str:
@@ -107,7 +109,9 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("path", SAFE, ids=shown)
+@pytest.mark.parametrize(
+    "path", [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW)) for p in SAFE], ids=shown
+)
 def test_broken_variants_are_not_proved(path: Path) -> None:
     file = loaded(path)
     for info in file.checks:
@@ -164,10 +168,6 @@ def judge_counterexample(each: Counterexample) -> None:
 
 
 # --- a lemma less ----------------------------------------------------------------------
-
-
-SLOW = ("paxos", "raft_election", "stored_results", "tas_epoch")
-"""With a lemma less these take the solver long to be sure of anything."""
 
 
 @pytest.mark.full

@@ -81,6 +81,7 @@ def test_the_good_files_are_loaded() -> None:
         assert load_and_close(path.read_text("utf-8"), str(path)) == "loaded"
 
 
+@pytest.mark.slow
 def test_a_mutated_file_is_loaded_or_refused() -> None:
     attack(QUICK, seed=1)
 

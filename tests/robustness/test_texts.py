@@ -121,6 +121,7 @@ LONG = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", LONG.values(), ids=LONG)
 def test_what_is_only_long_is_checked(text: str) -> None:
     """It takes as long as it is: 10,000 invariants some 4 s. Only for ever is too long."""

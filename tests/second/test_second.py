@@ -7,7 +7,7 @@ import pytest
 from .compare import by_python, differences, small
 from .shrink import shrunk
 
-BATCH = 10
+BATCH = 5
 
 
 def agree(seeds: range) -> None:
