@@ -247,14 +247,14 @@ def _field(
             help=(f"match the form first: `{subject_text} is {having[0].name} and ...`",),
         )
         return e.wrong(term.span)
+    if not possible and len({f.type for form in having for f in form.fields if f.name == name}) > 1:
+        return e.wrong(term.span)  # behind matches that contradict each other: never read
     result: Type = NOTHING
     forms = [type_.forms[i] for i in sorted(possible)] or having
     for form in forms:
         position = form.position(name)
         if position is not None:
             joined = join(result, form.fields[position].type)
-            if joined is None and not possible:  # behind matches that contradict each other
-                return e.wrong(term.span)
             if joined is None:
                 e.collector.error(
                     "field-types-differ",
