@@ -1,4 +1,4 @@
-"""What a proof leaves open, and what depends on it."""
+"""What terms are made of, and what they depend on: variables, and what a proof leaves open."""
 
 from __future__ import annotations
 
@@ -10,6 +10,24 @@ from modelcheck.core.terms import Parameter, Read
 from modelcheck.core.types import Sort
 
 _ASIDE = ("span", "doc")
+
+
+def walk(part: object, *, called: bool = True) -> Iterator[object]:
+    """The terms, statements and binders in a part, each once, outer ones first.
+
+    called  whether the `let`s and effects that it calls are looked into
+    """
+    aside = (*_ASIDE, "type", "variable", *(() if called else ("function", "effect")))
+    seen, waiting = set[int](), [part]
+    while waiting:
+        node = waiting.pop()
+        kind = type(node)
+        if isinstance(node, tuple):
+            waiting += reversed(node)
+        elif has(kind) and id(node) not in seen:
+            seen.add(id(node))
+            yield node
+            waiting += [getattr(node, f.name) for f in fields(kind)[::-1] if f.name not in aside]
 
 
 def dependence(part: object) -> str | None:

@@ -299,7 +299,7 @@ def function(
         e.refuse_shadowing(name, where, scope)
         scope = scope.bind(name, Bound(type_, where))
     e._open_lets.append(entity)
-    with e.watch(aside=True) as reads, e.own_names():
+    with e.watch(aside=True) as reads:
         if entity.result is None:
             body = e.term(entity.value, scope)
             result = body.type

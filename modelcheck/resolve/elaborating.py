@@ -32,7 +32,6 @@ from modelcheck.core.types import (
     Type,
 )
 from modelcheck.core.values import is_finite
-from modelcheck.core.variables import Owner
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.parse import tree
 from modelcheck.resolve import intervals
@@ -86,8 +85,6 @@ class Elaborating(ABC):
     _functions: dict[object, tuple[core.Function, Reads]] = Factory(dict)
     _open_lets: list[LetEntity] = Factory(list)
     _watchers: list[Reads] = Factory(list)
-    indexing: dict[str, Owner] = Factory(dict)
-    """Bound names that were used to index an `each` group, with the first such."""
     bound: dict[str, Span] = Factory(dict)
     """Where each name was last bound, whether it is still known or not."""
 
@@ -127,13 +124,6 @@ class Elaborating(ABC):
     def bound_term(self, term: tree.Term, module: Module) -> core.Term:
         """A bound of a type as a term."""
         return self.number(term, Scope(module, CLOSED))
-
-    @contextmanager
-    def own_names(self) -> Iterator[None]:
-        """For a `let` or an effect: how it uses its names says nothing of those outside."""
-        outside, self.indexing = self.indexing, {}
-        yield
-        self.indexing = outside
 
     def settled(self, part: core.Term | core.Domain) -> bool:
         """Whether a term or domain without state can be evaluated: all that it names is set."""

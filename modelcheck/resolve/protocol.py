@@ -12,7 +12,7 @@ from typing import TypeAlias
 from attrs import Factory, define, evolve, field
 
 from modelcheck.core import terms as core
-from modelcheck.core.dependence import dependence
+from modelcheck.core.dependence import dependence, walk
 from modelcheck.core.model import Action, Claim, Fairness, History, Model, Property
 from modelcheck.core.proof import Axiom
 from modelcheck.core.types import Nothing, Type
@@ -178,7 +178,6 @@ class Protocol:
     def _action(self, declared: tree.Action) -> Action:
         scope = Scope(self.module, GUARD)
         name = declared.name.name
-        self.terms.indexing.clear()
         binders, inner = bind(self.terms, declared.binders, scope)
         written = Written()
         body = self.statements.body(declared.body, inner.at(Site("an action")), written)
@@ -191,12 +190,14 @@ class Protocol:
             self._fairness(declared, binders),
             self._bound(declared),
             None,
-            *self._process(binders),
+            *self._process(binders, body),
             doc=declared.doc,
             span=declared.name.span,
         )
 
-    def _process(self, binders: tuple[core.Binder, ...]) -> tuple[int | None, str | None]:
+    def _process(
+        self, binders: tuple[core.Binder, ...], body: tuple[core.Statement, ...]
+    ) -> tuple[int | None, str | None]:
         """The first argument that indexes an `each` group, and the group.
 
         By its type; a number of no type that keys one by its use.
@@ -205,8 +206,8 @@ class Protocol:
             for owner in self.module.owners:
                 if owner.key is not None and is_member(binder.type, owner.key):
                     return position, owner.name
-            if is_number(binder.type) and binder.name in self.terms.indexing:
-                return position, self.terms.indexing[binder.name].name
+            if is_number(binder.type) and (group := _indexed(binder.name, (binders, body), set())):
+                return position, group
         return None, None
 
     def _fairness(self, declared: tree.Action, binders: tuple[core.Binder, ...]) -> Fairness | None:
@@ -310,3 +311,27 @@ class Protocol:
             self.constraint,
             History(claims) if claims else None,
         )
+
+
+def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
+    """The first group whose member the name picks, also as the argument of a `let` or effect."""
+    for node in walk(part, called=False):
+        match node:
+            case core.Read(variable, core.Name(index)) | core.Place(variable, core.Name(index)) if (
+                index == name
+            ):
+                return variable.owner.name
+            case core.Lose(owner, core.Name(index)) if index == name:
+                return owner.name
+            case core.Call() | core.Invoke():
+                called = node.function if isinstance(node, core.Call) else node.effect
+                for (inner, _), given in zip(called.parameters, node.arguments, strict=True):
+                    if (
+                        isinstance(given, core.Name)
+                        and given.name == name
+                        and (id(called), inner) not in seen
+                    ):
+                        seen.add((id(called), inner))
+                        if group := _indexed(inner, called.body, seen):
+                            return group
+    return None

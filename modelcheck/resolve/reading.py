@@ -164,8 +164,6 @@ def read(
         return e.wrong(span)
     if variable.ghost:
         e.ghost_read(span, scope, f"the ghost `{written(variable)}.{variable.name}` is read")
-    if isinstance(index, core.Name):
-        e.indexing.setdefault(index.name, variable.owner)
     return core.Read(variable, index, type=variable.type, span=span)
 
 

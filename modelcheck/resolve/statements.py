@@ -386,8 +386,6 @@ class Statements:
         if member is not None and not all_of_one_type(losing):
             ambiguous_member(self.collector, "`lose`", losing, at)
             return []
-        if isinstance(member, core.Name):
-            self.terms.indexing.setdefault(member.name, losing[0])
         return [core.Lose(owner, member, span=span) for owner in losing]
 
     # --- effects --------------------------------------------------------------------
@@ -497,8 +495,7 @@ class Statements:
             names.append(name)
         self._open_effects.append(entity)
         written = Written()
-        with self.terms.own_names():
-            body = self.body(entity.declaration.body, scope, written)
+        body = self.body(entity.declaration.body, scope, written)
         self._open_effects.pop()
         made = core.Effect(
             entity.name,
