@@ -2,7 +2,8 @@
 
 A path on disk wins, as written or with `.model` appended; then the shipped
 protocols, then the shipped specs: `fencing/fenced_leader`. A directory stands
-for all its files.
+for all its files. A copy of a shipped protocol below `protocols` in the working
+directory takes its place, so that an edit in a checkout counts.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
+_COPIES = Path("protocols")
 _PACKAGE = Path(__file__).resolve().parent
 
 
@@ -55,8 +57,13 @@ def look_up(path: str) -> Path | None:
     for root in roots:
         for candidate in (root / path, root / f"{path}{SUFFIX}"):
             if _exists(candidate):
-                return shown(candidate)
+                return shown(_own_copy(candidate) if root == protocols_directory() else candidate)
     return None
+
+
+def _own_copy(protocol: Path) -> Path:
+    copy = _COPIES / protocol.relative_to(protocols_directory())
+    return copy if _exists(copy) else protocol
 
 
 def _exists(path: Path) -> bool:
@@ -79,7 +86,8 @@ def shown(path: Path) -> Path:
 def called(path: str) -> str:
     """The shortest way to name the file: a shipped one by its name, `fencing/fenced_leader`."""
     absolute = Path(path).absolute()
-    for root in (protocols_directory(), specs_directory()):
+    copies = [_COPIES.absolute()] if _exists(_COPIES) else []
+    for root in (*copies, protocols_directory(), specs_directory()):
         if absolute.is_relative_to(root):
             name = absolute.relative_to(root).with_suffix("").as_posix()
             found = look_up(name)
@@ -121,6 +129,11 @@ def read(path: Path) -> bytes:
         limit = f"a specification has at most {LARGEST_FILE:,} bytes"
         raise _refused("file-too-large", f"`{name}` is too large", notes=(limit,))
     return data
+
+
+def protocols() -> list[Path]:
+    """The shipped protocols, or their copies."""
+    return [shown(_own_copy(each)) for each in _models_in(protocols_directory())]
 
 
 def shipped_names() -> list[str]:
