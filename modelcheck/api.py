@@ -17,6 +17,7 @@ import os
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from math import prod
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -42,6 +43,8 @@ if TYPE_CHECKING:
 
 ENGINES = ("native", "referee")
 """How a model can be searched: the first is the default."""
+
+_MOST_CELLS = 10_000
 
 _DEEPEST_RECURSION = 20_000
 """Terms nest as deep as people write them; Python's own limit is meant for runaway recursion."""
@@ -125,18 +128,20 @@ class File:
         name: str,
         settings: Sequence[tuple[str, str]] = (),
         faults: str | None = None,
+        shown: Sequence[str] = (),
     ) -> Check:
         """The check `name` with some settings and fault budgets replaced. Raises Refused.
 
         settings  parameters and sorts by name, each with a value as the file would write it
         faults    budgets as `--faults` takes them: "crash=1,suspect=any", or "none"
+        shown     terms that its traces show beside the state; they may name members, `n1.role`
 
         >>> file = load("fencing/fenced_leader")
         >>> smaller = file.instance("fenced", [("Node", "1")], faults="crash=1")
         >>> smaller.model.settings
         (('Node', '1'), ('MAX_TOKEN', '2'), ('MAX_VALUE', '2'), ('faults', 'crash = 1'))
         """
-        from modelcheck.parse.fragments import parse_budgets
+        from modelcheck.parse.fragments import parse_budgets, parse_term
         from modelcheck.resolve.instance import Overrides, instantiate
 
         self._info(name)
@@ -144,7 +149,8 @@ class File:
         budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
         allow_deep_recursion()
         with _refusing_long_chains():
-            return instantiate(self.resolved, name, Overrides(given, budgets))
+            terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
+            return instantiate(self.resolved, name, Overrides(given, budgets, terms))
 
     def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
         """The parameters that span the file's matrix, without those that are set. Raises Refused.
@@ -156,6 +162,21 @@ class File:
 
         given = dict(settings)
         return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
+
+    def matrix_axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
+        """The same. Raises Refused unless they span a matrix that can be searched and read.
+
+        >>> len(load("streams/exactly_once_matrix").matrix_axes())
+        3
+        """
+        from modelcheck.report.refusals import no_axes, too_many_cells
+
+        axes = self.axes(settings)
+        if not axes or not self.checks:
+            raise Refused([no_axes(self.path, bool(self.checks))])
+        if (total := prod(len(axis.values) for axis in axes)) > _MOST_CELLS:
+            raise Refused([too_many_cells(total)])
+        return axes
 
     def cell(
         self,

@@ -16,7 +16,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -38,6 +38,8 @@ from modelcheck.commands.options import Call, Seconds, shared
 
 if TYPE_CHECKING:
     from modelcheck.commands.session import Loaded
+
+_OUT = click.Path(dir_okay=False, path_type=Path)
 
 
 def main(arguments: list[str] | None = None) -> None:
@@ -163,29 +165,62 @@ def check(call: Call, arguments: tuple[str, ...], emit: str | None) -> int:
     "--only", multiple=True, metavar="NAME",
     help="Show only this column or variable: n1, Node, n1.role, service.holder. May be repeated.",
 )  # fmt: skip
-@shared()
-def trace(
-    call: Call,
-    file: str,
-    check: str | None,
-    properties: tuple[str, ...],
-    full: bool,
-    only: tuple[str, ...],
-) -> int:
+@click.option(
+    "--show", "shown", multiple=True, metavar="TERM",
+    help="Add a column with the value of a term at every step. May be repeated.",
+)  # fmt: skip
+@click.option("--svg", type=_OUT, metavar="OUT", help="Write the trace as a picture.")
+@click.option("--html", type=_OUT, metavar="OUT", help="Write a page to explore it, in one file.")
+@click.option(
+    "--theme", type=click.Choice(["auto", "light", "dark"]), default="auto", show_default=True,
+    help="Colours of the --svg picture; auto follows the reader's.",
+)  # fmt: skip
+@click.option(
+    "--format", "format_", type=click.Choice(["text", "mermaid", "json"]), default="text",
+    show_default=True, help="What is printed.",
+)  # fmt: skip
+@shared(but="--format")
+def trace(call: Call, file: str, check: str | None, properties: tuple[str, ...], **how: Any) -> int:
     """Show how a check fails, expected or not.
 
     CHECK may be left out if the file has only one. Without PROPERTY: the first
     violation, or else the first example of something reachable. With it the search ends as soon
     as it is violated. A PROPERTY may also be deadlock, range, capacity, undefined or two-writes.
     """
-    from modelcheck.commands.session import Session
+    from modelcheck.commands.tracing import Tracing
 
-    session = Session(call.options, call.printer, call.as_json)
+    as_mermaid = call.format == "mermaid"
+    session = Tracing(call.options, call.printer, call.as_json, as_mermaid=as_mermaid, **how)
     try:
         for each in _single(session.load([file]), "a trace is of one file").files:
-            session.trace(each, check or _only(each), properties, full=full, only=only)
+            session.trace(each, check or _only(each), properties)
     finally:
         session.close()
+    return session.code
+
+
+@program.command()
+@click.argument("file", required=False)
+@click.argument("check", required=False)
+@click.argument("name", required=False, metavar="[PROPERTY]")
+@click.option("--at", type=click.IntRange(min=0), metavar="STEP", help="Open at this step.")
+@click.option(
+    "--port", type=click.IntRange(0, 65535), default=0, metavar="N",
+    help="Listen on this port of 127.0.0.1; by default on any free one.",
+)  # fmt: skip
+@click.option("--open/--no-open", "opens", default=True, help="Whether to open the browser.")
+@shared("-D", "--faults", "--seconds", "--memory", "-j", "--trace", "--color")
+def browse(call: Call, **where: Any) -> int:
+    """Explore runs in the browser, step by step.
+
+    Take any possible step, see what stops the others, change sizes and faults, run checks. The
+    page follows FILE as it is saved. Without FILE it lists the shipped protocols. A search gets
+    30 seconds, unless --seconds says otherwise.
+    """
+    from modelcheck.commands.browsing import Browsing
+
+    session = Browsing(call.options, call.printer)
+    session.browse(**where)
     return session.code
 
 
@@ -206,7 +241,7 @@ def trace(
 def record(call: Call, arguments: tuple[str, ...], into: Path) -> int:
     """Write down how the failing checks of files fail: traces to replay, and pages to read.
 
-    Each check that is expected to fail, and does, gets a trace in JSON and a page in Markdown,
+    Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
     under the name of its file; DIR/README.md lists them all.
     """
     from modelcheck.commands.recording import Recording
@@ -257,8 +292,9 @@ def replay(call: Call, traces: tuple[str, ...]) -> int:
     "--format", "format_", type=click.Choice(["text", "markdown", "json"]), default="text",
     show_default=True, help="What is printed.",
 )  # fmt: skip
+@click.option("--html", type=_OUT, metavar="OUT", help="Write a page with the run of each cell.")
 @shared("-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color")
-def matrix(call: Call, file: str, check: str | None, traces: bool) -> int:
+def matrix(call: Call, file: str, check: str | None, traces: bool, html: Path | None) -> int:
     """Try every combination of what the axes of a file can be, and show the verdicts as a table.
 
     An axis is a parameter declared with `axis`. Everything else is as in CHECK, or in the first
@@ -267,7 +303,12 @@ def matrix(call: Call, file: str, check: str | None, traces: bool) -> int:
     from modelcheck.commands.matrix import MatrixSession
 
     session = MatrixSession(
-        call.options, call.printer, call.as_json, format=call.format, traces=traces
+        call.options,
+        call.printer,
+        call.as_json,
+        markdown=call.format == "markdown",
+        traces=traces and not html,
+        html=html,
     )
     try:
         for each in _single(session.load([file]), "a matrix is of one file").files:

@@ -40,8 +40,7 @@ from modelcheck.core.types import (
 from modelcheck.core.values import State, Value, show, values_of
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.report import proof
-from modelcheck.report.cells import member_name
-from modelcheck.report.lanes import step_name
+from modelcheck.report.cells import member_name, step_name
 from modelcheck.report.snippet import diagnostic
 from modelcheck.report.summary import Columns, line, remarks
 from modelcheck.report.text import WIDTH

@@ -53,8 +53,10 @@ ALLOWED: dict[str, frozenset[str]] = {
         {"diagnostics", "core", "resolve.file", "report", "shipped", "api", "readable"}
     ),
     "enabling": frozenset({"core", "engines", "explore.engine"}),
+    "browse": frozenset({"source", "diagnostics", "core", "report", "shipped", "api", "browse"}),
     "commands": frozenset(
         {
+            "browse",
             "source",
             "diagnostics",
             "core",

@@ -151,6 +151,20 @@ def test_the_excerpt_in_the_readme_is_from_the_shipped_file() -> None:
             assert f"\n{piece}\n" in shipped
 
 
+def test_the_change_in_the_readme_breaks_the_protocol(tmp_path: Path) -> None:
+    """In a copy of the repository, beside which modelcheck is installed with files of its own."""
+    ((_, _, change),) = blocks("diff", [ROOT / "README.md"])
+    old, new = (line[1:] for line in change.splitlines(keepends=True))
+    name = "protocols/fencing/fenced_leader.model"
+    text = (ROOT / name).read_text("utf-8")
+    assert text.count(old) == 1
+    (tmp_path / name).parent.mkdir(parents=True)
+    (tmp_path / name).write_text(text.replace(old, new), "utf-8")
+    call = [sys.executable, "-m", "modelcheck", "check", "fencing/fenced_leader", "fenced"]
+    done = subprocess.run(call, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and "NOT AS EXPECTED" in done.stdout
+
+
 def test_every_link_leads_somewhere() -> None:
     for path in [*DOCUMENTS, ROOT / "CHANGELOG.md", ROOT / "tests" / "README.md"]:
         text = path.read_text("utf-8")

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from itertools import product
-from math import prod
-from typing import Any, Literal, TypeAlias
+from pathlib import Path
+from typing import Any
 
 from attrs import define, evolve, field
 
 from modelcheck import api, shipped
+from modelcheck.browse.documents import matrix_document
+from modelcheck.browse.page import page
 from modelcheck.commands.console import (
     AS_EXPECTED,
     NOT_AS_EXPECTED,
@@ -18,19 +19,12 @@ from modelcheck.commands.console import (
     terminal_width,
 )
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.session import Session
-from modelcheck.core.matrix import Axis, Cell, Matrix
+from modelcheck.commands.session import Session, write_file
+from modelcheck.core.matrix import Cell, Matrix
 from modelcheck.core.outcome import Found, Outcome
-from modelcheck.diagnostics import Refused
 from modelcheck.report import matrix as tables
 from modelcheck.report import records, violation
-from modelcheck.report.refusals import no_axes, too_many_cells
 from modelcheck.report.words import settings
-
-Format: TypeAlias = Literal["text", "markdown", "json"]
-
-_MOST_CELLS = 10_000
-"""Of a matrix that anybody reads."""
 
 
 @define
@@ -38,9 +32,11 @@ class MatrixSession(Session):
     """Loads a file, searches every cell, and shows; `code` is the exit code so far.
 
     traces  whether the trace of each violated cell is shown below the table
+    html    where it is written as a page
     """
 
-    format: Format = field(default="text", kw_only=True)
+    markdown: bool = field(default=False, kw_only=True)
+    html: Path | None = field(default=None, kw_only=True)
     traces: bool = field(default=True, kw_only=True)
     _records: dict[str, dict[str, Any]] = field(factory=dict, init=False)
 
@@ -58,12 +54,7 @@ class MatrixSession(Session):
         """
         with self._guarded(f"matrix of {file.path}"):
             options = self.options
-            axes = file.axes(options.settings)
-            if not axes or not file.checks:
-                raise Refused([no_axes(file.path, bool(file.checks))])
-            total = prod(len(axis.values) for axis in axes)
-            if total > _MOST_CELLS:
-                raise Refused([too_many_cells(total)])
+            axes = file.matrix_axes(options.settings)
             name = name or file.checks[0].name
             cells: list[tuple[Cell, Outcome]] = []
             try:
@@ -74,7 +65,7 @@ class MatrixSession(Session):
                         cells.append((cell, self._searched(cell)))
             finally:
                 if cells:
-                    self._show(file, name, Matrix(axes, _common(axes, cells), tuple(cells)))
+                    self._show(file, name, Matrix(axes, tuple(cells)))
 
     def _searched(self, cell: Cell) -> Outcome:
         with progress(", ".join(cell.place)) as advance:
@@ -88,10 +79,12 @@ class MatrixSession(Session):
         return outcome
 
     def _show(self, file: api.File, name: str, matrix: Matrix) -> None:
+        if self.html:
+            write_file(self.html, page(matrix_document(file, matrix)))
         if self.as_json:
             self._records[file.path] = tables.record(matrix)
             return
-        called, markdown = shipped.called(file.path), self.format == "markdown"
+        called, markdown = shipped.called(file.path), self.markdown
         head = f"{called}: {settings(matrix.common)}" if matrix.common else called
         self._say(f"# {head}" if markdown else head)
         width = terminal_width()
@@ -115,16 +108,8 @@ class MatrixSession(Session):
             outcome, found, command=options.command(path, check, found.name), width=terminal_width()
         )
         title = settings(place)
-        if self.format == "markdown":
+        if self.markdown:
             self._say_apart(f"## {title}\n\n```\n{text}\n```")
         else:
             self._say_apart(title)
             self._say_apart(text)
-
-
-def _common(
-    axes: Sequence[Axis], cells: Sequence[tuple[Cell, Outcome]]
-) -> tuple[tuple[str, str], ...]:
-    """What is set in a cell beside the axes."""
-    names = {axis.name for axis in axes}
-    return tuple(each for each in cells[0][0].check.model.settings if each[0] not in names)

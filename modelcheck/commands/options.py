@@ -123,7 +123,7 @@ _SHARED = (
 _LIMITS = ("states", "depth", "seconds", "memory")
 _OF_CHECKS = (
     "settings", "faults", "keep_going", "engine", "threads", "stats", "vacuity",
-    "explain_fairness", "cross_check",
+    "explain_fairness", "cross_check", "shown",
 )  # fmt: skip
 
 
@@ -137,7 +137,7 @@ class Call(NamedTuple):
 
     options: Options
     printer: Printer
-    format: Literal["text", "markdown", "json"]
+    format: Literal["text", "markdown", "mermaid", "json"]
 
     @property
     def as_json(self) -> bool:
@@ -167,8 +167,8 @@ def _name(option: Callable[[Any], Any]) -> str:
     return name
 
 
-def shared(*names: str) -> Callable[[Command], Command]:
-    """Give a command the shared options of these names, or all; it is handed a `Call` first.
+def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
+    """Give a command the shared options of these names, or all but one; it gets a `Call` first.
 
     Further options of the command are part of the `Call` if they are named like a part of it.
     """
@@ -179,7 +179,7 @@ def shared(*names: str) -> Callable[[Command], Command]:
             return command(Call.take(given), **given)
 
         for option in reversed(_SHARED):
-            if not names or _name(option) in names:
+            if _name(option) in names if names else _name(option) != but:
                 option(run)
         return run
 

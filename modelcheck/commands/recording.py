@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Collection, Sequence
 from pathlib import Path, PurePath
 
 from attrs import define, field
@@ -10,7 +11,7 @@ from attrs import define, field
 from modelcheck import api, shipped
 from modelcheck.commands.console import line_width
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.session import Session
+from modelcheck.commands.session import Session, write_file
 from modelcheck.core.expectations import is_listed
 from modelcheck.core.outcome import VIOLATED, Found, Outcome
 from modelcheck.diagnostics import Diagnostic, Refused
@@ -66,14 +67,15 @@ class Recording(Session):
                 continue
             with self._guarded(f"record of {name} of {file.path}"):
                 data = recorded.write(called, file.about, outcome, violated)
-                _put(directory / f"{name}.json", data)
-                _put(directory / f"{name}.md", page.page(called, file.about, outcome, violated))
+                made = {f"{name}.json": data, **page.pages(called, file.about, outcome, violated)}
+                for each_name, text in made.items():
+                    write_file(directory / each_name, text)
+                _remove(directory, name, but=made)
                 written += 1
         if not names and not interruption.came:
             for path, each in known(directory):
                 if each.file == called and each.check not in left:
-                    path.unlink()
-                    path.with_suffix(".md").unlink(missing_ok=True)
+                    _remove(path.parent, path.stem)
         said = [plural(written, "counterexample")] if written or not others else []
         if others:
             said.append(f"not recorded: {', '.join(others)}")
@@ -85,7 +87,7 @@ class Recording(Session):
         with self._guarded(f"index of {self.into.as_posix()}"):
             found = [each for _, each in known(self.into)]
             if found:
-                _put(self.into / INDEX, page.index(found))
+                write_file(self.into / INDEX, page.index(found))
 
 
 def violations(outcome: Outcome) -> list[Found]:
@@ -113,15 +115,12 @@ def _read(path: Path) -> str:
     return path.read_text(encoding="utf-8", errors="replace")
 
 
-def _put(path: Path, text: str) -> None:
-    """Write a file, and the directories it lies in. Raises Refused."""
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
-    except OSError as error:
-        reason = (error.strerror or type(error).__name__).lower()
-        headline = f"cannot write `{path.as_posix()}`: {reason}"
-        raise Refused([Diagnostic("unwritable-file", headline)]) from None
+def _remove(directory: Path, check: str, but: Collection[str] = ()) -> None:
+    """Delete what was recorded of a check."""
+    ours = re.compile(re.escape(check) + r"\.(json|md|([\w.-]+\.)?svg)")
+    for path in list(directory.iterdir()):
+        if ours.fullmatch(path.name) and path.name not in but:
+            path.unlink()
 
 
 def _not_ours(path: Path) -> Diagnostic:

@@ -38,12 +38,12 @@ from modelcheck.core.agreement import Agreement
 from modelcheck.core.conclude import without_fairness
 from modelcheck.core.model import ERROR_KINDS, Check
 from modelcheck.core.needs import with_needs
-from modelcheck.core.outcome import VIOLATED, Found, Outcome
+from modelcheck.core.outcome import Found, Outcome
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.report import crossed, fairness, records, snippet, summary, vacuity, violation
 from modelcheck.report.lint import no_fairness
-from modelcheck.report.refusals import no_checks, unknown_lanes, unknown_property
-from modelcheck.report.words import beside, judged, surprises
+from modelcheck.report.refusals import no_checks
+from modelcheck.report.words import surprises
 
 if TYPE_CHECKING:
     from modelcheck.core.limits import Limits
@@ -62,6 +62,7 @@ class Options:
     faults    replaced fault budgets, as written, None if the file's stand
     vacuity   what to do about what never came up in the checks that ran; None: warn, if these are
               all checks of the file as it is written
+    shown     terms that traces show beside the state
     """
 
     limits: Limits
@@ -75,6 +76,7 @@ class Options:
     vacuity: Vacuity | None = None
     explain_fairness: bool = False
     cross_check: bool = False
+    shown: tuple[str, ...] = ()
 
     @property
     def as_written(self) -> bool:
@@ -88,9 +90,9 @@ class Options:
             words += ["-D", shlex.quote(f"{setting}={value}")]
         return words if self.faults is None else [*words, "--faults", shlex.quote(self.faults)]
 
-    def command(self, path: str, check: str, name: str) -> str:
+    def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """The command that shows a trace again."""
-        words = ["modelcheck", "trace", path, check, name]
+        words = ["modelcheck", verb, path, check, name]
         for setting, value in self.settings:
             words += ["-D", f"{setting}={value}"]
         if self.faults is not None:
@@ -262,7 +264,8 @@ class Session:
         until      properties and errors; once all were seen violated, the rest may be left open
         """
         with self._guarded(f"instance {name} of {file.path}") as failed:
-            check = file.instance(name, self.options.settings, self.options.faults)
+            options = self.options
+            check = file.instance(name, options.settings, options.faults, options.shown)
         if failed:
             return None
         unfair = no_fairness(check)
@@ -312,7 +315,7 @@ class Session:
     def _show_line(self, file: api.File, outcome: Outcome, columns: summary.Columns) -> None:
         with self._guarded(f"report of {outcome.check.name} of {file.path}"):
             line = summary.line(outcome, columns, line_width())
-            self._say("\n".join([line, *_remarks(outcome)]))
+            self._say("\n".join([line, *remarks(outcome)]))
             if outcome.needs:
                 self._say("\n".join(fairness.needs(outcome)))
             if self.options.stats:
@@ -376,47 +379,6 @@ class Session:
                 comment = ";" if what == "ir" else "#"
                 self.printer.show(f"{comment} {shipped.called(file.path)} {each.name}")
                 self.printer.show(show(check))
-
-    # --- traces ---
-
-    def trace(
-        self,
-        file: api.File,
-        name: str,
-        wanted: Sequence[str],
-        *,
-        full: bool,
-        only: Sequence[str] = (),
-    ) -> None:
-        """Run one check and show its traces: of the wanted properties, as soon as all are violated,
-        else the first there is.
-
-        only  the lanes and variables to be shown; all if there are none
-        """
-        outcome = self.run(file, name, until=wanted)
-        if outcome is None:
-            return
-        self._results.setdefault(file.path, []).append(outcome)
-        line = summary.line(outcome, summary.Columns.of([]), line_width())
-        self._say("\n".join([line, *_remarks(outcome)]))
-        with self._guarded(f"report of {name} of {file.path}"):
-            chosen = self._findings(outcome, wanted) if wanted else _most_telling(outcome)
-            unknown = unknown_lanes(outcome, only)
-            if unknown:
-                raise Refused(unknown)
-            self._show_findings(file, outcome, chosen, full=full, only=only)
-            if not chosen and not wanted:
-                self._say_apart("there is no trace to show")
-
-    def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[Found]:
-        chosen = []
-        for name in wanted:
-            found = next((f for f in outcome.found if f.name == name), None)
-            if found is None:
-                self.tell([unknown_property(outcome, name)])
-            else:
-                chosen.append(found)
-        return chosen
 
     # --- telling ---
 
@@ -492,16 +454,15 @@ class Loaded:
         return not self.some or any(name in self.names for name in file)
 
 
-def _most_telling(outcome: Outcome) -> list[Found]:
-    """The first violation, or else the first example of something reachable.
-
-    What the check did not expect comes before what it did, and that before what does not count.
-    """
-    found = [*surprises(outcome), *judged(outcome), *beside(outcome)]
-    violated = [each for each in found if each.verdict in VIOLATED]
-    with_trace = [each for each in violated if each.trace is not None]
-    examples = [f for f in outcome.found if f.kind == "reachable" and f.trace is not None]
-    return (with_trace or violated or examples)[:1]
+def write_file(path: Path, text: str) -> None:
+    """Write a file, and the directories it lies in. Raises Refused."""
+    try:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text, encoding="utf-8")
+    except OSError as error:
+        reason = (error.strerror or type(error).__name__).lower()
+        headline = f"cannot write `{path.as_posix()}`: {reason}"
+        raise Refused([Diagnostic("unwritable-file", headline)]) from None
 
 
 def _are_known(check: Check, names: Sequence[str]) -> bool:
@@ -510,7 +471,7 @@ def _are_known(check: Check, names: Sequence[str]) -> bool:
     return all(name in known for name in names)
 
 
-def _remarks(outcome: Outcome) -> list[str]:
+def remarks(outcome: Outcome) -> list[str]:
     """The notes below a check, without what was told before its search."""
     told = no_fairness(outcome.check) is not None
     return summary.remarks(outcome, without_fairness(outcome.check.model).values() if told else ())

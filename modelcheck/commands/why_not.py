@@ -28,8 +28,9 @@ from modelcheck.core.values import MOST, State, Value, cardinality, show, values
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 from modelcheck.enabling import Enabling, Unnameable, Wanted, first_taken, fits, nearest_from
 from modelcheck.report import records, summary
+from modelcheck.report.cells import step_name
 from modelcheck.report.itf import encode_state
-from modelcheck.report.lanes import step_name, table
+from modelcheck.report.lanes import table
 from modelcheck.report.refusals import unknown_property
 from modelcheck.report.text import plural
 from modelcheck.report.why_not import attempt_record, hindrance, reasons, shares, unknown_action

@@ -161,7 +161,7 @@ def _guards(
                 case Bind(name, value):
                     frame.names[name] = of(value)(frame)
                 case Guard(condition):
-                    for conjunct in _conjuncts(condition):
+                    for conjunct in conjuncts(condition):
                         if not of(conjunct)(frame):
                             names = dict(frame.names)
                             return Attempt(arguments, passed, GuardFalse(statement, names))
@@ -173,11 +173,11 @@ def _guards(
     return Attempt(arguments, passed, Changes())
 
 
-def _conjuncts(term: Term) -> Iterator[Term]:
+def conjuncts(term: Term) -> Iterator[Term]:
     """What is asked one after the other: the operands of `and`, and of those within."""
     if isinstance(term, And):
         for operand in term.operands:
-            yield from _conjuncts(operand)
+            yield from conjuncts(operand)
     else:
         yield term
 

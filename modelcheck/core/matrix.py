@@ -34,11 +34,15 @@ class Cell:
 class Matrix:
     """What became of the cells.
 
-    common  what is set alike in all of them
     cells   in the order of the axes' values, the last axis changing fastest; without those that
             could not be run
     """
 
     axes: tuple[Axis, ...]
-    common: tuple[tuple[str, str], ...]
     cells: tuple[tuple[Cell, Outcome], ...] = field(repr=False)
+
+    @property
+    def common(self) -> tuple[tuple[str, str], ...]:
+        """What is set alike in all cells."""
+        names = {axis.name for axis in self.axes}
+        return tuple(each for each in self.cells[0][0].check.model.settings if each[0] not in names)

@@ -218,6 +218,7 @@ class Model:
     stops       where it may stop: not a deadlock; None if the file does not say
     constraint  states where it is false are judged, not counted and not expanded
     history     what its calls and returns are compared with; None if it claims nothing of them
+    shown       terms of the user's that traces show beside the state, each with its text
     """
 
     name: str
@@ -231,6 +232,7 @@ class Model:
     stops: Term | None = field(default=None, repr=False)
     constraint: Term | None = field(default=None, repr=False)
     history: History | None = field(default=None, repr=False)
+    shown: tuple[tuple[str, Term], ...] = field(default=(), repr=False)
 
     @property
     def history_position(self) -> int:

@@ -15,7 +15,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Container, Iterator, Sequence
 from itertools import islice, product
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from attrs import evolve
 
@@ -93,6 +93,38 @@ class Semantics:
             rest = iter(chosen)
             entries = (next(rest) if n is None else tuple(islice(rest, n)) for n in copies)
             yield (*entries, *counters, *history)
+
+    def choices(self) -> list[tuple[Variable, int | None, list[Value]]]:
+        """What may begin with several values: the variable, its member's position, the values."""
+        return [
+            (variable, member, values)
+            for variable, values in zip(self.model.variables, self._initial, strict=True)
+            if len(values) > 1
+            for member in list[int | None](_slots(variable.owner, None) or ()) or [None]
+        ]
+
+    def choices_in(self, state: Sequence[Any]) -> list[int]:
+        """For each of these which value the state has; -1 for none of them."""
+        had = (
+            (state[v.position] if n is None else state[v.position][n], values)
+            for v, n, values in self.choices()
+        )
+        return [values.index(value) if value in values else -1 for value, values in had]
+
+    def initial_state(self, chosen: Sequence[int]) -> State | None:
+        """The initial state with these choices; None if there is none."""
+        state, choices = next(self.combinations(), None), self.choices()
+        if state is None or len(chosen) != len(choices):
+            return None
+        for (variable, member, values), at in zip(choices, chosen, strict=True):
+            if not 0 <= at < len(values):
+                return None
+            state = reset(
+                state, variable.position, None if member is None else [member], values[at]
+            )
+        with contextlib.suppress(Failed):
+            return state if self.is_initial(state) else None
+        return None
 
     def is_initial(self, state: State) -> bool:
         """Whether `init` lets the combination pass. Raises Failed."""

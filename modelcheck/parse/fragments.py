@@ -1,4 +1,4 @@
-"""Pieces of a file that stand on the command line: settings and fault budgets."""
+"""Pieces of a file that stand on the command line: settings, fault budgets and terms."""
 
 from __future__ import annotations
 
@@ -31,30 +31,41 @@ def parse_budgets(text: str, option: str) -> tuple[tree.Budget, ...]:
     return check.faults
 
 
+def parse_term(text: str, option: str) -> tree.Term:
+    """`size(network.writes)`. Raises Refused."""
+    term: tree.Term = _declaration("let given = ", text, option).value
+    return term
+
+
 def _check(line: str, option: str) -> tree.Check:
-    """The check that has the line; its spans, and those of mistakes, lie in the line alone."""
+    check: tree.Check = _declaration(_HEAD, line, option)
+    return check
+
+
+def _declaration(head: str, line: str, option: str) -> Any:
+    """What the line completes; its spans, and those of mistakes, lie in the line alone."""
     if "\n" in line or "\r" in line:
         raise _refused(line, option, "value", "write it on one line")
     own = Source(option, line)
     try:
-        (check,) = parse(Source(option, f"{_HEAD}{line}{_TAIL}")).declarations
+        (declared,) = parse(Source(option, f"{head}{line}{_TAIL}")).declarations
     except Refused as refused:
-        raise Refused(_moved(each, own) for each in refused.diagnostics) from None
-    assert isinstance(check, tree.Check)
-    moved: tree.Check = _moved(check, own)
-    return moved
+        raise Refused(_moved(each, own, len(head)) for each in refused.diagnostics) from None
+    return _moved(declared, own, len(head))
 
 
-def _moved(whole: Any, own: Source) -> Any:
-    """The tree or diagnostic, each span of it moved from the check's text to the line's own."""
+def _moved(whole: Any, own: Source, by: int) -> Any:
+    """The tree or diagnostic, each span of it moved from the whole text to the line's own."""
     if isinstance(whole, Span):
-        start = min(max(whole.start - len(_HEAD), 0), len(own.text))
-        return Span(own, start, min(max(whole.end - len(_HEAD), start), len(own.text)))
+        start = min(max(whole.start - by, 0), len(own.text))
+        return Span(own, start, min(max(whole.end - by, start), len(own.text)))
     if isinstance(whole, tuple):
-        return tuple(_moved(each, own) for each in whole)
+        return tuple(_moved(each, own, by) for each in whole)
     if attrs.has(type(whole)):
         fields = [each.name for each in attrs.fields(type(whole))]
-        return attrs.evolve(whole, **{each: _moved(getattr(whole, each), own) for each in fields})
+        return attrs.evolve(
+            whole, **{each: _moved(getattr(whole, each), own, by) for each in fields}
+        )
     return whole
 
 

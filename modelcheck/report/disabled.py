@@ -27,7 +27,7 @@ from modelcheck.core.trace import Trace
 from modelcheck.core.values import State
 from modelcheck.diagnostics import listing
 from modelcheck.report.blame import blame, clause
-from modelcheck.report.lanes import call
+from modelcheck.report.cells import call
 
 
 def why_disabled(semantics: Semantics, action: Action, state: State) -> str:

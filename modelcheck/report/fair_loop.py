@@ -14,14 +14,14 @@ from typing import assert_never
 from modelcheck.core.outcome import Found, Verdict
 from modelcheck.core.trace import Disabled, How, Taken, Treatment
 from modelcheck.core.values import show
-from modelcheck.report.lanes import call
-from modelcheck.report.text import visible, wrap
+from modelcheck.report.cells import call
+from modelcheck.report.text import visible
 
 _MOST_INSTANCES = 3  # of an action that are named in a line
 _MOST_LINES = 8
 
 
-def fair_loop(found: Found, width: int) -> list[str]:
+def fair_loop(found: Found, most: int = _MOST_LINES) -> list[str]:
     """The lines; none if the finding is no livelock, or nothing fair is enabled on its loop."""
     if found.verdict is not Verdict.LIVELOCKS:
         return []
@@ -29,10 +29,10 @@ def fair_loop(found: Found, width: int) -> list[str]:
     for each in found.treatment:
         groups.setdefault((each.action.name, each.how), []).append(each)
     said = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
-    if len(said) > _MOST_LINES:
-        left = said[_MOST_LINES - 1 :]
-        said[_MOST_LINES - 1 :] = [f"fair to {len(left)} groups more; --format json has them"]
-    return [line for text in said for line in wrap(text, width, "  ")]
+    if len(said) > most:
+        left = said[most - 1 :]
+        said[most - 1 :] = [f"fair to {len(left)} groups more; --format json has them"]
+    return said
 
 
 def _names(group: Sequence[Treatment]) -> str:

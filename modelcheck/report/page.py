@@ -7,43 +7,49 @@ from collections.abc import Iterable, Sequence
 
 from modelcheck.core.outcome import Found, Outcome
 from modelcheck.report.cells import Cell
-from modelcheck.report.lanes import Row, rows_of
+from modelcheck.report.lanes import busy_lanes, footnotes, heading, left_out
+from modelcheck.report.picture.data import Picture
+from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.picture.svg import svg
 from modelcheck.report.recorded import Recorded, Run
-from modelcheck.report.text import plural, visible
-from modelcheck.report.violation import abstract_of, by_trace, violation
+from modelcheck.report.text import plural, prose, visible
+from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import finding, settings
 
 TITLE = "# Counterexamples"
 """The first line of an index."""
 
 
-def page(file: str, about: str, outcome: Outcome, violated: Sequence[Found]) -> str:
-    """What went wrong, the trace with its lanes side by side, and the property that it breaks."""
-    check = outcome.check
+def pages(file: str, about: str, outcome: Outcome, violated: Sequence[Found]) -> dict[str, str]:
+    """By file name: a page on what went wrong, and the picture of each trace on it."""
+    check, made = outcome.check, dict[str, str]()
     parts = [f"# {file}: {check.name}"]
     if check.doc:
-        parts.append(_prose(check.doc))
-    parts.append(f"{_prose(about)}  \n{_code(settings(check.model.settings))}")
+        parts.append(prose(check.doc))
+    parts.append(f"{prose(about)}  \n{_code(settings(check.model.settings))}")
     for group in by_trace(violated):
+        picture = picture_of_finding(check.model, group[0])
+        name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"
+        made[name] = svg(picture, f"{file} {check.name}")
         parts.append(f"## {' and '.join(finding(found) for found in group)}")
-        trace = group[0].trace
-        if trace is not None:
-            abstract = abstract_of(check.model, group[0].name)
-            heads, rows = rows_of(check.model, trace, abstract=abstract)
-            parts.append(_table(heads, rows))
+        parts += [f"![The run as a picture]({name})", _table(picture)]
         for found in group:
             command = shlex.join(["modelcheck", "trace", file, check.name, found.name])
             parts.append(f"```\n{violation(check.model, found, command)}\n```")
-    return "\n\n".join(parts) + "\n"
+    return {f"{check.name}.md": "\n\n".join(parts) + "\n", **made}
 
 
-def _table(heads: Sequence[Cell], rows: Sequence[Row]) -> str:
-    lines = [f"| | step | {' | '.join(map(_lines, heads))} |"]
-    lines.append("|--:|---|" + "---|" * len(heads))
-    for row in rows:
-        cells = row.cells or ((),) * len(heads)
-        lines.append(f"| {row.number} | {_code(row.action)} | {' | '.join(map(_lines, cells))} |")
-    return "\n".join(lines)
+def _table(picture: Picture) -> str:
+    lanes, gaps = busy_lanes(picture), left_out(picture)
+    lines = [f"| | step | {' | '.join(_lines(heading(lane)) for lane in lanes)} |"]
+    lines.append("|--:|---|" + "---|" * len(lanes))
+    for row in picture.rows:
+        if row.number in gaps:
+            lines.append(f"| | {gaps[row.number]} |")
+        cells = " | ".join(_lines(row.cells.get(lane.name, ())) for lane in lanes)
+        lines.append(f"| {row.number}{'!' * row.fault} | {_code(row.label)} | {cells} |")
+    notes = [f"- {_code(note)}" for note in footnotes(picture, lanes, ())]
+    return "\n".join([*lines, "", *notes]).rstrip()
 
 
 def _lines(cell: Cell) -> str:
@@ -52,11 +58,6 @@ def _lines(cell: Cell) -> str:
 
 def _code(text: str) -> str:
     return f"`{visible(text)}`".replace("|", "\\|") if text else ""
-
-
-def _prose(text: str) -> str:
-    """A doc comment as a paragraph; its own line ends mean nothing."""
-    return " ".join(visible(text.replace("\n", " ")).split())
 
 
 # --- the index -----------------------------------------------------------------------
@@ -78,10 +79,10 @@ def index(recorded: Iterable[Recorded]) -> str:
             lines += ["", f"## {folder}"] if folder else []
         if each.file != file:
             file = each.file
-            lines += ["", f"**{file.rpartition('/')[2]}**: {_prose(each.about)}", ""]
+            lines += ["", f"**{file.rpartition('/')[2]}**: {prose(each.about)}", ""]
         runs = ", ".join(_said(run) for run in each.runs)
         line = f"- [{each.check}]({each.file}/{each.check}.md): {runs}"
-        lines.append(f"{line}. {_prose(each.story)}" if each.story else line)
+        lines.append(f"{line}. {prose(each.story)}" if each.story else line)
     return "\n".join(lines) + "\n"
 
 

@@ -26,7 +26,8 @@ from modelcheck.core.proof import (
 )
 from modelcheck.core.trace import Trace
 from modelcheck.diagnostics import listing
-from modelcheck.report.lanes import step_name, table
+from modelcheck.report.cells import step_name
+from modelcheck.report.lanes import table
 from modelcheck.report.text import WIDTH, plural, visible, wrap
 from modelcheck.report.violation import violation
 

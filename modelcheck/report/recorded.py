@@ -19,7 +19,7 @@ from typing import Any
 from attrs import frozen
 
 from modelcheck.core.outcome import Found, Outcome
-from modelcheck.report.lanes import step_name
+from modelcheck.report.cells import step_name
 from modelcheck.report.records import run_of
 from modelcheck.report.words import expectation
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from attrs import asdict
+
 from modelcheck.core.agreement import Agreement, Disagreement
 from modelcheck.core.antecedent import lines_of
 from modelcheck.core.expectations import matters
@@ -20,6 +22,7 @@ from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.report import timeline
 from modelcheck.report.cells import member_name
 from modelcheck.report.itf import encode, encode_state
+from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.violation import timeline_of
 from modelcheck.report.words import expectation, mismatch
 from modelcheck.source import Span
@@ -197,7 +200,14 @@ def _found(model: Model, found: Found) -> dict[str, Any]:
         "loop": None if trace is None else trace.loop,
         **_operations(model, found),
         "treatment": [_treatment(each) for each in found.treatment],
+        "picture": None
+        if trace is None
+        else asdict(picture_of_finding(model, found), value_serializer=_listed),
     }
+
+
+def _listed(_: object, __: object, value: Any) -> Any:
+    return list(value) if isinstance(value, tuple) else value
 
 
 def _vacuous(model: Model, found: Found) -> list[dict[str, Any]]:

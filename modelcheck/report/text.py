@@ -163,6 +163,17 @@ def _cut(text: str, at: list[int]) -> list[str]:
     return [text[i:j] for i, j in zip([0, *at], [*at, len(text)], strict=True)]
 
 
+def clipped(text: str, most: int) -> str:
+    """The text; of a longer one both ends."""
+    tail = most // 4
+    return text if len(text) <= most else f"{text[: most - tail - 1]}…{text[-tail:]}"
+
+
+def prose(doc: str | None) -> str:
+    """A doc comment as a paragraph; its own line ends mean nothing."""
+    return " ".join(visible((doc or "").replace("\n", " ")).split())
+
+
 def plural(count: int, noun: str) -> str:
     """`1 step`, `1,080 states`"""
     return f"{count:,} {noun}" if count == 1 else f"{count:,} {noun}s"

@@ -39,9 +39,10 @@ from modelcheck.core.timeline import Timeline, timeline
 from modelcheck.core.trace import Trace
 from modelcheck.core.values import Value
 from modelcheck.report.blame import Blame, blame, quoted
+from modelcheck.report.cells import step_name
 from modelcheck.report.disabled import only_faults, why_disabled
 from modelcheck.report.fair_loop import fair_loop
-from modelcheck.report.lanes import margin_width, step_name, table
+from modelcheck.report.lanes import table
 from modelcheck.report.obligation import broken_promise, manner
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.text import WIDTH, plural
@@ -85,10 +86,18 @@ def report(
     parts = []
     if found.trace is not None and with_trace:
         abstract = abstract_of(model, found.name)
-        shown = table(model, found.trace, abstract=abstract, full=full, width=width, only=only)
-        margin = " " * margin_width(found.trace)
-        fair = [margin + each for each in fair_loop(found, max(width - len(margin), 20))]
-        parts.append("\n".join([shown, *fair]))
+        fair = fair_loop(found)
+        parts.append(
+            table(
+                model,
+                found.trace,
+                abstract=abstract,
+                full=full,
+                width=width,
+                only=only,
+                fairness=fair,
+            )
+        )
     line = timeline_of(model, found)
     if line is not None:
         parts.append(time_line(line, width))
@@ -130,7 +139,7 @@ def violation(
     headline: str | None = None,
 ) -> str:
     """The excerpt of a violation, without its trace; `headline` replaces the usual one."""
-    told = _told(model, found)
+    told = explained(model, found)
     footers = [("note", note) for note in told.notes]
     if found.reason:
         footers.append(("note", found.reason))
@@ -162,7 +171,8 @@ def abstract_of(model: Model, name: str) -> Model | None:
     return None
 
 
-def _told(model: Model, found: Found) -> Told:
+def explained(model: Model, found: Found) -> Told:
+    """The headline, marks and notes of a violation."""
     if found.kind == "deadlock":
         return _deadlock(model, found)
     if found.failure is not None:
@@ -195,7 +205,7 @@ def _property(model: Model, prop: Property, found: Found) -> Told:
                 return _plain(headline, whole)
             frame = Frame(
                 trace.states[-2],
-                _event_names(prop, trace),
+                event_names(prop, trace),
                 trace.states[-1],
                 trace.steps[-1].result,
             )
@@ -238,7 +248,8 @@ def _span_of(parts: tuple[Term, ...], otherwise: Span | None) -> Span | None:
     return spans[0].to(spans[-1]) if spans else otherwise
 
 
-def _event_names(prop: StepProperty, trace: Trace) -> dict[str, Value]:
+def event_names(prop: StepProperty, trace: Trace) -> dict[str, Value]:
+    """What the property calls the arguments of the last step."""
     step = trace.steps[-1]
     for event in prop.events or ():
         if event.action == step.action.name:

@@ -28,9 +28,9 @@ from modelcheck.core.model import Action
 from modelcheck.core.values import State
 from modelcheck.diagnostics import Diagnostic, listing, near
 from modelcheck.report.blame import blame, quoted
+from modelcheck.report.cells import call
 from modelcheck.report.disabled import obstacle
 from modelcheck.report.itf import encode
-from modelcheck.report.lanes import call
 from modelcheck.report.records import place
 from modelcheck.report.snippet import Mark, excerpt, one_line
 from modelcheck.report.text import plural

@@ -97,6 +97,18 @@ def surprises(outcome: Outcome) -> list[Found]:
     return [found for found in beside(outcome) if found.kind in ERROR_KINDS]
 
 
+def most_telling(outcome: Outcome) -> list[Found]:
+    """The first violation, or else the first example of something reachable.
+
+    What the check did not expect comes before what it did, and that before what does not count.
+    """
+    found = [*surprises(outcome), *judged(outcome), *beside(outcome)]
+    violated = [each for each in found if each.verdict in VIOLATED]
+    with_trace = [each for each in violated if each.trace is not None]
+    examples = [f for f in outcome.found if f.kind == "reachable" and f.trace is not None]
+    return (with_trace or violated or examples)[:1]
+
+
 def _is_expected(found: Found, outcome: Outcome) -> bool:
     """Whether a violation is one that the check asks for, in the number of steps it asks for."""
     unmet = [expected for expected, _ in outcome.unmet]

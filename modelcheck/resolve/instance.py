@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
-from attrs import define, field, frozen
+from collections.abc import Sequence
 
-from modelcheck.core.model import Check, Property
-from modelcheck.core.types import Nothing
+from attrs import define, evolve, field, frozen
+
+from modelcheck.core.model import Check, Model, Property
+from modelcheck.core.terms import Let, Number, Term
+from modelcheck.core.types import Nothing, Sort
+from modelcheck.core.values import show
 from modelcheck.diagnostics import Collector, Refused
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms
@@ -15,7 +19,7 @@ from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.names import Module
 from modelcheck.resolve.protocol import Budgets, Protocol
 from modelcheck.resolve.refinement import refine
-from modelcheck.resolve.scope import Scope
+from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
 
 
@@ -24,10 +28,12 @@ class Overrides:
     """What the command line sets instead of the file.
 
     faults  budgets that replace the file's; empty for `none`, None where nothing was said
+    shown   terms for traces to show, each with its text
     """
 
     settings: tuple[tree.Setting, ...] = ()
     faults: tuple[tree.Budget, ...] | None = None
+    shown: tuple[tuple[str, tree.Term], ...] = ()
 
 
 def instantiate(file: ResolvedFile, name: str, overrides: Overrides | None = None) -> Check:
@@ -44,7 +50,7 @@ def instantiate(file: ResolvedFile, name: str, overrides: Overrides | None = Non
             settings[each.name.name] = each
     closing = Closing(file.module, declared, settings, collector)
     try:
-        made = _Instance(file, declared, overrides.faults, closing).check()
+        made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
     except Refused as refused:
         raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
@@ -72,7 +78,7 @@ class _Instance:
     def module(self) -> Module:
         return self.file.module
 
-    def check(self) -> Check:
+    def check(self, terms: Sequence[tuple[str, tree.Term]]) -> Check:
         """The check with its model."""
         self.closing.everything()
         self.collector.refuse_if_any()
@@ -86,13 +92,31 @@ class _Instance:
         settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
         if shown:
             settings.append(("faults", shown))
+        model = protocol.model(tuple(settings))
         return Check(
             self.declared.name.name,
-            protocol.model(tuple(settings)),
+            evolve(model, shown=tuple((text, self.shown(term, model)) for text, term in terms)),
             self.file.table.expectations(self.declared),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
+
+    def shown(self, term: tree.Term, model: Model) -> Term:
+        """A term over one state, in which members of sorts have the names that traces give them."""
+        used = {each.name for each in tree.nodes(term) if isinstance(each, tree.Name)}
+        members = {
+            name: Number(number, type=sort)
+            for sort in (owner.key for owner in model.owners if isinstance(owner.key, Sort))
+            for number in range(sort.size or 0)
+            if (name := show(sort, number)) in used
+        }
+        scope = Scope(self.module, Site("a term that is shown", ghosts=True))
+        for name, member in members.items():
+            scope = scope.bind(name, Bound(member.type, term.span))
+        made = self.terms.term(term, scope)
+        for name, member in members.items():
+            made = Let(name, member, made, type=made.type)
+        return made
 
     def refine(self, concrete: Protocol, declared: tree.Refines) -> Property | None:
         return refine(concrete, declared, self.closing.constant_value)

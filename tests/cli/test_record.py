@@ -84,7 +84,7 @@ def recorded(store: Path) -> Path:
 
 def test_each_failing_check_has_a_trace_a_page_and_a_line_in_the_index(recorded: Path) -> None:
     found = sorted(path.relative_to(recorded).as_posix() for path in recorded.rglob("*.*"))
-    pages = ["store/lazy.json", "store/lazy.md", "store/untested.json", "store/untested.md"]
+    pages = [f"store/{c}.{kind}" for c in ("lazy", "untested") for kind in ("json", "md", "svg")]
     assert found == ["README.md", *pages]
     page = (recorded / "store/untested.md").read_text("utf-8")
     assert page.startswith(
@@ -152,7 +152,7 @@ def test_what_fails_no_more_is_removed_when_the_file_is_recorded_again(
 ) -> None:
     change(store, "GOAL = 2\n  expect Full livelocks", "expect holds")
     assert call("record", "store").output == "store: 1 counterexample\n"
-    assert not (recorded / "store/lazy.json").exists()
+    assert not list(recorded.glob("store/lazy.*"))
     assert "lazy" not in (recorded / "README.md").read_text("utf-8")
 
 

@@ -62,18 +62,21 @@ def test_c11_the_changes_in_order_rebuild_every_state() -> None:
     trace = result["Short"].trace
     assert trace is not None and len(trace.steps) > 5
     store, wire = lanes(result.check.model)
-    named, bag = _named(store.whole(trace.states[0])), _entries(wire.whole(trace.states[0]))
+    named, bag = (
+        _named(store.cell(None, trace.states[0])),
+        _entries(wire.cell(None, trace.states[0])),
+    )
     assert set(named) == {"values", "last", "log", "step", "odd"}
     for before, after in zip(trace.states, trace.states[1:], strict=False):
-        for name, value in _named(store.change(before, after, fault=False)).items():
-            named[name] = _put(named[name], value) if name == "values" else value
-        for line in wire.change(before, after, fault=False):
+        for change in re.split(r", (?=[a-z])", store.line(before, after)):
+            _apply(change, named)
+        for line in wire.cell(before, after, fault=False):
             if line.startswith("+ "):
                 bag.append(line[2:])
             else:
                 bag.remove(line[2:])
-        assert named == _named(store.whole(after))
-        assert sorted(bag) == sorted(_entries(wire.whole(after)))
+        assert named == _named(store.cell(None, after))
+        assert sorted(bag) == sorted(_entries(wire.cell(None, after)))
 
 
 def _entries(cell: tuple[str, ...]) -> list[str]:
@@ -86,10 +89,16 @@ def _named(cell: tuple[str, ...]) -> dict[str, str]:
     return dict(re.findall(r"(\w+)=((?:[^,\[({]|[\[({][^=]*[\])}])*)(?:, |$)", ", ".join(cell)))
 
 
-def _put(old: str, change: str) -> str:
-    """A map in which the keys of a change have its values."""
-    keys = dict(re.findall(r"(\w+): (\w+)", old)) | dict(re.findall(r"(\w+): (\w+)", change))
-    return "{" + ", ".join(f"{key}: {value}" for key, value in keys.items()) + "}"
+def _apply(change: str, named: dict[str, str]) -> None:
+    """`values[A]=1`, `log + Entry(A, 0)`, `step=1`, or nothing."""
+    if entry := re.fullmatch(r"(\w+)\[(\w+)\]=(.*)", change):
+        name, key, value = entry.groups()
+        named[name] = re.sub(rf"{key}: \w+", f"{key}: {value}", named[name])
+    elif " + " in change:
+        name, element = change.split(" + ")
+        named[name] = f"{named[name][:-1]}, {element}]".replace("[, ", "[")
+    else:
+        named |= _named((change,))
 
 
 def wide(steps: int, variables: int) -> str:

@@ -87,7 +87,7 @@ def test_a_suggested_lemma_stands_below_as_the_file_would_have_it() -> None:
 
 def test_a_run_is_a_violation_like_any_other() -> None:
     shown = report(run_to_violation(), AGAIN)
-    assert " 0  init       0        0      0" in shown
+    assert " 0  init       0" in shown
     assert "violated[invariant]: FenceWasGranted, after step 1" in shown
     assert "assumed" not in shown
 

@@ -17,26 +17,29 @@ from modelcheck.report.lanes import table
 def test_the_fenced_leader_prints_as_the_language_page_says() -> None:
     shown = table(MODEL, TRACE)
     assert shown == (
-        "     step                     service   store   n1             n2    network\n"
-        "                              granted,  fence,  role           role\n"
-        "                              holder    value\n"
-        "  0  init                     0, none   0, 0    Idle           Idle\n"
-        "  1  acquire(n1)              1, n1             Elected(1)\n"
-        "  2  take_over(n1)                      1, 0    Leading(1, 0)\n"
-        "  3  send(n1)                                   Waiting(1, 0)        + Write(n1, 1, 1)\n"
-        "  4! crash(n1)                                  down\n"
-        "  5  restart(n1)                                Idle\n"
-        "  6  resume(n1)                                 Elected(1)\n"
-        "  7  take_over(n1)                              Leading(1, 0)\n"
-        "  8  accept(Write(n1, 1, 1))            1, 1                         - Write(n1, 1, 1)\n"
-        "  9  send(n1)                                   Waiting(1, 0)        + Write(n1, 1, 1)\n"
-        " 10  accept(Write(n1, 1, 1))                    Leading(1, 1)        - Write(n1, 1, 1)"
+        "     step                      service    store    n1              network\n"
+        "                               granted,   fence,   role\n"
+        "                               holder     value\n"
+        "  0  init                      0, none    0, 0     Idle\n"
+        "  1  acquire(n1)               1, n1               Elected(1)\n"
+        "  2  take_over(n1)                        1, 0     Leading(1, 0)\n"
+        "  3  send(n1)                                      Waiting(1, 0)   + Write(n1, 1, 1)\n"
+        "  4! crash(n1)                                     down\n"
+        "  5  restart(n1)                                   Idle\n"
+        "  6  resume(n1)                                    Elected(1)\n"
+        "  7  take_over(n1)                                 Leading(1, 0)\n"
+        "  8  accept(Write(n1, 1, 1))            < 1, 1 ==o                 - Write(n1, 1, 1)\n"
+        "  9  send(n1)                                      Waiting(1, 0)   + Write(n1, 1, 1)\n"
+        " 10  accept(Write(n1, 1, 1))                       Leading(1, 1)   - Write(n1, 1, 1)\n"
+        "     late: Write(n1, 1, 1) of step 3 arrives in step 8; a fault struck n1 in step 4\n"
+        "     unchanged: n2 (role=Idle)\n"
+        "     fields: Leading(token, seen), Waiting(token, seen), Write(by, token, value)"
     )
 
 
 def test_full_prints_whole_states() -> None:
     rows = table(MODEL, evolve(TRACE, states=STATES[:3], steps=TRACE.steps[:2]), full=True)
-    assert rows.splitlines()[-1] == " 2  take_over(n1)  1, n1     1, 0    Leading(1, 0)  Idle"
+    assert rows.splitlines()[5] == " 2  take_over(n1)  1, n1     1, 0    Leading(1, 0)  Idle"
 
 
 def test_a_narrow_terminal_wraps_cells_and_loses_nothing() -> None:
@@ -44,21 +47,27 @@ def test_a_narrow_terminal_wraps_cells_and_loses_nothing() -> None:
         shown = table(MODEL, TRACE, width=width)
         assert all(len(line) <= width for line in shown.splitlines())
         words = shown.replace("\n", " ").split()
-        assert "Leading(1," in words and "Write(n1," in words
+        assert "Leading(1," in shown and "Write(n1," in words
         for number in range(11):
             assert str(number) in words or f"{number}!" in words
 
 
+def test_what_is_too_wide_for_a_table_is_a_list_with_names() -> None:
+    lines = table(MODEL, TRACE, width=60).splitlines()
+    at = lines.index("  8  accept(Write(n1, 1, 1))  n1 ==> store")
+    assert lines[at + 1] == "       store: value=1;  network: - Write(n1, 1, 1)"
+
+
 def test_a_step_that_is_not_taken_is_marked() -> None:
     shown = table(MODEL, Trace(STATES[:2], TRACE.steps[:2]))
-    assert shown.splitlines()[-1].startswith(" 2  take_over(n1) (not taken)")
+    assert shown.splitlines()[-2].startswith(" 2  take_over(n1) (not taken)")
 
 
 def test_a_lasso_says_where_it_returns() -> None:
     returning = Trace((*STATES[:3], STATES[1]), (*TRACE.steps[:2], step("step_down", 0)), loop=1)
-    assert table(MODEL, returning).splitlines()[-1] == "    loop back to step 1"
+    assert table(MODEL, returning).splitlines()[7] == "    loop back to step 1"
     resting = Trace(STATES[:2], TRACE.steps[:1], loop=1)
-    assert table(MODEL, resting).splitlines()[-1] == "    from here on the goal is never reached"
+    assert table(MODEL, resting).splitlines()[5] == "    from here on the goal is never reached"
 
 
 def test_a_long_trace_is_elided_and_goes_on_with_a_whole_state() -> None:
@@ -66,10 +75,10 @@ def test_a_long_trace_is_elided_and_goes_on_with_a_whole_state() -> None:
     states = tuple(there if i % 2 == 0 else back for i in range(1001))
     steps = tuple(step("acquire" if i % 2 == 0 else "suspect", 0) for i in range(1000))
     lines = table(MODEL, Trace(states, steps)).splitlines()
-    assert len(lines) == 4 + 99 + 1 + 100
+    assert len(lines) == 4 + 99 + 1 + 100 + 1
     assert lines[103] == "       ... 801 steps left out; --format json has all of them"
     assert lines[104].startswith("  901  acquire(n1)  1, n1     0, 0    Elected(1)  Idle")
-    assert lines[-1].startswith(" 1000! suspect(n1)")
+    assert lines[-2].startswith(" 1000! suspect(n1)")
 
 
 def test_a_value_without_its_name_has_it_at_the_top_of_its_column() -> None:
@@ -84,11 +93,12 @@ def test_a_value_without_its_name_has_it_at_the_top_of_its_column() -> None:
     )
     before, after = (1, 2, (True, True), (3, 3), (4, 4)), (1, 3, (False, True), (0, 3), (5, 4))
     assert table(model, _trace(before, after)).splitlines() == [
-        "    step  row      n1            n2",
-        "          value,   held,         held,",
-        "          version  seen          seen",
-        " 0  init  1, 2     3, 4          3, 4",
+        "    step  row      n1",
+        "          value,   held,",
+        "          version  seen",
+        " 0  init  1, 2     3, 4",
         " 1  go    1, 3     down, seen=5",
+        "    unchanged: n2 (held=3, seen=4)",
     ]
 
 
@@ -130,12 +140,12 @@ def test_a_lane_with_many_variables_names_what_has_changed() -> None:
         width=88,
     )
     assert shown.splitlines() == [
-        "    step  n1                                 n2",
-        " 0  init  term=0, log=[],                    term=0, log=[],",
-        "            votes={n1: false, n2: false}       votes={n1: false, n2: false}",
-        " 1  go    term=1, log=[4], votes={n2: true}",
+        "    step  n1",
+        " 0  init  term=0, log=[], votes={n1: false, n2: false}",
+        " 1  go    term=1, log + 4, votes[n2]=true",
         " 2  go    down, log=[]",
         " 3  go    up",
+        "    unchanged: n2 (term=0, log=[], votes={n1: false, n2: false})",
     ]
 
 
@@ -154,11 +164,11 @@ def test_bags_count_and_faults_lose() -> None:
     )
     shown = table(model, _trace((0, (1, 1, 2)), (0, (1, 2, 3)), fault=True))
     assert shown.splitlines() == [
-        "    step  centre  net",
-        "          seen",
-        " 0  init  0       {1, 1, 2}",
-        " 1! go            x 1",
-        "                  + 3",
+        "    step  net",
+        " 0  init  {1, 1, 2}",
+        " 1! go    x 1",
+        "          + 3",
+        "    unchanged: centre (seen=0)",
     ]
 
 
@@ -171,8 +181,8 @@ def test_other_channel_variables_show_what_has_changed() -> None:
         "    step  net",
         " 0  init  acks: {n1: {}, n2: {}}",
         "          queue: []",
-        " 1  go    acks: {n1: {n2}}",
-        "          queue: [n1]",
+        " 1  go    acks[n1]={n2}",
+        "          queue + n1",
     ]
 
 

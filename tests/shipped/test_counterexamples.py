@@ -8,7 +8,8 @@ from click.testing import CliRunner
 from modelcheck.cli import program
 from modelcheck.commands.recording import INDEX, violations
 from modelcheck.commands.replaying import follow
-from modelcheck.report.page import index, page
+from modelcheck.report.lanes import table
+from modelcheck.report.page import index, pages
 from modelcheck.report.recorded import read, write
 
 from .mechanisms import ROOT, load, outcome
@@ -51,8 +52,18 @@ def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.M
         violated = violations(found)
         again = "run `modelcheck record protocols`, and read the difference"
         assert path.read_text("utf-8") == write(file, about, found, violated), again
-        shown = path.with_suffix(".md").read_text("utf-8")
-        assert shown == page(file, about, found, violated), again
+        for name, text in pages(file, about, found, violated).items():
+            assert path.with_name(name).read_text("utf-8") == text, again
+
+
+@pytest.mark.parametrize("file", sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
+def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:
+    for path in sorted((KEPT / file).glob("*.json")):
+        found = outcome(file, path.stem)
+        for trace in (each.trace for each in violations(found)):
+            lines = table(found.check.model, trace, width=80).splitlines()
+            assert max(map(len, lines)) <= 80
+            assert len(trace.steps) < 15 or len(lines) <= 4 * len(trace.steps), path.stem
 
 
 def test_the_command_replays_a_folder() -> None:

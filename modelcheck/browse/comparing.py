@@ -1,0 +1,100 @@
+"""The same steps under other rules: how far a run goes in another check of its file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from modelcheck.browse.stepping import Stepper, extended, step_of
+from modelcheck.core.dependence import walk
+from modelcheck.core.hindrance import Attempt, GuardFalse, conjuncts
+from modelcheck.core.model import Check, Model
+from modelcheck.core.semantics import Instance
+from modelcheck.core.terms import Name, Read
+from modelcheck.core.trace import Step, Trace
+from modelcheck.core.values import State
+from modelcheck.report.cells import step_name
+from modelcheck.report.disabled import obstacle
+
+
+def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace] | None:
+    """What is different in the other check, in sentences, and the run there.
+
+    None if nothing is, or if its states are of other types.
+    """
+    there, own = Stepper(other.model), len(here.variables)
+    if [(v.type, v.owner) for v in here.variables] != [
+        (v.type, v.owner) for v in there.model.variables
+    ]:
+        return None
+    start = there.semantics.initial_state(there.semantics.choices_in(trace.states[0]))
+    if start is None:
+        return None
+    run, said = Trace((start,), ()), list[str]()
+    for number, (step, after) in enumerate(zip(trace.steps, trace.states[1:], strict=False), 1):
+        state, named = run.states[-1], f"Step {number}, `{step_name(step)}`,"
+        alike = [
+            e for e in there.enabled(state) if e.arguments == step.arguments and e.after is not None
+        ]
+        if same := next((each for each in alike if each.action.name == step.action.name), None):
+            run = extended(run, same)
+            if not said and run.states[-1][:own] != after[:own]:
+                changes = ((o.head, o.line(after, run.states[-1])) for o in there.lanes)
+                shown = "; ".join(f"{head}: {text}" for head, text in changes if text)
+                said.append(f"{named} has another result: `{shown}`.")
+            continue
+        attempt = there.attempt(state, step)
+        if attempt is not None and _is_switched_off(there, attempt, state):
+            said.append(f"{named} does not exist there, and is left out.")
+            continue
+        why = (
+            "its arguments cannot be chosen" if attempt is None else obstacle(attempt.answer, state)
+        )
+        said.append(f"{named} cannot be taken: {why}.")
+        if instead := next((each for each in alike if _takes_the_same(each, step)), None):
+            said.append(f"`{step_name(step_of(instead))}` happens instead.")
+            run = extended(run, instead)
+        return said, run
+    if trace.loop is not None and not said:
+        said += _ways_out(
+            there, run.states[trace.loop :], Stepper(here), trace.states[trace.loop :]
+        )
+    elif broken := [each.name for each in there.broken(run) if said]:
+        said.append(f"The run breaks {', '.join(broken)} there.")
+    return (said, run) if said else None
+
+
+def _ways_out(
+    there: Stepper, loop: tuple[State, ...], here: Stepper, own: tuple[State, ...]
+) -> Iterator[str]:
+    """The actions that only the other check allows where the run stays."""
+    new: dict[str, None] = {}
+    for state, ours in zip(loop, own, strict=True):
+        known = {each.action.name for each in here.enabled(ours)}
+        for action in (each.action for each in there.enabled(state) if not each.action.fault):
+            if action.name not in known:
+                new[f"`{action.name}`{' (fair)' * bool(action.fairness)}"] = None
+    if new:
+        yield f"The same steps can be taken, but where the run stays, so can {', '.join(new)}."
+
+
+def _is_switched_off(there: Stepper, attempt: Attempt, state: State) -> bool:
+    """Whether what is false in the guard speaks of parameters alone."""
+    answer = attempt.answer
+    if not isinstance(answer, GuardFalse):
+        return False
+    parts = conjuncts(answer.guard.condition)
+    false = next(p for p in parts if not there.semantics.evaluate(p, state, answer.names))
+    return not any(isinstance(each, Read | Name) for each in walk(false))
+
+
+def _takes_the_same(other: Instance, step: Step) -> bool:
+    """Whether both choose their arguments from the same channel."""
+    ours, theirs = (
+        {
+            e.variable
+            for e in walk(action.binders)
+            if isinstance(e, Read) and e.variable.owner.kind == "channel"
+        }
+        for action in (step.action, other.action)
+    )
+    return bool(ours & theirs) and not other.action.fault

@@ -1,0 +1,164 @@
+"""What the page is given, as JSON: of a run, and of a matrix. The page only selects from it."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections.abc import Iterator
+
+from attrs import asdict
+
+from modelcheck import api, shipped
+from modelcheck.browse.comparing import compared
+from modelcheck.browse.page import Document
+from modelcheck.browse.stepping import Stepper
+from modelcheck.core.dependence import walk
+from modelcheck.core.matrix import Cell, Matrix
+from modelcheck.core.model import Action, Check, ExpectHolds
+from modelcheck.core.outcome import Outcome
+from modelcheck.core.terms import Effect, Function
+from modelcheck.core.trace import Trace
+from modelcheck.core.values import show
+from modelcheck.diagnostics import Refused
+from modelcheck.report import matrix as tables
+from modelcheck.report import words
+from modelcheck.report.picture.build import picture_of
+from modelcheck.report.picture.data import Picture
+from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.picture.svg import page_svgs, svg
+from modelcheck.report.text import plural, prose, visible_lines
+from modelcheck.source import Source, Span
+
+_OFFERED = 3000
+"""Possible steps on one page; each state gets its share, and the last one as many again."""
+
+_COMPARED_ROWS = 400
+"""Of all pictures of other checks together; beyond that there are only the words."""
+
+
+def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -> Document:
+    """A run and its picture. Cost: all steps from each of its states, by the referee."""
+    model, source = check.model, api.sources(file)[file.path]
+    offers: dict[str, int] = {}
+    steps = list(_steps(Stepper(model), trace, picture, offers))
+    finding = picture.finding
+    return {
+        "kind": "run",
+        "title": finding.title if finding else f"{check.name} after {plural(picture.last, 'step')}",
+        "file": shipped.called(file.path),
+        "check": check.name,
+        "settings": words.settings(model.settings),
+        "about": prose(check.doc if finding else None) or prose(file.about),
+        "finding": finding and asdict(finding),
+        "loop": picture.loop,
+        "svgs": page_svgs(picture),
+        "steps": steps,
+        "offers": [json.loads(each) for each in offers],
+        "remarks": picture.remarks(),
+        "source": visible_lines(source.text.replace("\r\n", "\n")),
+        "rules": {action.name: _rule(action, source) for action in model.actions},
+        "others": list(_others(file, check, trace)) if len(steps) > picture.last else [],
+    }
+
+
+def _steps(
+    stepper: Stepper, trace: Trace, picture: Picture, offers: dict[str, int]
+) -> Iterator[Document]:
+    """Values are told where they change; what is offered, by its number in `offers`."""
+    known: dict[tuple[str, str], str] = {}
+    for row in picture.rows:
+        number = row.number
+        said: Document = {"number": number, "text": row.text, "fault": row.fault, "values": []}
+        if number:
+            step = trace.steps[number - 1]
+            said |= {
+                "rule": step.action.name,
+                "guards": stepper.guards(trace.states[number - 1], step),
+            }
+        if row.taken:
+            state = trace.states[number]
+            values = {
+                (lane.head, slot.variable.name): show(slot.variable.type, slot.value(state))
+                for lane in stepper.lanes
+                for slot in lane.slots
+            }
+            said["values"] = [[*at, v] for at, v in values.items() if known.get(at) != v]
+            most = _OFFERED if number == picture.last else _OFFERED // len(picture.rows)
+            possible, stopped, said["more"] = stepper.possible(state, most)
+            for key, entries in ("possible", possible), ("stopped", stopped):
+                said[key] = [offers.setdefault(json.dumps(each), len(offers)) for each in entries]
+            known = values
+        yield said
+
+
+def _rule(action: Action, source: Source) -> list[tuple[int, int]]:
+    """The first and last line of the action, then of each `let` and effect that it uses."""
+    used = (each for each in walk(action) if isinstance(each, Action | Function | Effect))
+    spans = (each.span for each in used if each.span and each.span.source is source)
+    return list(dict.fromkeys(map(_declaration, spans)))
+
+
+def _declaration(name: Span) -> tuple[int, int]:
+    source, first, last = name.source, name.line, name.line
+    while first > 1 and source.line(first - 1).startswith("##"):
+        first -= 1
+    for number in range(last + 1, source.line_count + 1):
+        if source.line(number)[:1] not in ("", " ", ")"):
+            break
+        last = number if source.line(number).strip() else last
+    return first, last
+
+
+def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
+    """The run in the file's other checks; first those that are expected to hold."""
+    ours, rows = dict(check.model.settings), 0
+    for info in sorted(file.checks, key=lambda each: each.expectations != (ExpectHolds(),)):
+        with contextlib.suppress(Refused):
+            other = file[info.name]
+            if (result := compared(check.model, trace, other)) is None:
+                continue
+            theirs, (said, run) = dict(other.model.settings), result
+            differing = [
+                words.settings([each]) for each in theirs.items() if each not in ours.items()
+            ]
+            differing += [f"{name} at the default" for name in ours if name not in theirs]
+            yield {
+                "check": info.name,
+                "settings": ", ".join(differing),
+                "expects": ", ".join(map(words.expectation, info.expectations)),
+                "says": " ".join(said),
+                "svgs": page_svgs(picture_of(other.model, run)) if rows < _COMPARED_ROWS else [],
+            }
+            rows += len(run.states)
+
+
+def matrix_document(file: api.File, matrix: Matrix) -> Document:
+    """The verdicts, with the run behind each violated cell and what repairs it."""
+    called = shipped.called(file.path)
+    return {
+        "kind": "matrix",
+        "title": tables.closing(called, matrix),
+        "file": called,
+        "about": prose(file.about),
+        "settings": words.settings(matrix.common),
+        "axes": [asdict(axis) for axis in matrix.axes],
+        "cells": [_cell(matrix, cell, outcome) for cell, outcome in matrix.cells],
+    }
+
+
+def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
+    said: Document = {"place": cell.place, "verdict": tables.told(cell, outcome)}
+    found, here = tables.nearest(outcome), tables.at(matrix, cell)
+    if found is None:
+        return said
+    holding = (tables.at(matrix, other) for other, o in matrix.cells if o.verdict == "holds")
+    changes = ([each for each in place if each not in here] for place in holding)
+    picture = found.trace and picture_of_finding(cell.check.model, found)
+    return said | {
+        "check": cell.check.name,
+        "property": found.name,
+        "settings": words.settings(here),
+        "about": prose(cell.check.doc if cell.named else None),
+        "repairs": [words.settings(each) for each in changes if len(each) == 1],
+        "svgs": [svg(picture, words.settings(here), None)] if picture else [],
+    }

@@ -1,0 +1,82 @@
+"""A server on the loopback that answers only to its own token and host name.
+
+Threads take the requests; the thread that calls `serve` works out every answer, one at a time. So a
+search runs where Ctrl-C reaches it, and nothing that it uses needs a lock.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import secrets
+from collections.abc import Callable
+from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from queue import Empty, SimpleQueue
+from threading import Thread
+from typing import TypeAlias
+
+Answer: TypeAlias = Callable[[str, str], str | None]
+"""From route and query to a text; None if there is no such page."""
+
+_BETWEEN_LOOKS_SECONDS = 0.1
+
+
+class Server(ThreadingHTTPServer):
+    """Listens on a port of 127.0.0.1; with 0 on any that is free. Raises OSError."""
+
+    def __init__(self, port: int = 0) -> None:
+        super().__init__(("127.0.0.1", port), _Handler)
+        self.host, self.token = f"127.0.0.1:{self.server_port}", secrets.token_urlsafe(24)
+        self.address = f"http://{self.host}/{self.token}/"
+        self.asked: SimpleQueue[tuple[str, str, SimpleQueue[str | None]]] = SimpleQueue()
+
+    def serve(self, answer: Answer, is_over: Callable[[], bool]) -> None:
+        """Answer until it is over, then stop listening."""
+        Thread(target=self.serve_forever, args=(_BETWEEN_LOOKS_SECONDS,), daemon=True).start()
+        try:
+            while not is_over():
+                with contextlib.suppress(Empty):
+                    route, query, reply = self.asked.get(timeout=_BETWEEN_LOOKS_SECONDS)
+                    reply.put(answer(route, query))
+        finally:
+            self.shutdown()
+            self.server_close()
+
+
+class _Handler(BaseHTTPRequestHandler):
+    server: Server
+    timeout = 60
+
+    def handle(self) -> None:
+        with contextlib.suppress(ConnectionError):  # the tab was closed
+            super().handle()
+
+    def do_GET(self) -> None:
+        path, _, query = self.path.partition("?")
+        token, _, route = path.removeprefix("/").partition("/")
+        if not self._is_ours(token):
+            self.send_error(HTTPStatus.FORBIDDEN, "Use the address that modelcheck browse printed")
+            return
+        reply: SimpleQueue[str | None] = SimpleQueue()
+        self.server.asked.put((route, query, reply))
+        if (text := reply.get()) is None:
+            self.send_error(HTTPStatus.NOT_FOUND)
+            return
+        self.send_response(HTTPStatus.OK)
+        self.send_header("Content-Type", "text/html; charset=utf-8")
+        self.send_header("Cache-Control", "no-store")
+        self.send_header("X-Frame-Options", "DENY")
+        self.end_headers()
+        self.wfile.write(text.encode(errors="replace"))
+
+    def _is_ours(self, token: str) -> bool:
+        server, said = self.server, self.headers
+        return (
+            secrets.compare_digest(token.encode(), server.token.encode())
+            and said["Host"] == server.host
+            and said["Origin"] in (None, f"http://{server.host}")
+            and said["Sec-Fetch-Site"] in (None, "none", "same-origin")
+        )
+
+    def log_message(self, format: str, *args: object) -> None:
+        """Requests are not logged: they hold the token."""

@@ -1,0 +1,189 @@
+"""The live pages. The address says everything, so each is a link to its position:
+
+.                 the files, and their checks
+matrix?file=      its matrix
+run?file=&check=  a search, and its counterexample; further keys:
+    set, faults   as -D and --faults
+    show          a term to be shown, may be repeated
+    property      whose trace is wanted
+    then          instead of a search: steps taken by hand, with `|` between them
+    start         which initial values these begin with
+stamp?file=       changes when the file, or one that it imports, is saved
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable, Mapping, Sequence
+from itertools import islice, product
+from pathlib import Path
+from urllib.parse import parse_qs
+
+from attrs import evolve
+
+from modelcheck import api, shipped
+from modelcheck.browse.documents import matrix_document, run_document
+from modelcheck.browse.page import Document, page
+from modelcheck.browse.stepping import Stepper
+from modelcheck.core.matrix import Matrix
+from modelcheck.core.model import Check
+from modelcheck.core.outcome import Outcome
+from modelcheck.core.semantics import Semantics
+from modelcheck.core.values import State, show
+from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.report import snippet, summary, words
+from modelcheck.report.picture.build import picture_of
+from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.text import prose
+
+_KEPT = 256  # outcomes
+_MOST_VALUES = 200  # offered for one initial choice
+_MOST_STARTS = 100_000  # combinations that are tried for an initial state
+
+
+class Site:
+    """Answers for the given files and no others; `search` runs a check."""
+
+    def __init__(self, paths: Sequence[Path], search: Callable[[Check], Outcome]) -> None:
+        self._paths = {shipped.called(path.as_posix()): path for path in paths}
+        self._search = search
+        self._files: dict[str, tuple[str, api.File]] = {}
+        self._outcomes: dict[tuple[object, ...], Outcome] = {}
+
+    def answer(self, route: str, query: str) -> str | None:
+        """The page, or the stamp; None if there is no such address."""
+        every = parse_qs(query, keep_blank_values=True)
+        asked = {key: values[-1] for key, values in every.items()}
+        name = asked.get("file", "")
+        if route == "":
+            return page(
+                {"kind": "index", "title": "modelcheck", "files": self._index(), "live": {}}
+            )
+        if route not in ("run", "matrix", "stamp") or name not in self._paths:
+            return None
+        if route == "stamp":
+            return self._stamp(name)
+        live: Document = {"stamp": self._stamp(name)}
+        try:
+            file = self._file(name)
+            live |= {"stamp": self._files[name][0], "checks": list(file)}
+            if route == "matrix":
+                document = self._matrix(name, file)
+            else:
+                document = self._run(
+                    file, asked, [t for t in every.get("show", ()) if t.strip()], live
+                )
+        except Refused as refused:
+            text = "\n\n".join(map(snippet.diagnostic, refused.diagnostics))
+            document = {"kind": "refusal", "title": name, "file": name, "text": text}
+        return page({**document, "live": live})
+
+    def _stamp(self, name: str) -> str:
+        known = api.sources(self._files[name][1]) if name in self._files else ()
+        times = []
+        for path in dict.fromkeys([self._paths[name], *map(Path, known)]):
+            with contextlib.suppress(OSError):
+                times.append(str(path.stat().st_mtime_ns))
+        return " ".join(times)
+
+    def _file(self, name: str) -> api.File:
+        """As it is on disk; read again if it was saved meanwhile, or has new imports."""
+        while (stamp := self._stamp(name)) != self._files.get(name, [None])[0]:
+            self._files[name] = stamp, api.load_file(self._paths[name])
+        return self._files[name][1]
+
+    def _outcome(self, name: str, check: Check) -> Outcome:
+        key = name, self._files[name][0], check.name, check.model.settings, check.expectations
+        if key not in self._outcomes:
+            if len(self._outcomes) == _KEPT:
+                del self._outcomes[next(iter(self._outcomes))]
+            self._outcomes[key] = self._search(check)
+        return self._outcomes[key]
+
+    def _index(self) -> list[Document]:
+        entries: list[Document] = []
+        for name in self._paths:
+            try:
+                file = self._file(name)
+                checks = [
+                    (c.name, ", ".join(map(words.expectation, c.expectations))) for c in file.checks
+                ]
+                entries.append(
+                    {
+                        "file": name,
+                        "about": prose(file.about),
+                        "checks": checks,
+                        "matrix": bool(file.axes()),
+                    }
+                )
+            except Refused as refused:
+                entries.append({"file": name, "about": prose(f"error: {refused}"), "checks": []})
+        return entries
+
+    def _matrix(self, name: str, file: api.File) -> Document:
+        axes = file.matrix_axes()
+        cells = (file.cell(file.checks[0].name, at) for at in product(*(a.values for a in axes)))
+        searched = tuple((cell, self._outcome(name, cell.check)) for cell in cells)
+        return matrix_document(file, Matrix(axes, searched))
+
+    def _run(
+        self, file: api.File, asked: Mapping[str, str], shown: Sequence[str], live: Document
+    ) -> Document:
+        """What only a live page has is added to `live`."""
+        left, _, right = asked.get("set", "").partition("=")
+        settings = [(left.strip(), right.strip())] if left.strip() else []
+        name = asked.get("check") or next(iter(file), "")
+        check = file.instance(name, settings, asked.get("faults") or None, shown)
+        found = None
+        if "then" not in asked:
+            outcome = self._outcome(asked["file"], check)
+            traced = [each for each in outcome.found if each.trace is not None]
+            wanted = [each for each in traced if each.name == asked.get("property")]
+            first = words.most_telling(outcome) if outcome.verdict == "violated" else []
+            found = next((each for each in (*wanted, *first) if each.trace), None)
+            live["verdict"] = summary.line(outcome, summary.Columns.of([]), None)
+            live["traces"] = [(each.name, words.finding(each)) for each in traced]
+            # The trace belongs to the model that was searched.
+            check = evolve(check, model=evolve(outcome.check.model, shown=check.model.shown))
+        stepper = Stepper(check.model)
+        if found is not None and found.trace is not None:
+            trace = found.trace
+        else:
+            steps = [each for each in asked.get("then", "").split("|") if each]
+            trace = stepper.follow(_start(stepper.semantics, asked.get("start", ""), live), steps)
+            found = next(stepper.broken(trace), None)
+            if len(trace.steps) < len(steps):
+                live["warning"] = (
+                    f"Step {len(trace.steps) + 1}, `{steps[len(trace.steps)]}`, cannot be taken."
+                )
+        live["start"] = _initial_choices(stepper, trace.states[0])
+        picture = (
+            picture_of_finding(check.model, found) if found else picture_of(check.model, trace)
+        )
+        return run_document(file, check, trace, picture)
+
+
+def _start(semantics: Semantics, written: str, live: Document) -> State:
+    """The initial state with these choices, or else the first. Raises Refused."""
+    with contextlib.suppress(ValueError):
+        if (state := semantics.initial_state(list(map(int, written.split("."))))) is not None:
+            return state
+        live["warning"] = "No initial state has the values asked for; this is the first one."
+    for each in islice(semantics.combinations(), _MOST_STARTS):
+        if semantics.initial_state(semantics.choices_in(each)) is not None:
+            return each
+    raise Refused([Diagnostic("no-initial-state", "no initial state was found to begin with")])
+
+
+def _initial_choices(stepper: Stepper, state: State) -> list[Document]:
+    """For each value that is chosen at first: its name, what it can be, and which it is."""
+    heads = {(s.variable, s.member): lane.head for lane in stepper.lanes for s in lane.slots}
+    pairs = zip(stepper.semantics.choices(), stepper.semantics.choices_in(state), strict=True)
+    return [
+        {
+            "name": f"{heads[variable, member]}.{variable.name}",
+            "values": [show(variable.type, each) for each in values[: max(_MOST_VALUES, at + 1)]],
+            "chosen": at,
+        }
+        for (variable, member, values), at in pairs
+    ]

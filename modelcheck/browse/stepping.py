@@ -1,0 +1,138 @@
+"""Taking steps by hand, with the referee: which are possible, and what stops the others."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from typing import Any
+
+from modelcheck.browse.page import shortened
+from modelcheck.core.choices import acceptance
+from modelcheck.core.frame import Failed, Frame
+from modelcheck.core.hindrance import Attempt, attempts, conjuncts, furthest
+from modelcheck.core.model import Action, Invariant, Model, StepProperty
+from modelcheck.core.outcome import KINDS, Found, Verdict
+from modelcheck.core.semantics import Instance, Semantics
+from modelcheck.core.terms import Bind, Guard
+from modelcheck.core.trace import Step, Trace
+from modelcheck.core.values import State
+from modelcheck.report.blame import blame, quoted
+from modelcheck.report.cells import call, lanes, step_name
+from modelcheck.report.disabled import obstacle
+from modelcheck.report.violation import event_names
+
+_MOST_ATTEMPTS = 300
+"""Choices of one action that are asked what stops them."""
+
+
+def step_of(instance: Instance) -> Step:
+    return Step(instance.action, instance.arguments, instance.process, instance.result)
+
+
+def extended(trace: Trace, instance: Instance) -> Trace:
+    """The run with one step more."""
+    states = trace.states if instance.after is None else (*trace.states, instance.after)
+    return Trace(states, (*trace.steps, step_of(instance)))
+
+
+class Stepper:
+    """The steps of one model."""
+
+    def __init__(self, model: Model) -> None:
+        self.model, self.semantics, self.lanes = model, Semantics(model), lanes(model)
+
+    def enabled(self, state: State) -> Iterator[Instance]:
+        return (each for each in self.semantics.successors(state) if each.enabled)
+
+    def follow(self, start: State, names: Sequence[str]) -> Trace:
+        """The run of the steps so called on the page, as far as they can be taken."""
+        trace = Trace((start,), ())
+        for name in names:
+            steps = self.enabled(trace.states[-1])
+            found = next((e for e in steps if shortened(step_name(step_of(e))) == name), None)
+            if found is not None:
+                trace = extended(trace, found)
+            if found is None or found.after is None:
+                break
+        return trace
+
+    def possible(
+        self, state: State, most: int
+    ) -> tuple[list[dict[str, Any]], list[dict[str, Any]], bool]:
+        """At most so many steps; what stops the other actions; and whether steps are left out."""
+        steps = list(islice(self.enabled(state), most + 1))
+        more, moving = len(steps) > most, {each.action.name for each in steps}
+        idle = [self._stopped(a, state) for a in self.model.actions if a.name not in moving]
+        return [self._offered(state, e) for e in steps[:most]], list(filter(None, idle)), more
+
+    def _offered(self, state: State, each: Instance) -> dict[str, Any]:
+        after, fault = state if each.after is None else each.after, each.action.fault
+        changes = ((lane.head, lane.line(state, after, fault=fault)) for lane in self.lanes)
+        before = {found.name for found in self.broken(Trace((state,), ()))}
+        broken = self.broken(extended(Trace((state,), ()), each))
+        return {
+            "text": step_name(step_of(each)),
+            "fault": fault,
+            "says": "; ".join(f"{head}: {text}" for head, text in changes if text),
+            "breaks": [found.name for found in broken if found.name not in before],
+        }
+
+    def _stopped(self, action: Action, state: State) -> dict[str, Any] | None:
+        best = furthest(list(islice(attempts(self.semantics, action, state), _MOST_ATTEMPTS)))
+        if best.enabled:
+            return None
+        text = call(action.name, action.binders, best.arguments)
+        return {"text": text, "fault": action.fault, "says": obstacle(best.answer, state)}
+
+    def attempt(self, state: State, step: Step) -> Attempt | None:
+        """What comes of a step of this name and arguments; None if they are not on offer."""
+        actions = (each for each in self.model.actions if each.name == step.action.name)
+        tried = (one for each in actions for one in attempts(self.semantics, each, state))
+        return next((t for t in tried if step.arguments[: len(t.arguments)] == t.arguments), None)
+
+    def broken(self, trace: Trace) -> Iterator[Found]:
+        """The error, invariants and step properties that the end of a run violates; no lemmas."""
+        steps, last = len(trace.steps), trace.states[-1]
+        if steps == len(trace.states):
+            for each in self.enabled(last):
+                if each.failure and step_name(step_of(each)) == step_name(trace.steps[-1]):
+                    kind = each.failure.kind
+                    yield Found(kind, kind, Verdict.FAILS, steps, trace, failure=each.failure)
+            return
+        for prop in self.model.properties:
+            if isinstance(prop, Invariant) and not prop.lemma:
+                frame = Frame(last, {})
+            elif isinstance(prop, StepProperty) and steps and _judges(prop, trace.steps[-1]):
+                frame = Frame(
+                    trace.states[-2], event_names(prop, trace), last, trace.steps[-1].result
+                )
+            else:
+                continue
+            with contextlib.suppress(Failed):
+                if not all(self.semantics.meanings.of(part)(frame) for part in prop.parts):
+                    yield Found(prop.name, KINDS[type(prop)], Verdict.FAILS, steps, trace)
+
+    def guards(self, state: State, step: Step) -> dict[int, str]:
+        """By line of the file the values for which the guards of a step held."""
+        of, frame = self.semantics.meanings.of, Frame(state, {})
+        said: dict[int, dict[str, None]] = {}
+        with contextlib.suppress(Failed):
+            for binder, value in zip(step.action.binders, step.arguments, strict=True):
+                frame.names[binder.name] = value
+                if accept := acceptance(binder, of):
+                    accept(frame)
+            for each in step.action.body:
+                if isinstance(each, Bind):
+                    frame.names[each.name] = of(each.value)(frame)
+                for part in conjuncts(each.condition) if isinstance(each, Guard) else ():
+                    for piece in blame(part, Frame(state, dict(frame.names))).parts:
+                        if part.span and piece.span != part.span:
+                            clause = f"{quoted(piece.span)} is {piece.value}"
+                            said.setdefault(part.span.line, {})[clause] = None
+        return {line: ", ".join(clauses).replace("`", "") for line, clauses in said.items()}
+
+
+def _judges(prop: StepProperty, step: Step) -> bool:
+    named = prop.events is None or any(each.action == step.action.name for each in prop.events)
+    return named and (bool(step.result) or not prop.reads_result)
