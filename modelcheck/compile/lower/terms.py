@@ -19,7 +19,7 @@ from modelcheck.compile.lower.bits import Value, Word
 from modelcheck.compile.lower.containers import ContainerTerms
 from modelcheck.compile.lower.kept import Kept
 from modelcheck.compile.lower.scope import Scope
-from modelcheck.compile.lower.values import join
+from modelcheck.compile.lower.values import join, set_type
 from modelcheck.core.clauses import (
     NO_ITEM,
     NO_RESULT,
@@ -299,7 +299,9 @@ class Terms(ContainerTerms):
         for (name, type_), argument in zip(function.parameters, term.arguments, strict=True):
             value = self.value(argument, scope)
             what = f"`{name}` of `{function.name}`"
-            names[name] = self.judged(value, type_, scope, what, "would be", argument.span)
+            names[name] = self.judged(
+                value, _as_short(type_, value), scope, what, "would be", argument.span
+            )
         inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
         self._depth += 1
         if self._depth > _INLINE_DEPTH:
@@ -307,7 +309,12 @@ class Terms(ContainerTerms):
         result = self.value(function.body, inner)
         self._depth -= 1
         return self.judged(
-            result, function.result, scope, f"`{function.name}`", "would return", function.body.span
+            result,
+            _as_short(function.result, result),
+            scope,
+            f"`{function.name}`",
+            "would return",
+            function.body.span,
         )
 
     # --- unions, options ---
@@ -583,6 +590,15 @@ class Terms(ContainerTerms):
 
         self.undefined_if(f.icmp("ugt", number, 1), scope, describe, term.span, shown)
         return kept[0].get()
+
+
+def _as_short(wanted: Type, given: Value) -> Type:
+    """The type in which a `let` takes a value: a short list stays one, whatever its range."""
+    match wanted, given.type:
+        case Set(element, None), Set(_, int(most)):
+            return set_type(element, most)
+        case _:
+            return wanted
 
 
 def _interval(term: Term) -> Range:
