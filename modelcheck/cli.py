@@ -34,12 +34,12 @@ from modelcheck.commands.console import (
     worst,
 )
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Call, Seconds, shared
+from modelcheck.commands.options import Call, Output, Seconds, shared
 
 if TYPE_CHECKING:
     from modelcheck.commands.session import Loaded
 
-_OUT = click.Path(dir_okay=False, path_type=Path)
+_OUT = Output(dir_okay=False, path_type=Path)
 
 
 def main(arguments: list[str] | None = None) -> None:
@@ -189,6 +189,8 @@ def trace(call: Call, file: str, check: str | None, properties: tuple[str, ...],
     """
     from modelcheck.commands.tracing import Tracing
 
+    if how["svg"] and how["svg"] == how["html"]:
+        raise click.UsageError("`--svg` and `--html` name the same file")
     as_mermaid = call.format == "mermaid"
     session = Tracing(call.options, call.printer, call.as_json, as_mermaid=as_mermaid, **how)
     try:

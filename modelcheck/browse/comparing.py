@@ -58,8 +58,9 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
         said += _ways_out(
             there, run.states[trace.loop :], Stepper(here), trace.states[trace.loop :]
         )
-    elif broken := [each.name for each in there.broken(run) if said]:
-        said.append(f"The run breaks {', '.join(broken)} there.")
+    elif said and trace.loop is None:
+        broken = ", ".join(each.name for each in there.broken(run))
+        said.append(f"Its last step breaks {broken or 'no invariant or step property'} there.")
     return (said, run) if said else None
 
 
@@ -74,7 +75,7 @@ def _ways_out(
             if action.name not in known:
                 new[f"`{action.name}`{' (fair)' * bool(action.fairness)}"] = None
     if new:
-        yield f"The same steps can be taken, but where the run stays, so can {', '.join(new)}."
+        yield f"The same steps can be taken there. At their end it also allows: {', '.join(new)}."
 
 
 def _is_switched_off(there: Stepper, attempt: Attempt, state: State) -> bool:

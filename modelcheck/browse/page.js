@@ -113,8 +113,9 @@ function offer(number) {
 
 /** Go on by hand from the chosen step. A recorded page can only say how. */
 function leaveRun(steps, button) {
-  if (live) return visit(byHand(at, steps));
   one("#command")?.remove();
+  if (data.steps[at].number !== at) return button.after(h("p", { id: "command" }, "This run is too long to go on by hand."));
+  if (live) return visit(byHand(at, steps));
   const command = h("code", `${data.command} --at ${data.steps[at].number}`);
   button.after(h("p", { id: "command" }, "This file has one run. To go on from here: ", command));
 }
@@ -178,7 +179,7 @@ function showRun() {
   onhashchange = () => {
     const index = indexOf(parseInt(location.hash.slice(1)));
     select(index < 0 ? last() : index);
-    if (index >= 0 || asked.has("then")) revealRow();
+    if (index >= 0 || asked.has("then") || last() > 25) revealRow();
   };
   onhashchange();
   onkeydown = (event) => {
@@ -218,10 +219,11 @@ function controls() {
     visit({ ...Object.fromEntries(keys), ...more });
   };
   const start = () => all("[name=start]").map((each) => each.selectedIndex).join(".");
+  const otherStart = () => (live.start && start() !== byHand(0).start ? { then: "", start: start() } : {});
   const button = (text, more) => h("button", { type: "button", onclick: () => submit(more()) }, text);
   const trace = ([property, text]) => h("button", { onclick: () => visit({ property }) }, text);
   return [
-    h("form", { onsubmit: (event) => (event.preventDefault(), submit({})) },
+    h("form", { onsubmit: (event) => (event.preventDefault(), submit(otherStart())) },
       live.checks && menu("check", "check", live.checks, live.checks.indexOf(data.check ?? asked.get("check"))),
       field("other sizes and parameters", "set", "Node = 3, MAX = 2"),
       field("other fault budgets", "faults", "crash = 1, or none"),
@@ -231,7 +233,7 @@ function controls() {
       button("Run the check", () => ({ then: [], start: [], property: [] })),
       button("Step from the start", () => ({ then: "", start: start() }))),
     h("pre", { id: "status", role: "status" }, live.verdict),
-    live.warning && h("p.bad", prose(live.warning)),
+    live.warnings?.map((text) => h("p.bad", prose(text))),
     live.traces?.length && h("nav", h("span.soft", "runs:"), live.traces.map(trace)),
   ];
 }
@@ -259,7 +261,7 @@ function showMatrix() {
   const rows = new Map(data.cells.map(({ place }) => [`${place.slice(0, -1)}`, place.slice(0, -1)]));
   const cells = new Map(data.cells.map((cell) => [`${cell.place}`, cell]));
   const entry = (id, cell = cells.get(id)) =>
-    h("td", cell?.repairs ? h("button", { value: id, onclick: () => (location.hash = id) }, cell.verdict) : cell?.verdict);
+    h("td", cell?.repairs ? h("button", { value: id, onclick: () => (location.hash = id) }, cell.verdict) : cell?.verdict ?? "not run");
   fill(one("main"), header(),
     h("p.soft", "A number counts the steps to the violation. Choose a red cell to see its run."),
     h("div.rows", h("table.matrix",
@@ -272,7 +274,7 @@ function showMatrix() {
     for (const button of all(".matrix button")) button.classList.toggle("on", button.value === id);
     fill(one("section"), repairs && [
       h("p", h("b", repairs.length ? `It holds with ${repairs.join(", or with ")}.` : "No single setting repairs it.")),
-      h("p", prose(about), " ", live && link("run", { file: data.file, check, set: settings, property }, "Explore this run")),
+      h("p", prose(about), " ", live && svgs.length && link("run", { file: data.file, check, set: settings, property }, "Explore this run")),
       picture(svgs),
     ]).scrollIntoView({ block: "nearest" });
   };

@@ -29,11 +29,13 @@ from modelcheck.core.matrix import Matrix
 from modelcheck.core.model import Check
 from modelcheck.core.outcome import Outcome
 from modelcheck.core.semantics import Semantics
+from modelcheck.core.trace import Trace
 from modelcheck.core.values import State, show
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.report import snippet, summary, words
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.refusals import no_checks
 from modelcheck.report.text import prose
 
 _KEPT = 256  # outcomes
@@ -63,10 +65,12 @@ class Site:
             return None
         if route == "stamp":
             return self._stamp(name)
-        live: Document = {"stamp": self._stamp(name)}
+        live: Document = {"stamp": self._stamp(name), "warnings": []}
         try:
             file = self._file(name)
             live |= {"stamp": self._files[name][0], "checks": list(file)}
+            if not file.checks:
+                raise Refused([no_checks(file.path, library=file.protocol is None)])
             if route == "matrix":
                 document = self._matrix(name, file)
             else:
@@ -134,13 +138,14 @@ class Site:
         settings = [(left.strip(), right.strip())] if left.strip() else []
         name = asked.get("check") or next(iter(file), "")
         check = file.instance(name, settings, asked.get("faults") or None, shown)
-        found = None
+        found = title = None
         if "then" not in asked:
             outcome = self._outcome(asked["file"], check)
             traced = [each for each in outcome.found if each.trace is not None]
             wanted = [each for each in traced if each.name == asked.get("property")]
             first = words.most_telling(outcome) if outcome.verdict == "violated" else []
             found = next((each for each in (*wanted, *first) if each.trace), None)
+            title = words.finding(first[0]) if first else f"{check.name}: {outcome.verdict}"
             live["verdict"] = summary.line(outcome, summary.Columns.of([]), None)
             live["traces"] = [(each.name, words.finding(each)) for each in traced]
             # The trace belongs to the model that was searched.
@@ -149,18 +154,27 @@ class Site:
         if found is not None and found.trace is not None:
             trace = found.trace
         else:
-            steps = [each for each in asked.get("then", "").split("|") if each]
-            trace = stepper.follow(_start(stepper.semantics, asked.get("start", ""), live), steps)
-            found = next(stepper.broken(trace), None)
-            if len(trace.steps) < len(steps):
-                live["warning"] = (
-                    f"Step {len(trace.steps) + 1}, `{steps[len(trace.steps)]}`, cannot be taken."
-                )
+            trace = _by_hand(stepper, asked, live)
+            found = stepper.finding(trace)
         live["start"] = _initial_choices(stepper, trace.states[0])
         picture = (
             picture_of_finding(check.model, found) if found else picture_of(check.model, trace)
         )
-        return run_document(file, check, trace, picture)
+        document = run_document(file, check, trace, picture)
+        return document if found or not title else {**document, "title": title}
+
+
+def _by_hand(stepper: Stepper, asked: Mapping[str, str], live: Document) -> Trace:
+    """The run of the steps that are asked for; what went wrong on the way is a warning."""
+    steps = [each for each in asked.get("then", "").split("|") if each]
+    trace = stepper.follow(_start(stepper.semantics, asked.get("start", ""), live), steps)
+    taken = len(trace.steps)
+    earlier = (Trace(trace.states[: n + 1], trace.steps[:n]) for n in range(taken))
+    if found := next((each for part in earlier for each in stepper.broken(part)), None):
+        live["warnings"].append(f"On the way here: {words.finding(found)}.")
+    if taken < len(steps):
+        live["warnings"].append(f"Step {taken + 1}, `{steps[taken]}`, cannot be taken.")
+    return trace
 
 
 def _start(semantics: Semantics, written: str, live: Document) -> State:
@@ -168,7 +182,7 @@ def _start(semantics: Semantics, written: str, live: Document) -> State:
     with contextlib.suppress(ValueError):
         if (state := semantics.initial_state(list(map(int, written.split("."))))) is not None:
             return state
-        live["warning"] = "No initial state has the values asked for; this is the first one."
+        live["warnings"].append("No initial state has the values asked for; this is the first.")
     for each in islice(semantics.combinations(), _MOST_STARTS):
         if semantics.initial_state(semantics.choices_in(each)) is not None:
             return each

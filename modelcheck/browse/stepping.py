@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator, Sequence
-from itertools import islice
+from itertools import chain, islice
 from typing import Any
 
 from modelcheck.browse.page import shortened
@@ -12,9 +12,9 @@ from modelcheck.core.choices import acceptance
 from modelcheck.core.frame import Failed, Frame
 from modelcheck.core.hindrance import Attempt, attempts, conjuncts, furthest
 from modelcheck.core.model import Action, Invariant, Model, StepProperty
-from modelcheck.core.outcome import KINDS, Found, Verdict
+from modelcheck.core.outcome import KINDS, Failure, Found, Verdict
 from modelcheck.core.semantics import Instance, Semantics
-from modelcheck.core.terms import Bind, Guard
+from modelcheck.core.terms import Bind, Choice, Guard, Statement, Term
 from modelcheck.core.trace import Step, Trace
 from modelcheck.core.values import State
 from modelcheck.report.blame import blame, quoted
@@ -97,8 +97,7 @@ class Stepper:
         if steps == len(trace.states):
             for each in self.enabled(last):
                 if each.failure and step_name(step_of(each)) == step_name(trace.steps[-1]):
-                    kind = each.failure.kind
-                    yield Found(kind, kind, Verdict.FAILS, steps, trace, failure=each.failure)
+                    yield _error(trace, each.failure)
             return
         for prop in self.model.properties:
             if isinstance(prop, Invariant) and not prop.lemma:
@@ -109,12 +108,19 @@ class Stepper:
                 )
             else:
                 continue
-            with contextlib.suppress(Failed):
+            try:
                 if not all(self.semantics.meanings.of(part)(frame) for part in prop.parts):
                     yield Found(prop.name, KINDS[type(prop)], Verdict.FAILS, steps, trace)
+            except Failed as failed:
+                yield _error(trace, failed.failure)
+
+    def finding(self, trace: Trace) -> Found | None:
+        """The first of these, or else a guard that has no value at the end."""
+        unclear = (e.failure for e in self.semantics.successors(trace.states[-1]) if not e.enabled)
+        return next(chain(self.broken(trace), (_error(trace, e) for e in unclear if e)), None)
 
     def guards(self, state: State, step: Step) -> dict[int, str]:
-        """By line of the file the values for which the guards of a step held."""
+        """By line of the file the values that the guards and `if`s of a step compared."""
         of, frame = self.semantics.meanings.of, Frame(state, {})
         said: dict[int, dict[str, None]] = {}
         with contextlib.suppress(Failed):
@@ -122,15 +128,34 @@ class Stepper:
                 frame.names[binder.name] = value
                 if accept := acceptance(binder, of):
                     accept(frame)
-            for each in step.action.body:
-                if isinstance(each, Bind):
-                    frame.names[each.name] = of(each.value)(frame)
-                for part in conjuncts(each.condition) if isinstance(each, Guard) else ():
-                    for piece in blame(part, Frame(state, dict(frame.names))).parts:
-                        if part.span and piece.span != part.span:
-                            clause = f"{quoted(piece.span)} is {piece.value}"
-                            said.setdefault(part.span.line, {})[clause] = None
+            for part in self._conditions(step.action.body, frame):
+                why = blame(part, Frame(state, dict(frame.names)))
+                clauses = [f"{name} = {value}" for name, value in why.witnesses]
+                clauses += [
+                    f"{quoted(p.span)} is {p.value}" for p in why.parts if p.span != part.span
+                ]
+                if part.span and clauses:
+                    said.setdefault(part.span.line, {}).update(dict.fromkeys(clauses))
         return {line: ", ".join(clauses).replace("`", "") for line, clauses in said.items()}
+
+    def _conditions(self, body: Sequence[Statement], frame: Frame) -> Iterator[Term]:
+        """Those that are evaluated outside loops and effects, each when its names are bound."""
+        of = self.semantics.meanings.of
+        for each in body:
+            if isinstance(each, Bind):
+                frame.names[each.name] = of(each.value)(frame)
+            elif isinstance(each, Guard):
+                yield from conjuncts(each.condition)
+            elif isinstance(each, Choice):
+                yield each.condition
+                yield from self._conditions(
+                    each.then if of(each.condition)(frame) else each.otherwise, frame
+                )
+
+
+def _error(trace: Trace, failure: Failure) -> Found:
+    kind = failure.kind
+    return Found(kind, kind, Verdict.FAILS, len(trace.steps), trace, failure=failure)
 
 
 def _judges(prop: StepProperty, step: Step) -> bool:

@@ -42,6 +42,15 @@ class Seconds(click.FloatRange):
         return seconds
 
 
+class Output(click.Path):
+    """A file to be written, which is no specification."""
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        if str(value).endswith(".model"):
+            self.fail(f"{value!r} is the name of a specification.", param, ctx)
+        return super().convert(value, param, ctx)
+
+
 class Bytes(click.ParamType):  # type: ignore[type-arg]
     """A size in bytes: 500M, 8G, 1.5G."""
 

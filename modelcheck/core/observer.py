@@ -2,7 +2,8 @@
 
 The step is evaluated again, by meanings that take notes. A message is *heard* if the step chooses
 it, or a condition is true because it is there. What stands under a `not`, in a condition that comes
-out false, or on the smaller side of a comparison (`size(network) < ROOM`) hears nothing.
+out false, or on the smaller side of a comparison (`size(network) < ROOM`) hears nothing;
+but `not empty(nacks)` hears them.
 """
 
 from __future__ import annotations
@@ -101,6 +102,10 @@ class Observer(Meanings):
 
     def _heard(self, term: core.Term, frame: Frame, value: Any, inside: list[Heard]) -> list[Heard]:
         """What a term of this value hears, given what its parts have."""
+        match term:
+            case core.Not(core.IsEmpty(whole)) if value and not isinstance(whole.type, Seq):
+                box = self._mailbox(whole, frame)
+                return [(box, None)] if box else []
         if isinstance(term, core.Not) or (isinstance(term.type, Bool) and not value):
             return []
         if not isinstance(term.type, Map) and (box := self._mailbox(term, frame)):

@@ -7,7 +7,7 @@ import subprocess
 import sys
 from http.client import HTTPConnection
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 import pytest
 
@@ -15,6 +15,10 @@ pytestmark = pytest.mark.xdist_group("live")
 
 ROOT = Path(__file__).resolve().parents[2]
 LEADER = (ROOT / "protocols/fencing/fenced_leader.model").read_text("utf-8")
+LOST = quote(
+    "acquire(n1)|take_over(n1)|send(n1)|suspect(n1)|acquire(n2)|take_over(n2)|send(n2)"
+    "|accept(Write(n1, 1, 1))|accept(Write(n2, 2, 1))"
+)
 
 
 @pytest.fixture(scope="module")
@@ -76,6 +80,8 @@ def test_it_answers_only_its_own_page_about_its_own_files(address, path, headers
 @pytest.mark.parametrize(
     ("query", "said"),
     [
+        ("check=fenced", "<title>fenced: holds</title>"),
+        (f"check=read_before_fence&then={LOST}|send(n1)", "On the way here: NoLostUpdate fails"),
         ("check=nope", "error[unknown-check]"),
         ("set=Node", "error["),
         ("faults=fire%3D1", "error[unknown-fault]"),
@@ -84,7 +90,7 @@ def test_it_answers_only_its_own_page_about_its_own_files(address, path, headers
         ("then=&start=7.7", "No initial state has the values asked for"),
     ],
 )
-def test_what_cannot_be_done_is_said(address, query, said):
+def test_a_page_says_what_came_of_its_address(address, query, said):
     assert said in get(address, f"/TOKEN/run?file=leader.model&{query}")[1]
 
 

@@ -91,7 +91,7 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     for key, number in ("Home", 0), ("j", 1), ("End", 9), ("ArrowDown", 9), ("ArrowUp", 8):
         tab.keyboard.press(key)
         assert is_at(number), key
-    assert texts(".values") == ["↳ w.token is 1, store.fence is 0"]
+    assert texts(".values")[0] == "↳ w.token is 1, store.fence is 0"
     assert "breaks NoLostUpdate" in texts(".offer.on")[0]
     tab.click('#run [data-step="4"]')
     assert is_at(4)

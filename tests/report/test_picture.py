@@ -96,7 +96,10 @@ def test_what_a_round_clears_away_is_not_received():
     picture = by_hand(
         "detect/ct_consensus", "correct", "propose(1, 1); adopt(3); suspect(2); next_round"
     )
-    assert {fate for _, _, fate in ways(picture, 4)} == {"cleared"}
+    fates = {m.text: m.fate for m in picture.messages if m.ended == 4}
+    assert fates == {"acks 1": "cleared", "acks 3": "cleared", "nacks 2": "received"}, (
+        "it needs a nack"
+    )
 
 
 def test_a_majority_of_a_whole_set_hears_all_of_it():
@@ -224,6 +227,19 @@ def test_a_picture_is_written_in_its_theme(theme, tmp_path):
     assert trace(*FENCED, "--svg", str(tmp_path / "a.svg"), "--theme", theme)[0] == 0
     text = (tmp_path / "a.svg").read_text("utf-8")
     assert ("--paper:#fff" in text, "--paper:#0d" in text) == (theme != "dark", theme != "light")
+
+
+def test_no_specification_is_written_over():
+    done = CliRunner().invoke(program, ["trace", *FENCED, "--html", "build/mine.model"])
+    assert done.exit_code == 2 and "specification" in done.output
+
+
+@pytest.mark.parametrize(
+    "claim", ["invariant I\n  first(b.s)", "action go\n  when b.s[1]\n  b.s := []"]
+)
+def test_a_term_without_a_value_is_found_by_hand(claim):
+    stepper = Stepper(model(f"state\n  b\n    s: seq of bool up to 1 = []\n{claim}"))
+    assert stepper.finding(stepper.follow(((),), [])).name == "undefined"
 
 
 def test_a_picture_that_cannot_be_written_is_refused():

@@ -50,7 +50,10 @@ def picture_of(
     gap = range(most // 2, last - most // 2 + 1) if last > most else range(0)
     numbers = [*range(gap.start), *range(gap.stop, last + 1)]
     rows = [_row(trace, shown, n, whole=full or n in (0, gap.stop)) for n in numbers]
-    initial = {lane.head: lane.at_first(states) for lane, states in shown}
+    initial = {
+        lane.head: ", ".join(lane.cell(None, states[0])) if full else lane.at_first(states)
+        for lane, states in shown
+    }
     for text, term in model.shown:
         name = visible(text if text not in initial else f"({text})")
         columns.append(Column(name, "term"))

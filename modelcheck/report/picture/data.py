@@ -177,7 +177,7 @@ class Picture:
         return self.loop not in (None, self.last)
 
     def involved(self) -> list[Column]:
-        """The lanes of a diagram: those that something happens to, a channel only where it acts."""
+        """The lanes that something happens to, but for channels that arrows show."""
         acting = {row.actor for row in self.rows} | {each.lane for each in self.operations}
         acting |= {end for m in self.messages if m.arrives for end in (m.sender, m.receiver)}
         touched = {name for row in self.rows[1:] for name in row.cells}
@@ -187,7 +187,7 @@ class Picture:
             for lane in self.lanes
             if lane.name in acting
             or lane.kind in ("term", "abstract")
-            or (lane.kind == "owner" and lane.name in touched)
+            or (lane.name in touched and (lane.kind == "owner" or not self.messages))
         ] or list(self.lanes)
 
     def unchanged(self, lanes: Iterable[Column]) -> str:

@@ -47,7 +47,10 @@ def _lines(picture: Picture, kept: int) -> Iterator[str]:
         yield "  end"
     if finding is not None:
         values = [f"{text}: {v}" for line in finding.lines for text, v in line.pieces if v]
-        said = [finding.title, *values[:_MOST_IN_A_STEP]]
+        said = [
+            finding.title,
+            *(values + [n.replace("`", "") for n in finding.notes])[:_MOST_IN_A_STEP],
+        ]
         yield f"  Note over {everybody}: {'<br>'.join(map(_words, said))}"
     yield "```"
 
@@ -61,6 +64,7 @@ def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> 
             yield f"{lanes[each.sender]}{arrow}{lanes[each.receiver]}: {_words(each.text)}{late}"
     said = [f"{row.number} {row.label}{' (fault)' * row.fault}"]
     said += [f"{each.lane} is a zombie" for each in picture.zombies if each.since == row.number]
+    said += [f"{o.text}: {o.answer or 'done'}" for o in picture.operations if o.ended == row.number]
     said += [f"{lane}: {text}" for lane, text in row.named.items() if lane in lanes]
     text = "<br>".join(map(_words, said[:_MOST_IN_A_STEP]))
     yield f"Note over {lanes.get(row.actor or '', everybody)}: {text}"
@@ -68,4 +72,4 @@ def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> 
 
 def _words(text: str) -> str:
     """With Mermaid's escape for whatever might mean something to it."""
-    return re.sub(r"[^\w ()\[\]{},.=:/+…-]", lambda sign: f"#{ord(sign[0])};", clipped(text, 60))
+    return re.sub(r"[^\w ()\[\]{},.=:/+…-]", lambda sign: f"#{ord(sign[0])};", clipped(text, 90))

@@ -341,6 +341,11 @@ class _Drawing:
             ),
             (fates, "»message", lambda: arrow("")),
             (any(m.late for m in picture.messages), "late", lambda: arrow("bad")),
+            (
+                picture.zombies,
+                "zombie",
+                lambda: self._path("line bad dashed", (x, y - 8), (x, y + 8)),
+            ),
             ("ignored" in fates, "no effect", lambda: arrow("", bar=True)),
             ("lost" in fates, "lost", lambda: self._cross(x, y, "fault")),
             (
