@@ -435,8 +435,8 @@ def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | 
     proved  what came of the file's proofs; those that are not about this check do not count
 
     >>> outcome = check(load("fencing/fenced_leader")["read_before_fence"])
-    >>> cross_check(outcome).steps
-    6
+    >>> type(cross_check(outcome)).__name__
+    'Agreement'
     """
     from modelcheck import crossing
 

@@ -26,7 +26,8 @@ ELSEWHERE = ("python3 -m venv ", "bash .ci/run")
 """Installing is tested in `packaging/`; the tests do not run the tests."""
 
 BLOCK = re.compile(r"^```(?P<kind>\w+)\n(?P<text>.*?)^```$", re.MULTILINE | re.DOTALL)
-DURATION = re.compile(r"\b\d+(\.\d+)? (ms|s|min)\b")
+DURATION = re.compile(r"\b\d+(\.\d+)? (ms|s|min)\b|(?<=by bounded search up to )\d steps")
+"""How long something took, or how far the solver came in its time."""
 SHELL = frozenset("|&;<>$`*")
 
 
