@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 from collections import defaultdict
@@ -14,6 +15,9 @@ pytest_plugins = ["pytester"]
 
 # Expected output is as wide as where there is no terminal, whatever the tests are run in.
 os.environ["COLUMNS"] = "100"
+
+# Graphs of states are millions of tuples without a cycle: to look for cycles often is wasted time.
+gc.set_threshold(50_000, 20, 100)
 
 # The checker's speed varies too much with the model for a deadline per example.
 settings.register_profile("default", deadline=None)

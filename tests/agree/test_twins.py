@@ -30,6 +30,10 @@ TWINS = [
 LARGE = {
     "ct_consensus-correct",
     "ct_consensus-never_calm",
+    "ct_consensus-ignores_stamps",
+    "ct_consensus-two_of_four_down",
+    "quorum_register-written_back",
+    "voting-a3v2b2",
     "paxos-quorum_of_one",
     "paxos-ignores_votes",
     "paxos-forgets",
