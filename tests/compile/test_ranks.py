@@ -42,6 +42,8 @@ _ROW = Union(
         Map(Range(0, 2), _SMALL_SET),
         _ROW,
         Option(_ROW),
+        Option(_SMALL_SET),
+        Option(Seq(Range(0, 1), 12)),
         Set(_SMALL_SET, 3),
     ],
     ids=str,

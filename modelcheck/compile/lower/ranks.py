@@ -126,8 +126,12 @@ class Ranks(Parts):
             case Nothing():
                 return self.nothing(type_)
             case Option(item) if is_small(type_):
-                inner = self.present(self.unrank(item, f.sub(index, 1)))
-                chosen = f.select(f.icmp("eq", index, 0), 0, self.code(inner))
+                # With a branch: for `none` the item has no position to be looked up.
+                chosen = f.choose(
+                    f.icmp("eq", index, 0),
+                    lambda: 0,
+                    lambda: self.code(self.present(self.unrank(item, f.sub(index, 1)))),
+                )
                 return self.from_code(type_, chosen)
             case Union(_, forms) if is_small(type_):
                 code: Operand = 0
