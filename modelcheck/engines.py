@@ -96,7 +96,7 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
     types = {b.name: b.type for b in each.binders}
     types |= {name: term.type for b in each.binders for name, term in b.lets}
     for _ in choices(each.binders, Semantics(model).meanings.of)(nowhere):
-        names = {name: (types[name], value) for name, value in nowhere.names.items()}
+        names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
