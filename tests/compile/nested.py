@@ -14,6 +14,7 @@ from random import Random
 
 from attrs import frozen
 
+from modelcheck.compile.layout import Unsupported
 from modelcheck.core.limits import Limits
 from modelcheck.core.model import Check, Liveness, Refinement
 from modelcheck.diagnostics import Refused
@@ -168,5 +169,7 @@ def agree(seed: int) -> None:
         if any(isinstance(each, Liveness | Refinement) for each in check.model.properties):
             outcomes.compare(check, ({"keep_going": True}, Limits(states=150)), threads=(1,))
     except Exception as error:
+        if isinstance(error, Unsupported) and error.span and "1,048,576 bits" in error.what:
+            return  # the limit that docs/engine.md names
         error.add_note(f"seed {seed}:\n{text}")
         raise

@@ -265,6 +265,8 @@ class ContainerTerms(Failures):
 def _most_chosen(domain: Domain, scope: Scope) -> int:
     """The most values that a domain goes through."""
     match domain:
+        case Values(SetOf(items)):
+            return len(items)
         case Values(Name(name)) if name in scope.names:
             # What a `let` is given may be smaller than what it takes.
             return most_of(scope.names[name].type)
