@@ -60,7 +60,7 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
         )
     elif said and trace.loop is None:
         broken = ", ".join(each.name for each in there.broken(run))
-        said.append(f"Its last step breaks {broken or 'no invariant or step property'} there.")
+        said.append(f"The end of the run breaks {broken or 'no invariant or step property'} there.")
     return (said, run) if said else None
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 
 from attrs import evolve
@@ -17,6 +18,9 @@ from modelcheck.report.snippet import Mark
 from modelcheck.report.text import prose, visible
 from modelcheck.report.violation import abstract_of, explained, timeline_of
 from modelcheck.source import Source
+
+_AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
+"""A comment, and the end of a `use`."""
 
 
 def picture_of_finding(
@@ -55,10 +59,14 @@ def _finding(model: Model, found: Found) -> Finding:
 
 
 def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:
-    """The marked lines; a mark inside another one becomes a note."""
+    """The marked lines, calls before what they call; a mark inside another one becomes a note."""
     by_line: dict[tuple[Source, int], list[Mark]] = {}
-    for mark in marks:
-        source = mark.span.source
+    for mark in sorted(marks, key=lambda each: each.primary):
+        source, first = mark.span.source, mark.span.line
+        while source.line(first).lstrip().startswith(("and ", "or ", "implies ")):
+            first -= 1
+        for number in range(first, mark.span.line):
+            by_line.setdefault((source, number), [])
         for number in range(mark.span.line, source.position(mark.span.end - 1)[0] + 1):
             by_line.setdefault((source, number), []).append(mark)
     lines, notes = [], []
@@ -74,7 +82,7 @@ def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:
                 at = end
             elif value:
                 notes.append(f"{quoted(mark.span)}: {value}")
-        pieces.append((code[at:].partition("#")[0].rstrip(), None))
+        pieces.append((_AFTER_THE_TERM.sub("", code[at:]), None))
         shown = tuple((visible(text), value) for text, value in pieces if text)
         lines.append(SourceLine(source.path, number, shown))
     return tuple(lines), notes

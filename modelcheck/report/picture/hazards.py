@@ -28,11 +28,15 @@ def with_lateness(run: Run, ways: Sequence[tuple[Message, Content]]) -> tuple[Me
 
 def _why_late(run: Run, way: Message, epoch: int, arriving: Sequence[Message]) -> Iterator[str]:
     assert way.ended is not None
-    newest = max(run.epochs[way.ended - 1].values(), default=0)
+    epochs = run.epochs[way.ended - 1]
+    if way.sender not in run.lanes or way.receiver not in run.lanes:
+        # The channel's lane stands for many, each in an epoch of its own: only the receiver counts.
+        if 0 < epoch < (own := epochs.get(way.receiver or "", 0)):
+            yield f"its {run.epoch} is {epoch}, that of {way.receiver} is {own}"
+        return
+    newest = max(epochs.values(), default=0)
     if 0 < epoch < newest:
         yield f"its {run.epoch} is {epoch}, the newest is {newest}"
-    if way.sender not in run.lanes:
-        return  # a channel stands for all senders without a state
     if struck := _struck(run, way.sender, way.sent, way.ended):
         yield f"a fault struck {way.sender} in step {struck}"
     for other in arriving:
