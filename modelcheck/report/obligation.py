@@ -59,7 +59,7 @@ def manner(model: Model, owed: Obligation | None, found: Found) -> tuple[str, ..
     are = f"{'is' if len(idle) == 1 else 'are'} not `fair`"
     if trace.loop == len(trace.states) - 1:
         return (f"it livelocks: the run may stay in the last state, since {listing(idle)} {are}",)
-    undone = None if owed is None else _undone(owed, trace, trace.loop, _names(found))
+    undone = None if owed is None else _undone(owed, trace, trace.loop, _names(owed, found))
     if undone is not None:
         return (f"it livelocks: the goal is reached again and again, and step {undone} undoes it",)
     return (avoids, f"{listing(idle)} could be taken on the loop, but {are}") if idle else (avoids,)
@@ -95,7 +95,7 @@ def _since(owed: Obligation, found: Found) -> str:
     assert owed.premise is not None
     if trace is None:
         return ""
-    names = _names(found)
+    names = _names(owed, found)
     last_goal = max(
         (i for i, s in enumerate(trace.states) if _holds(owed.goal, s, names)), default=-1
     )
@@ -110,8 +110,12 @@ def _first_after(premise: Term, trace: Trace, index: int, names: dict[str, Value
     return next((i for i in later if _holds(premise, trace.states[i], names)), None)
 
 
-def _names(found: Found) -> dict[str, Value]:
-    return {name: value for name, _, value in found.binding}
+def _names(owed: Obligation, found: Found) -> dict[str, Value]:
+    """Those that were chosen, and those that patterns after `where` bind."""
+    frame = Frame((), {name: value for name, _, value in found.binding})
+    for name, term in (each for binder in owed.binders for each in binder.lets):
+        frame.names[name] = Meanings().of(term)(frame)
+    return frame.names
 
 
 def _holds(term: Term, state: State, names: dict[str, Value]) -> bool:

@@ -13,6 +13,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.core.limits import Limits
+from modelcheck.report.violation import report
 from tests.compile.agreement import compare as compare_states
 from tests.outcomes import NEVER, compare
 
@@ -30,5 +31,6 @@ def test_case(path: Path) -> None:
         check = file[name]
         outcome = api.check(check)
         assert outcome.as_expected, (name, outcome.unmet, outcome.found)
+        assert all(report(outcome, found) for found in outcome.found)
         compare(check, ({}, Limits()), NEVER, threads=(1, 2))
         compare_states(check.model, STATES)
