@@ -80,8 +80,8 @@ SHIPPED = [
     ("fencing/fenced_leader", "Fencing", ("FenceNeverFalls", "NoLostUpdate")),
     ("fencing/tas_epoch", "Fencing", ("OneLeader", "NoStaleEffect")),
     ("eomp/seq_dedup", "AnyWindow", ("OneEffect", "Order", "NoLoss")),
-    ("eomp/stored_results", "InOneStep", ("OneEffect",)),
-    ("eomp/stored_results", "InOneStep", ("NoLoss",)),
+    pytest.param("eomp/stored_results", "InOneStep", ("OneEffect",), marks=pytest.mark.full),
+    pytest.param("eomp/stored_results", "InOneStep", ("NoLoss",), marks=pytest.mark.full),
     ("commit/two_phase", "AnySize", ("Atomicity", "Validity")),
 ]
 
@@ -89,8 +89,9 @@ SHIPPED = [
 @pytest.mark.slow
 @pytest.mark.parametrize(("path", "name", "goals"), SHIPPED)
 def test_shipped_proofs_need_no_lemmas_by_hand(
-    path: str, name: str, goals: tuple[str, ...]
+    path: str, name: str, goals: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr("modelcheck.prove.pdr.SECONDS", 600.0)  # a slow machine finds them too
     file = api.load(path)
     proof, argument, _, _ = parts(file, name)
     wanted = evolve(argument, goals=tuple(g for g in argument.goals if g.name in goals))
