@@ -28,6 +28,11 @@ LARGE = frozenset(
     {
         "two_phase_classic-rm5",
         "voting-a3v2b2",
+        "kafka_txn-correct",
+        "epoch_allocator-correct",
+        "raft_election-correct",
+        "paxos-correct",
+        "lazy_fencing-correct",
         "ct_consensus-correct",
         "ct_consensus-never_calm",
         "ct_consensus-two_of_four_down",

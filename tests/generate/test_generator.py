@@ -17,6 +17,8 @@ from .drawn import generate
 from .population import Specimen, constructs, model, population
 from .report import LEAST_SHARE, Report
 
+pytestmark = pytest.mark.xdist_group("population")  # it is drawn and searched once
+
 FEW, MANY = range(1, 91), range(1, 601)
 HERE = Path(__file__).resolve().parent
 
