@@ -120,7 +120,7 @@ SEEDED = {
         "Consensus",
         8,
         ("Consensus:outcome",),
-        "{v1, v2}",
+        "+ v2",
     ),
     "another variable": Seeded(
         PAXOS_TINY,
@@ -167,9 +167,9 @@ def test_a_wrong_mapping_is_found_and_both_levels_are_shown(seeded: Seeded, tmp_
     steps = f"step {seeded.steps} of {seeded.steps}" if seeded.steps else "the initial state"
     assert f"violated[refines]: {seeded.abstract}, in {steps}\n" in out
     assert f"note: {seeded.note} `{seeded.abstract}`" in out
-    heads = " ".join(line for line in out.splitlines() if line.lstrip().startswith("step "))
+    run = out.split("\n\n")[1]  # a table, or a list; idle lanes are named below it
     for lane in (*concrete_lanes(path, seeded.check), *seeded.lanes):
-        assert lane in heads.split()
+        assert lane in [word.rstrip(",:") for word in run.split()]
     assert seeded.shows in out
 
 
