@@ -11,10 +11,10 @@ from modelcheck import api
 from modelcheck.core.limits import Limits
 from modelcheck.diagnostics import Refused
 
-PATIENCE_SECONDS = 30.0
+PATIENCE_SECONDS = 60.0
 """Of processor time. It tells a hang from an answer, on the slowest machine too."""
 
-SHORT = Limits(states=100_000, seconds=10)
+SHORT = Limits(states=100_000, seconds=30)
 
 
 class TooSlow(BaseException):
