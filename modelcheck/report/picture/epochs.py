@@ -101,7 +101,7 @@ def _compared(model: Model) -> dict[str, set[Variable]]:
 def _computes(write: Assign | Change) -> bool:
     """Whether it counts, or adds or takes something that is not 0 or 1."""
     parts = list(walk(write.value, called=False))
-    steps = [(each.operator, each.right.type) for each in parts if isinstance(each, Arithmetic)]
+    steps = [(str(e.operator), e.right.type) for e in parts if isinstance(e, Arithmetic)]
     steps += [(write.operator[0], write.value.type)] if isinstance(write, Change) else []
     return any(isinstance(each, Count | Sum) for each in parts) or not all(
         operator == "+" and isinstance(by, Range) and by.high <= 1 for operator, by in steps
