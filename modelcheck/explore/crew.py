@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
 from modelcheck.compile.kernel.slots import Status
+from modelcheck.explore.memory import share_one_heap
 
 _TICK_SECONDS = 0.05
 _STACK_BYTES = 1 << 22
@@ -18,6 +19,7 @@ def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
 
     Raises MemoryError if there is none for even one.
     """
+    share_one_heap()
     pool = ThreadPoolExecutor(max_workers=wanted, thread_name_prefix=name)
     everybody, started = threading.Event(), 0
     before = threading.stack_size(_STACK_BYTES)

@@ -21,6 +21,7 @@ except ImportError:  # not on Windows
 SHARE = 0.8
 """Of the available memory, what a search may take unless it is told otherwise."""
 
+_M_ARENA_MAX = -8
 _PAGE = mmap.PAGESIZE
 _HUGE_PAGE = 1 << 21
 # Not in `mmap` before Python 3.13.
@@ -37,6 +38,13 @@ def available_memory() -> int:
 
 def address_space_is_limited() -> bool:
     return _address_space_limit() is not None
+
+
+def share_one_heap() -> None:
+    """Under `ulimit -v`, keep glibc from reserving 64 MiB of addresses for each new thread."""
+    if sys.platform == "linux" and address_space_is_limited():
+        with contextlib.suppress(OSError, AttributeError):  # another C library
+            ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
 
 
 def _address_space_limit() -> int | None:

@@ -79,6 +79,18 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
     assert code == 0, (out, err)
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
+def test_where_addresses_are_limited_a_thread_takes_little_more_than_its_stack() -> None:
+    text = (
+        "import psutil; from modelcheck.explore.crew import start_threads\n"
+        "before = psutil.Process().memory_info().vms\n"
+        "pool = start_threads(4, 'test')\n"
+        "print(psutil.Process().memory_info().vms - before)"
+    )
+    _, out, _ = run(sys.executable, "-c", text, addresses=4 << 30)
+    assert int(out) < 32 << 20
+
+
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_a_full_disk_is_no_success(command: str) -> None:
     full = Path("/dev/full")
