@@ -31,6 +31,8 @@ _WRITES = (
     (re.compile(r"call void @llvm\.memcpy\S*\(ptr (\S+), ptr \S+, i64 (\d+)"), 0),
 )
 
+_CONSTANT_IN_RECORD = re.compile(r"  call void @within\(i64 \d+, i64 (\d+), i64 RECORD\)\n")
+
 _WRITE_BITS = Bits.write_bits
 
 _SAID = "line %ld writes up to byte %ld of %ld"
@@ -110,6 +112,8 @@ class Checks:
             self.within(f, f.add(f.lshr(last, 3), 1), place.room)
 
     def within(self, f: Any, end: Operand, room: int | str) -> None:
+        if isinstance(end, int) and isinstance(room, int) and 0 <= end <= room:
+            return
         f.module.declare("llvm.trap", "declare void @llvm.trap()")
         f.module.declare("dprintf", "declare i32 @dprintf(i32, ptr, ...)")
         f.module.declare("within", _WITHIN)
@@ -156,8 +160,15 @@ def _program(lowering: Any, old: Callable[[Any], Program]) -> Program:
         mock.patch.object(Bits, "write_bits", write_bits),
     ):
         program = old(lowering)
-    size = str(8 * program.record_words)
-    module._functions = [each.replace("i64 RECORD", f"i64 {size}") for each in module._functions]
+    size = 8 * program.record_words
+
+    def settle(check: re.Match[str]) -> str:
+        return "" if int(check[1]) <= size else check[0]
+
+    module._functions = [
+        _CONSTANT_IN_RECORD.sub(settle, each).replace("i64 RECORD", f"i64 {size}")
+        for each in module._functions
+    ]
     return program
 
 

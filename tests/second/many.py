@@ -8,6 +8,7 @@ goes on behind the last model in FILE, for so long, and says what was found and 
 from __future__ import annotations
 
 import argparse
+import gc
 import json
 import re
 import time
@@ -76,6 +77,7 @@ def main() -> None:
     parser.add_argument("-j", type=int, help="processes; by default one for each processor")
     parser.add_argument("--first", type=int, default=0, help="where a new file begins")
     options = parser.parse_args()
+    gc.set_threshold(50_000, 20, 100)  # as in conftest.py
     options.file.touch()
     rows = [json.loads(line) for line in options.file.read_text("utf-8").splitlines()]
     first = rows[-1]["number"] + 1 if rows else options.first
