@@ -11,11 +11,11 @@ from __future__ import annotations
 from math import comb
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check
-from modelcheck.explore.memory import available_memory
-from modelcheck.explore.prepare import combinations, prepare
-from modelcheck.explore.search import explore
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.native.memory import available_memory
+from modelcheck.native.search.breadth_first import explore
+from modelcheck.native.search.prepare import combinations, prepare
 
 RING = 60
 SIZES = RING, 65, 100, 1_000, 100_000

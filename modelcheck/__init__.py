@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from modelcheck.api import File, check, load
-    from modelcheck.core.limits import Limits
-    from modelcheck.core.model import Check, Model
-    from modelcheck.core.outcome import Found, Outcome, Stats, Verdict
-    from modelcheck.core.progress import Snapshot
-    from modelcheck.core.proof import Proved, Standing
-    from modelcheck.core.trace import Step, Trace
     from modelcheck.diagnostics import Diagnostic, Refused
+    from modelcheck.model.limits import Limits
+    from modelcheck.model.model import Check, Model
+    from modelcheck.model.outcome import Found, Outcome, Stats, Verdict
+    from modelcheck.model.progress import Snapshot
+    from modelcheck.model.proof import Proved, Standing
+    from modelcheck.model.trace import Step, Trace
     from modelcheck.readable import (
         Plain,
         Position,
@@ -66,18 +66,18 @@ _HOME = {
     "File": "modelcheck.api",
     "check": "modelcheck.api",
     "load": "modelcheck.api",
-    "Check": "modelcheck.core.model",
-    "Model": "modelcheck.core.model",
-    "Found": "modelcheck.core.outcome",
-    "Outcome": "modelcheck.core.outcome",
-    "Stats": "modelcheck.core.outcome",
-    "Verdict": "modelcheck.core.outcome",
-    "Limits": "modelcheck.core.limits",
-    "Snapshot": "modelcheck.core.progress",
-    "Proved": "modelcheck.core.proof",
-    "Standing": "modelcheck.core.proof",
-    "Step": "modelcheck.core.trace",
-    "Trace": "modelcheck.core.trace",
+    "Check": "modelcheck.model.model",
+    "Model": "modelcheck.model.model",
+    "Found": "modelcheck.model.outcome",
+    "Outcome": "modelcheck.model.outcome",
+    "Stats": "modelcheck.model.outcome",
+    "Verdict": "modelcheck.model.outcome",
+    "Limits": "modelcheck.model.limits",
+    "Snapshot": "modelcheck.model.progress",
+    "Proved": "modelcheck.model.proof",
+    "Standing": "modelcheck.model.proof",
+    "Step": "modelcheck.model.trace",
+    "Trace": "modelcheck.model.trace",
     "Diagnostic": "modelcheck.diagnostics",
     "Refused": "modelcheck.diagnostics",
     "Plain": "modelcheck.readable",

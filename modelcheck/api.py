@@ -24,22 +24,22 @@ from typing import TYPE_CHECKING
 from attrs import evolve, frozen
 
 from modelcheck import shipped
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check, ExpectProperty
-from modelcheck.core.outcome import Outcome
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near, there_are
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, ExpectProperty
+from modelcheck.model.outcome import Outcome
 from modelcheck.source import Source
 
 if TYPE_CHECKING:
-    from modelcheck.core.agreement import Agreement, Disagreement
-    from modelcheck.core.matrix import Axis, Cell
-    from modelcheck.core.progress import Progress
-    from modelcheck.core.proof import Proved
-    from modelcheck.core.sample import Sampled
-    from modelcheck.explore.simulate import Settings
+    from modelcheck.model.agreement import Agreement, Disagreement
+    from modelcheck.model.matrix import Axis, Cell
+    from modelcheck.model.progress import Progress
+    from modelcheck.model.proof import Proved
+    from modelcheck.model.sample import Sampled
+    from modelcheck.native.simulation.simulate import Settings
     from modelcheck.parse import tree
-    from modelcheck.prove.solver import Settings as ProofSettings
     from modelcheck.resolve.file import CheckInfo, ProofInfo, ResolvedFile
+    from modelcheck.solver.queries import Settings as ProofSettings
 
 ENGINES = ("native", "referee")
 """How a model can be searched: the first is the default."""
@@ -194,8 +194,8 @@ class File:
         >>> cell.check.name, cell.named
         ('spark_plain', True)
         """
-        from modelcheck.core.matrix import Cell
-        from modelcheck.core.model import ExpectHolds
+        from modelcheck.model.matrix import Cell
+        from modelcheck.model.model import ExpectHolds
         from modelcheck.resolve.axes import set_apart
 
         here = {**dict(self._info(name).settings), **dict(settings)}
@@ -319,25 +319,25 @@ def check(
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
     allow_deep_recursion()
-    from modelcheck.core.conclude import broken_off
-    from modelcheck.core.progress import Told
-    from modelcheck.core.treatment import with_treatment
-    from modelcheck.report.nothing import nothing_to_judge
+    from modelcheck.model.conclude import broken_off
+    from modelcheck.model.progress import Told
+    from modelcheck.why.empty_check import nothing_to_judge
+    from modelcheck.why.fair_loop import with_treatment
 
     wanted = limits or Limits()
     told = None if progress is None else Told(progress)
     try:
         with _refusing_long_chains():
             if engine == "referee":
-                from modelcheck.core import referee
+                from modelcheck.referee import engine as referee
 
                 outcome = referee.check(check, wanted, keep_going, told, until)
             else:
-                from modelcheck import engines
-                from modelcheck.explore.engine import Settings
+                from modelcheck.combine import search
+                from modelcheck.native.search.engine import Settings
 
                 how = Settings(threads or processors(), keep_going, tuple(until), least, surprises)
-                outcome = engines.native(check, wanted, how, told)
+                outcome = search.native(check, wanted, how, told)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise
@@ -361,9 +361,9 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
     ('fails', 50)
     """
-    from modelcheck.compile.budget import OutOfMemory
-    from modelcheck.engines import refusing_uncompiled
-    from modelcheck.explore import simulate as engine
+    from modelcheck.combine.search import refusing_uncompiled
+    from modelcheck.native.budget import OutOfMemory
+    from modelcheck.native.simulation import simulate as engine
 
     allow_deep_recursion()
     with _refusing_long_chains(), refusing_uncompiled():
@@ -386,10 +386,10 @@ def prove(
               proof holds for any of, it then holds for this value of
     progress  called with how many queries of an argument are answered, and how many there are
     """
-    from modelcheck import proving
-    from modelcheck.prove.solver import Settings as ProofSettings
+    from modelcheck.combine.prove import prove
     from modelcheck.report.refusals import no_proofs
     from modelcheck.resolve.proof import instances, open_proof
+    from modelcheck.solver.queries import Settings as ProofSettings
 
     others = _settings(replaced)
     names = [each.name for each in file.proofs]
@@ -401,7 +401,7 @@ def prove(
     chosen = names if name is None else [name]
     with _refusing_long_chains():
         return tuple(
-            proving.prove(
+            prove(
                 open_proof(file.resolved, each, others),
                 instances(file.resolved, each, others),
                 settings or ProofSettings(),
@@ -422,11 +422,11 @@ def bounded(
     That nothing is found does not mean that anything holds: such an outcome is never complete.
     Every run that the solver finds is taken again by the referee.
     """
-    from modelcheck import bounding
+    from modelcheck.combine import bounded
 
     allow_deep_recursion()
     with _refusing_long_chains():
-        return bounding.check(check, steps, settings, progress)
+        return bounded.check(check, steps, settings, progress)
 
 
 def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | Disagreement:
@@ -438,11 +438,11 @@ def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | 
     >>> type(cross_check(outcome)).__name__
     'Agreement'
     """
-    from modelcheck import crossing
+    from modelcheck.combine.cross_check import cross_check
 
     allow_deep_recursion()
     with _refusing_long_chains():
-        return crossing.cross_check(outcome, proved)
+        return cross_check(outcome, proved)
 
 
 def sources(file: File) -> dict[str, Source]:
@@ -477,8 +477,8 @@ def processors() -> int:
 
 def emit_ir(check: Check) -> str:
     """The module of the check's search as LLVM IR, not optimised. Raises Refused."""
-    from modelcheck.engines import refusing_uncompiled
-    from modelcheck.explore.prepare import text_of
+    from modelcheck.combine.search import refusing_uncompiled
+    from modelcheck.native.search.prepare import text_of
 
     with refusing_uncompiled():
         return text_of(check.model)
@@ -486,8 +486,8 @@ def emit_ir(check: Check) -> str:
 
 def emit_layout(check: Check) -> str:
     """How a state of the check's model lies in words, as a table. Raises Refused."""
-    from modelcheck.compile.layout import layout_of
-    from modelcheck.engines import refusing_uncompiled
+    from modelcheck.combine.search import refusing_uncompiled
+    from modelcheck.native.layout import layout_of
 
     with refusing_uncompiled():
         return layout_of(check.model).table()

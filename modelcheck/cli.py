@@ -187,7 +187,7 @@ def trace(call: Call, file: str, check: str | None, properties: tuple[str, ...],
     violation, or else the first example of something reachable. With it the search ends as soon
     as it is violated. A PROPERTY may also be deadlock, range, capacity, undefined or two-writes.
     """
-    from modelcheck.commands.tracing import Tracing
+    from modelcheck.commands.trace import Tracing
 
     if how["svg"] and how["svg"] == how["html"]:
         raise click.UsageError("`--svg` and `--html` name the same file")
@@ -219,7 +219,7 @@ def browse(call: Call, **where: Any) -> int:
     page follows FILE as it is saved. Without FILE it lists the shipped protocols. A search gets
     30 seconds, unless --seconds says otherwise.
     """
-    from modelcheck.commands.browsing import Browsing
+    from modelcheck.commands.browse import Browsing
 
     session = Browsing(call.options, call.printer)
     session.browse(**where)
@@ -246,7 +246,7 @@ def record(call: Call, arguments: tuple[str, ...], into: Path) -> int:
     Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
     under the name of its file; DIR/README.md lists them all.
     """
-    from modelcheck.commands.recording import Recording
+    from modelcheck.commands.record import Recording
 
     recording = Recording(call.options, call.printer, into=into)
     if recording.prepare():
@@ -271,7 +271,7 @@ def replay(call: Call, traces: tuple[str, ...]) -> int:
 
     Exit code: 0 if all can be taken and still show what they were recorded for, 1 if not.
     """
-    from modelcheck.commands.replaying import Replay
+    from modelcheck.commands.replay import Replay
 
     replaying = Replay(call.options, call.printer)
     for each in traces:
@@ -363,7 +363,7 @@ def simulate(
     lists was met, or something it does not expect. A violation is shown with its trace,
     shortened. That nothing was met proves nothing: the exit code is then 3.
     """
-    from modelcheck.commands.simulating import simulation as simulation_of
+    from modelcheck.commands.simulate import simulation as simulation_of
 
     simulation = simulation_of(
         call.options, call.printer, as_json=call.as_json, runs=runs, seed=seed, steps=steps
@@ -470,7 +470,7 @@ def prove(
     file or the call is wrong, 3 if the solver has no answer. A bounded search that finds no
     violation has decided nothing: 3.
     """
-    from modelcheck.commands.proofs import Bounded, How, Proving
+    from modelcheck.commands.prove import Bounded, How, Proving
 
     if bound is None and call.options.faults is not None:
         raise click.UsageError("`--faults` is for checks: a proof allows every fault")
@@ -512,7 +512,7 @@ def format_(files: tuple[str, ...], only_check: bool) -> int:
 
     `-` reads the standard input and writes to the standard output.
     """
-    from modelcheck.commands.formatting import format_files
+    from modelcheck.commands.format import format_files
 
     return format_files(files, only_check)
 
@@ -550,7 +550,7 @@ def list_(files: tuple[str, ...]) -> int:
     """
     from modelcheck import shipped
     from modelcheck.commands.session import Options, Session
-    from modelcheck.core.limits import Limits
+    from modelcheck.model.limits import Limits
     from modelcheck.report.overview import overview
 
     printer = Printer("never")

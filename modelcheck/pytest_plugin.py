@@ -20,8 +20,8 @@ import pytest
 
 if TYPE_CHECKING:
     from modelcheck.api import File
-    from modelcheck.core.outcome import Outcome
-    from modelcheck.core.proof import Proved
+    from modelcheck.model.outcome import Outcome
+    from modelcheck.model.proof import Proved
     from modelcheck.resolve.file import CheckInfo, ProofInfo
 
 SUFFIX = ".model"
@@ -199,7 +199,7 @@ class CheckItem(pytest.Item):
 
     def runtest(self) -> None:
         from modelcheck import api
-        from modelcheck.core.limits import Limits
+        from modelcheck.model.limits import Limits
         from modelcheck.readable import describe
 
         options = self.config.stash[_OPTIONS]
@@ -226,7 +226,7 @@ class CheckItem(pytest.Item):
             return
         from modelcheck.diagnostics import Refused, Severity
         from modelcheck.readable import describe
-        from modelcheck.report.vacuity import file_warnings
+        from modelcheck.why.vacuity import file_warnings
 
         found = file_warnings([outcome], error=wanted == "error")
         errors = [each for each in found if each.severity is Severity.ERROR]
@@ -264,7 +264,7 @@ class ProofItem(pytest.Item):
 
     def runtest(self) -> None:
         from modelcheck import api
-        from modelcheck.core.proof import Standing
+        from modelcheck.model.proof import Standing
         from modelcheck.readable import describe
 
         with _interrupted_here():
@@ -343,7 +343,7 @@ def _failure(
     from modelcheck.readable import describe
     from modelcheck.report.proof import title
     from modelcheck.report.summary import told
-    from modelcheck.report.text import visible
+    from modelcheck.text import visible
 
     width = _width(node.config)
     path = shipped.shown(node.path).as_posix()
@@ -388,7 +388,7 @@ please report it, with the file, the command line and these lines"""
 
 def _width(config: pytest.Config) -> int:
     """Columns of pytest's terminal; what goes to a file or another process is as wide as ours."""
-    from modelcheck.report.text import WIDTH
+    from modelcheck.text import WIDTH
 
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None and reporter.isatty:

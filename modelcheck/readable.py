@@ -19,11 +19,12 @@ from typing import TypeAlias, assert_never
 
 from attrs import field, frozen
 
-from modelcheck.core.model import Model
-from modelcheck.core.outcome import Outcome
-from modelcheck.core.proof import Proved
-from modelcheck.core.trace import Step, Trace
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.model.model import Model
+from modelcheck.model.outcome import Outcome
+from modelcheck.model.proof import Proved
+from modelcheck.model.trace import Step, Trace
+from modelcheck.model.types import (
     Bag,
     Bool,
     Int,
@@ -37,15 +38,14 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import State, Value, show, values_of
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.report import proof
 from modelcheck.report.cells import member_name, step_name
 from modelcheck.report.snippet import diagnostic
 from modelcheck.report.summary import Columns, line, remarks
-from modelcheck.report.text import WIDTH
 from modelcheck.report.violation import by_trace, report
 from modelcheck.report.words import surprises
+from modelcheck.text import WIDTH
 
 Key: TypeAlias = "bool | int | str | Record | None"
 """A key of a map, which holds no collections."""

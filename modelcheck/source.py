@@ -88,3 +88,9 @@ class Documented(Spanned):
     """What has a doc comment in the file."""
 
     doc: str | None = field(default=None, eq=False, repr=False, kw_only=True)
+
+
+def one_line(span: Span) -> Span:
+    """The first line of a span: the header of a declaration."""
+    first = span.text.split("\n", 1)[0].rstrip()
+    return Span(span.source, span.start, span.start + len(first))

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from typing import Any, TypeAlias
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Outcome
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Outcome
 
 End: TypeAlias = tuple[dict[str, Any], Limits]
 """What ends a search: options of `api.check`, and limits."""

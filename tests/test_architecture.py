@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import re
 import sys
-from collections.abc import Iterator
+from functools import cache
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
@@ -15,128 +15,30 @@ from attrs import frozen
 ROOT = Path(__file__).resolve().parent.parent
 PACKAGE = "modelcheck"
 
-ALLOWED: dict[str, frozenset[str]] = {
-    "source": frozenset(),
-    "diagnostics": frozenset({"source"}),
-    "core": frozenset({"source", "core"}),
-    "parse": frozenset({"source", "diagnostics", "parse"}),
-    "resolve": frozenset({"source", "diagnostics", "core", "parse.tree", "resolve"}),
-    "compile": frozenset({"source", "core", "compile"}),
-    "explore": frozenset({"source", "core", "compile", "explore"}),
-    "prove": frozenset({"source", "core", "prove"}),
-    "report": frozenset({"source", "diagnostics", "core", "report"}),
-    "shipped": frozenset({"source", "diagnostics"}),
-    "engines": frozenset({"diagnostics", "core", "compile", "explore"}),
-    "bounding": frozenset({"core", "prove"}),
-    "crossing": frozenset({"core", "bounding", "prove"}),
-    "proving": frozenset({"core", "engines", "explore", "prove"}),
-    "api": frozenset(
-        {
-            "source",
-            "diagnostics",
-            "core",
-            "parse",
-            "resolve",
-            "compile",
-            "explore",
-            "engines",
-            "prove",
-            "proving",
-            "bounding",
-            "crossing",
-            "report",
-            "shipped",
-        }
-    ),
-    "readable": frozenset({"diagnostics", "core", "report"}),
-    "pytest_plugin": frozenset(
-        {"diagnostics", "core", "resolve.file", "report", "shipped", "api", "readable"}
-    ),
-    "enabling": frozenset({"core", "engines", "explore.engine"}),
-    "browse": frozenset({"source", "diagnostics", "core", "report", "shipped", "api", "browse"}),
-    "commands": frozenset(
-        {
-            "browse",
-            "source",
-            "diagnostics",
-            "core",
-            "enabling",
-            "explore.simulate",
-            "prove.solver",
-            "report",
-            "shipped",
-            "api",
-            "commands",
-        }
-    ),
-    "cli": frozenset({"__init__", "core", "report", "shipped", "commands"}),
-    # The front doors: the public names, and `python -m modelcheck`.
-    "__init__": frozenset({"source", "diagnostics", "core", "api", "readable"}),
-    "__main__": frozenset({"cli"}),
-}
-"""For each part, the parts it may import, by dotted prefix. A new part needs a row."""
 
-THIRD_PARTY: dict[str, frozenset[str]] = {
-    "attrs": frozenset({""}),
-    "lark": frozenset({"parse.grammar", "parse.parser", "parse.builder"}),
-    "click": frozenset({"cli", "commands.options"}),
-    "rich": frozenset({"report"}),
-    "tqdm": frozenset({"commands.console"}),
-    "llvmlite": frozenset({"compile.jit"}),
-    "psutil": frozenset({"explore.memory", "compile.budget"}),
-    "z3": frozenset({"prove"}),
-    "pytest": frozenset({"pytest_plugin"}),
-}
-"""Where a library's name may occur, by dotted prefix; the empty prefix is everywhere."""
+def _table(heading: str) -> dict[str, frozenset[str]]:
+    """The rows of a table in docs/reading.md."""
+    page = (ROOT / "docs" / "reading.md").read_text("utf-8")
+    table = page.partition(heading)[2].partition("\n\n")[0]
+    rows = re.findall(r"^\| `(\w+)` \| (.*) \|$", table, re.MULTILINE)
+    return {name: frozenset(re.findall(r"`([\w.]+)`", text)) for name, text in rows}
 
-ENGINES = ("compile", "explore", "prove")
-"""Parts that judge a model in their own way."""
 
-DATA = frozenset(
-    f"core.{module}"
-    for module in (
-        "types",
-        "terms",
-        "variables",
-        "model",
-        "values",
-        "trace",
-        "outcome",
-        "sample",
-        "clauses",
-        "antecedent",
-        "expectations",
-        "conclude",
-        "limits",
-        "progress",
-        "events",
-        "linearizing",
-        "graph",
-        "lasso",
-        "obligations",
-        "proof",
-        "dependence",
-    )
-)
-"""All of `core` that an engine may know. The rest is the referee, and agreement with it proves
-nothing if an engine leans on it. What `linearizing` says is the same in every engine: there it is
-`tests/linearizability` that compares it with something else. So is the loop that `lasso` draws:
-that it is fair is worked out anew, from the trace alone, whenever one is found."""
+ALLOWED = _table("| part | may import |")
+THIRD_PARTY = _table("| library | is imported by |") | {"attrs": frozenset(ALLOWED)}
 
 
 @frozen
 class Import:
     """One import of a module.
 
-    module    dotted, below the package: `core.terms`
+    module    dotted, below the package: `model.terms`
     imported  the whole dotted name that is imported
-    at_load   it runs when the module is loaded: not in a function, not only for the type checker
     """
 
     module: str
     imported: str
     line: int
-    at_load: bool
 
 
 def modules() -> dict[str, Path]:
@@ -151,36 +53,16 @@ def modules() -> dict[str, Path]:
 
 
 def imports_of(module: str, text: str, *, is_package: bool = False) -> list[Import]:
-    return list(_walk(module, ast.parse(text).body, at_load=True, is_package=is_package))
-
-
-def _walk(
-    module: str, body: list[ast.stmt], *, at_load: bool, is_package: bool
-) -> Iterator[Import]:
-    for statement in body:
-        match statement:
-            case ast.Import(names=names):
-                for alias in names:
-                    yield Import(module, alias.name, statement.lineno, at_load)
-            case ast.ImportFrom():
-                base = _absolute(module, statement, is_package)
-                for alias in statement.names:
-                    yield Import(module, f"{base}.{alias.name}", statement.lineno, at_load)
-            case ast.FunctionDef() | ast.AsyncFunctionDef():
-                yield from _walk(module, statement.body, at_load=False, is_package=is_package)
-            case ast.If(test=test) if "TYPE_CHECKING" in ast.unparse(test):
-                yield from _walk(module, statement.body, at_load=False, is_package=is_package)
-                yield from _walk(module, statement.orelse, at_load=at_load, is_package=is_package)
-            case _:
-                for inner in ("body", "orelse", "finalbody"):
-                    yield from _walk(
-                        module,
-                        getattr(statement, inner, []),
-                        at_load=at_load,
-                        is_package=is_package,
-                    )
-                for part in [*getattr(statement, "handlers", []), *getattr(statement, "cases", [])]:
-                    yield from _walk(module, part.body, at_load=at_load, is_package=is_package)
+    """All of them: also those in functions, and those for the type checker."""
+    return [
+        Import(module, prefix + alias.name, node.lineno)
+        for node in ast.walk(ast.parse(text))
+        if isinstance(node, ast.Import | ast.ImportFrom)
+        for prefix in [
+            "" if isinstance(node, ast.Import) else f"{_absolute(module, node, is_package)}."
+        ]
+        for alias in node.names
+    ]
 
 
 def _absolute(module: str, statement: ast.ImportFrom, is_package: bool) -> str:
@@ -201,7 +83,7 @@ def ours(imported: str) -> str | None:
 
 
 def under(name: str, prefixes: frozenset[str]) -> bool:
-    return any(not p or name == p or name.startswith(f"{p}.") for p in prefixes)
+    return any(name == p or name.startswith(f"{p}.") for p in prefixes)
 
 
 def broken_rules(imports: list[Import]) -> list[str]:
@@ -212,11 +94,9 @@ def broken_rules(imports: list[Import]) -> list[str]:
         where = f"{each.module}:{each.line} imports {each.imported}"
         name = ours(each.imported)
         if name is not None:
-            if part in ENGINES and under(name, frozenset({"core"})) and not under(name, DATA):
-                broken.append(f"{where}: an engine must not lean on the referee")
-            elif part not in ALLOWED:
+            if part not in ALLOWED:
                 broken.append(f"{where}: the part `{part}` has no row")
-            elif not under(name, ALLOWED[part]):
+            elif not under(name, ALLOWED[part] | {part}):
                 broken.append(f"{where}: not allowed for `{part}`")
             continue
         top = each.imported.split(".")[0]
@@ -227,6 +107,7 @@ def broken_rules(imports: list[Import]) -> list[str]:
     return broken
 
 
+@cache
 def all_imports() -> list[Import]:
     return [
         each
@@ -247,36 +128,28 @@ def test_every_part_has_a_row_and_every_row_a_part() -> None:
     assert {module.split(".")[0] for module in modules()} == set(ALLOWED)
 
 
-def test_the_table_is_the_one_in_the_document() -> None:
-    page = (ROOT / "docs" / "reading.md").read_text("utf-8")
-    table = page.partition("| part | may import |")[2].partition("\n\n")[0]
-    rows = dict(re.findall(r"^\| `(\w+)` \| (.*) \|$", table, re.MULTILINE))
-    above: set[str] = set()
-    for part, text in rows.items():
-        names = set(re.findall(r"`([\w.]+)`", text))
-        if text == "all of the above":
-            names = set(above)
-        # What a part imports of itself goes without saying.
-        assert names == ALLOWED[part] - {part, "__init__"}, part
+def test_a_part_imports_only_parts_above_it() -> None:
+    above = set[str]()
+    for part, allowed in ALLOWED.items():
+        assert {name.split(".")[0] for name in allowed} <= above, part
         above.add(part)
-    assert above == {part for part in ALLOWED if not part.startswith("_")}
 
 
 @pytest.mark.parametrize(
     ("module", "text"),
     [
-        ("core.terms", "from modelcheck.parse import tree"),
-        ("core.terms", "import lark"),
-        ("core.terms", "def f():\n    import modelcheck.diagnostics"),
+        ("model.terms", "from modelcheck.parse import tree"),
+        ("model.terms", "import lark"),
+        ("model.terms", "def f():\n    import modelcheck.diagnostics"),
         ("resolve.types", "from modelcheck.parse.parser import parse"),
         ("resolve.types", "from ..parse import parser"),
         ("report.table", "from modelcheck.api import check"),
         ("report.table", "import click"),
-        ("explore.search", "from modelcheck.core.semantics import steps"),
-        ("prove.encode", "from modelcheck.core import semantics"),
-        ("compile.lower", "from ..core.meaning import meaning"),
+        ("native.search", "from modelcheck.referee.semantics import steps"),
+        ("solver.encode", "from modelcheck.referee import semantics"),
+        ("native.lower", "from ..interpreter.terms import meaning"),
         ("api", "import numpy"),
-        ("newcomer", "from modelcheck.core import terms"),
+        ("newcomer", "from modelcheck.model import terms"),
     ],
 )
 def test_a_planted_import_is_caught(module: str, text: str) -> None:
@@ -288,7 +161,7 @@ def test_a_planted_import_is_caught(module: str, text: str) -> None:
     [
         ("resolve.types", "from modelcheck.parse import tree"),
         ("resolve.types", "from modelcheck.parse.tree import Name"),
-        ("core.search", "from . import semantics"),
+        ("referee.search", "from . import semantics"),
         ("parse.parser", "from lark import Lark"),
         ("cli", "import click\nimport json"),
         ("report.table", "from attrs import frozen"),
@@ -298,14 +171,14 @@ def test_an_allowed_import_is_let_through(module: str, text: str) -> None:
     assert not broken_rules(imports_of(module, text))
 
 
-def test_no_module_needs_itself_to_load() -> None:
+def test_there_is_no_import_cycle() -> None:
     known = modules()
     needs: dict[str, set[str]] = {module: set() for module in known}
     for each in all_imports():
         name = ours(each.imported)
-        if name is None or not each.at_load:
+        if name is None:
             continue
-        # `from modelcheck.core import terms` names a module, `from .terms import Read` one of its
+        # `from modelcheck.model import terms` names a module, `from .terms import Read` one of its
         # contents.
         target = name if name in known else name.rpartition(".")[0]
         if target in known and target != each.module:

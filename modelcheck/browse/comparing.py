@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from modelcheck.browse.stepping import Stepper, extended, step_of
-from modelcheck.core.dependence import walk
-from modelcheck.core.hindrance import Attempt, GuardFalse, conjuncts
-from modelcheck.core.model import Check, Model
-from modelcheck.core.semantics import Instance
-from modelcheck.core.terms import Name, Read
-from modelcheck.core.trace import Step, Trace
-from modelcheck.core.values import State
+from modelcheck.browse.stepping import ManualStepper, extended, step_of
+from modelcheck.model.model import Check, Model
+from modelcheck.model.terms import Name, Read
+from modelcheck.model.trace import Step, Trace
+from modelcheck.model.values import State
+from modelcheck.model.visit import walk
+from modelcheck.referee.semantics import Instance
 from modelcheck.report.cells import step_name
 from modelcheck.report.disabled import obstacle
+from modelcheck.why.disabled import Attempt, GuardFalse, conjuncts
 
 
 def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace] | None:
@@ -21,7 +21,7 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
 
     None if nothing is, or if its states are of other types.
     """
-    there, own = Stepper(other.model), len(here.variables)
+    there, own = ManualStepper(other.model), len(here.variables)
     if [(v.type, v.owner) for v in here.variables] != [
         (v.type, v.owner) for v in there.model.variables
     ]:
@@ -56,7 +56,7 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
         return said, run
     if trace.loop is not None and not said:
         said += _ways_out(
-            there, run.states[trace.loop :], Stepper(here), trace.states[trace.loop :]
+            there, run.states[trace.loop :], ManualStepper(here), trace.states[trace.loop :]
         )
     elif said and trace.loop is None:
         broken = ", ".join(each.name for each in there.broken(run))
@@ -65,7 +65,7 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
 
 
 def _ways_out(
-    there: Stepper, loop: tuple[State, ...], here: Stepper, own: tuple[State, ...]
+    there: ManualStepper, loop: tuple[State, ...], here: ManualStepper, own: tuple[State, ...]
 ) -> Iterator[str]:
     """The actions that only the other check allows where the run stays."""
     new: dict[str, None] = {}
@@ -78,7 +78,7 @@ def _ways_out(
         yield f"The same steps can be taken there. At their end it also allows: {', '.join(new)}."
 
 
-def _is_switched_off(there: Stepper, attempt: Attempt, state: State) -> bool:
+def _is_switched_off(there: ManualStepper, attempt: Attempt, state: State) -> bool:
     """Whether what is false in the guard speaks of parameters alone."""
     answer = attempt.answer
     if not isinstance(answer, GuardFalse):

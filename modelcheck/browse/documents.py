@@ -11,23 +11,24 @@ from attrs import asdict
 from modelcheck import api, shipped
 from modelcheck.browse.comparing import compared
 from modelcheck.browse.page import Document
-from modelcheck.browse.stepping import Stepper
-from modelcheck.core.dependence import walk
-from modelcheck.core.matrix import Cell, Matrix
-from modelcheck.core.model import Action, Check, ExpectHolds
-from modelcheck.core.outcome import Outcome
-from modelcheck.core.terms import Effect, Function
-from modelcheck.core.trace import Trace
-from modelcheck.core.values import show
+from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnostics import Refused
+from modelcheck.model.matrix import Cell, Matrix
+from modelcheck.model.model import Action, Check, ExpectHolds
+from modelcheck.model.outcome import Outcome
+from modelcheck.model.statements import Effect
+from modelcheck.model.terms import Function
+from modelcheck.model.trace import Trace
+from modelcheck.model.values import show
+from modelcheck.model.visit import walk
 from modelcheck.report import matrix as tables
 from modelcheck.report import words
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.data import Picture
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.svg import page_svgs, svg
-from modelcheck.report.text import plural, prose, visible_lines
 from modelcheck.source import Source, Span
+from modelcheck.text import plural, prose, visible_lines
 
 _OFFERED = 3000
 """Possible steps on one page; each state gets its share, and the last one as many again."""
@@ -40,7 +41,7 @@ def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -
     """A run and its picture. Cost: all steps from each of its states, by the referee."""
     model, source = check.model, api.sources(file)[file.path]
     offers: dict[str, int] = {}
-    steps = list(_steps(Stepper(model), trace, picture, offers))
+    steps = list(_steps(ManualStepper(model), trace, picture, offers))
     finding = picture.finding
     return {
         "kind": "run",
@@ -62,7 +63,7 @@ def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -
 
 
 def _steps(
-    stepper: Stepper, trace: Trace, picture: Picture, offers: dict[str, int]
+    stepper: ManualStepper, trace: Trace, picture: Picture, offers: dict[str, int]
 ) -> Iterator[Document]:
     """Values are told where they change; what is offered, by its number in `offers`."""
     known: dict[tuple[str, str], str] = {}

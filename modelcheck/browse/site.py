@@ -24,19 +24,19 @@ from attrs import evolve
 from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document, run_document
 from modelcheck.browse.page import Document, page
-from modelcheck.browse.stepping import Stepper
-from modelcheck.core.matrix import Matrix
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Outcome
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.trace import Trace
-from modelcheck.core.values import State, show
+from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.model.matrix import Matrix
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Outcome
+from modelcheck.model.trace import Trace
+from modelcheck.model.values import State, show
+from modelcheck.referee.semantics import Semantics
 from modelcheck.report import snippet, summary, words
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.refusals import no_checks
-from modelcheck.report.text import prose
+from modelcheck.text import prose
 
 _KEPT = 256  # outcomes
 _MOST_VALUES = 200  # offered for one initial choice
@@ -150,7 +150,7 @@ class Site:
             live["traces"] = [(each.name, words.finding(each)) for each in traced]
             # The trace belongs to the model that was searched.
             check = evolve(check, model=evolve(outcome.check.model, shown=check.model.shown))
-        stepper = Stepper(check.model)
+        stepper = ManualStepper(check.model)
         if found is not None and found.trace is not None:
             trace = found.trace
         else:
@@ -164,7 +164,7 @@ class Site:
         return document if found or not title else {**document, "title": title}
 
 
-def _by_hand(stepper: Stepper, asked: Mapping[str, str], live: Document) -> Trace:
+def _by_hand(stepper: ManualStepper, asked: Mapping[str, str], live: Document) -> Trace:
     """The run of the steps that are asked for; what went wrong on the way is a warning."""
     steps = [each for each in asked.get("then", "").split("|") if each]
     trace = stepper.follow(_start(stepper.semantics, asked.get("start", ""), live), steps)
@@ -189,7 +189,7 @@ def _start(semantics: Semantics, written: str, live: Document) -> State:
     raise Refused([Diagnostic("no-initial-state", "no initial state was found to begin with")])
 
 
-def _initial_choices(stepper: Stepper, state: State) -> list[Document]:
+def _initial_choices(stepper: ManualStepper, state: State) -> list[Document]:
     """For each value that is chosen at first: its name, what it can be, and which it is."""
     heads = {(s.variable, s.member): lane.head for lane in stepper.lanes for s in lane.slots}
     pairs = zip(stepper.semantics.choices(), stepper.semantics.choices_in(state), strict=True)

@@ -8,19 +8,20 @@ from itertools import chain, islice
 from typing import Any
 
 from modelcheck.browse.page import shortened
-from modelcheck.core.choices import acceptance
-from modelcheck.core.frame import Failed, Frame
-from modelcheck.core.hindrance import Attempt, attempts, conjuncts, furthest
-from modelcheck.core.model import Action, Invariant, Model, StepProperty
-from modelcheck.core.outcome import KINDS, Failure, Found, Verdict
-from modelcheck.core.semantics import Instance, Semantics
-from modelcheck.core.terms import Bind, Choice, Guard, Statement, Term
-from modelcheck.core.trace import Step, Trace
-from modelcheck.core.values import State
-from modelcheck.report.blame import blame, quoted
+from modelcheck.interpreter.choices import acceptance
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.model import Action, Invariant, Model, StepProperty
+from modelcheck.model.outcome import KINDS, Failure, Found, Verdict
+from modelcheck.model.statements import Bind, Choice, Guard, Statement
+from modelcheck.model.terms import Term
+from modelcheck.model.trace import Step, Trace
+from modelcheck.model.values import State
+from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.report.cells import call, lanes, step_name
 from modelcheck.report.disabled import obstacle
 from modelcheck.report.violation import event_names
+from modelcheck.why.blame import blame, quoted
+from modelcheck.why.disabled import Attempt, attempts, conjuncts, furthest
 
 _MOST_ATTEMPTS = 300
 """Choices of one action that are asked what stops them."""
@@ -36,7 +37,7 @@ def extended(trace: Trace, instance: Instance) -> Trace:
     return Trace(states, (*trace.steps, step_of(instance)))
 
 
-class Stepper:
+class ManualStepper:
     """The steps of one model."""
 
     def __init__(self, model: Model) -> None:

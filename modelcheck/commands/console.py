@@ -15,7 +15,7 @@ from typing import IO, TYPE_CHECKING, Any
 from modelcheck.commands.interruption import interruption
 
 if TYPE_CHECKING:
-    from modelcheck.core.progress import Progress, Snapshot
+    from modelcheck.model.progress import Progress, Snapshot
     from modelcheck.report.render import Color
 
 AS_EXPECTED = 0
@@ -99,7 +99,7 @@ def terminal_width() -> int:
     """Columns of the terminal, or what COLUMNS says; 100 if the output is no terminal."""
     from shutil import get_terminal_size
 
-    from modelcheck.report.text import WIDTH
+    from modelcheck.text import WIDTH
 
     return max(get_terminal_size((WIDTH, 24)).columns, NARROWEST)
 

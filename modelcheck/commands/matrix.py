@@ -20,8 +20,8 @@ from modelcheck.commands.console import (
 )
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.session import Session, write_file
-from modelcheck.core.matrix import Cell, Matrix
-from modelcheck.core.outcome import Found, Outcome
+from modelcheck.model.matrix import Cell, Matrix
+from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report import matrix as tables
 from modelcheck.report import records, violation
 from modelcheck.report.words import settings

@@ -156,7 +156,7 @@ class Call(NamedTuple):
     def take(cls, given: dict[str, Any]) -> Call:
         """Take out of a command's arguments what is said here. Raises UsageError."""
         from modelcheck.commands.session import Options
-        from modelcheck.core.limits import Limits
+        from modelcheck.model.limits import Limits
 
         limits = Limits(**{name: given.pop(name) for name in _LIMITS if name in given})
         said = {name: given.pop(name) for name in _OF_CHECKS if name in given}

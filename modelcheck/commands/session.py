@@ -16,7 +16,8 @@ from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 from attrs import Factory, define, evolve, field, frozen
 
 from modelcheck import api, shipped
-from modelcheck.commands import reproduction
+from modelcheck.combine.fairness_needed import with_needs
+from modelcheck.commands import bug_report
 from modelcheck.commands.console import (
     AS_EXPECTED,
     NOT_AS_EXPECTED,
@@ -34,20 +35,20 @@ from modelcheck.commands.console import (
     worst,
 )
 from modelcheck.commands.interruption import interruption
-from modelcheck.core.agreement import Agreement
-from modelcheck.core.conclude import without_fairness
-from modelcheck.core.model import ERROR_KINDS, Check
-from modelcheck.core.needs import with_needs
-from modelcheck.core.outcome import Found, Outcome
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
-from modelcheck.report import crossed, fairness, records, snippet, summary, vacuity, violation
-from modelcheck.report.lint import no_fairness
+from modelcheck.model.agreement import Agreement
+from modelcheck.model.conclude import without_fairness
+from modelcheck.model.model import ERROR_KINDS, Check
+from modelcheck.model.outcome import Found, Outcome
+from modelcheck.report import crossed, fairness, records, snippet, summary, violation
 from modelcheck.report.refusals import no_checks
 from modelcheck.report.words import surprises
+from modelcheck.why import vacuity
+from modelcheck.why.lint import no_fairness
 
 if TYPE_CHECKING:
-    from modelcheck.core.limits import Limits
-    from modelcheck.core.proof import Proved
+    from modelcheck.model.limits import Limits
+    from modelcheck.model.proof import Proved
 
 Vacuity: TypeAlias = Literal["error", "warn", "off"]
 
@@ -333,7 +334,7 @@ class Session:
                 self._say(f"  {crossed.remark(compared)}")
                 return outcome
             command = self.options.again("{}", name)
-            directory = reproduction.save(file, command, str(compared), Path.cwd())
+            directory = bug_report.save(file, command, str(compared), Path.cwd())
             self._bug(stage, _Disagree(str(compared)))
             complain(f"  saved in {directory.name}")
         return outcome

@@ -9,6 +9,14 @@ from typing import Any
 from attrs import define, field, frozen
 
 from modelcheck import api
+from modelcheck.combine.nearest_enabled import (
+    Enabling,
+    Unnameable,
+    Wanted,
+    first_taken,
+    fits,
+    nearest_from,
+)
 from modelcheck.commands.console import (
     AS_EXPECTED,
     NOT_DECIDED,
@@ -18,23 +26,22 @@ from modelcheck.commands.console import (
 )
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.session import Session
-from modelcheck.core.hindrance import Attempt, NothingToChoose, attempts, furthest
-from modelcheck.core.model import Action, Check
-from modelcheck.core.outcome import VIOLATED, Found, Outcome
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.trace import Trace
-from modelcheck.core.types import Type
-from modelcheck.core.values import MOST, State, Value, cardinality, show, values_of
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
-from modelcheck.enabling import Enabling, Unnameable, Wanted, first_taken, fits, nearest_from
+from modelcheck.model.model import Action, Check
+from modelcheck.model.outcome import VIOLATED, Found, Outcome
+from modelcheck.model.trace import Trace
+from modelcheck.model.types import Type
+from modelcheck.model.values import MOST, State, Value, cardinality, show, values_of
+from modelcheck.referee.semantics import Semantics
 from modelcheck.report import records, summary
 from modelcheck.report.cells import step_name
 from modelcheck.report.itf import encode_state
 from modelcheck.report.lanes import table
 from modelcheck.report.refusals import unknown_property
-from modelcheck.report.text import plural
 from modelcheck.report.why_not import attempt_record, hindrance, reasons, shares, unknown_action
 from modelcheck.source import Span
+from modelcheck.text import plural
+from modelcheck.why.disabled import Attempt, NothingToChoose, attempts, furthest
 
 _MOST_COUNTED = 20_000
 """States that are gone through where an action is never enabled."""

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.core.outcome import Outcome
+from modelcheck.model.outcome import Outcome
 from modelcheck.report import records
 from modelcheck.report.sampled import left_open, met
 from modelcheck.report.summary import also, few, remarks, unexpected
-from modelcheck.report.text import plural, visible, wrap
 from modelcheck.report.words import settings
+from modelcheck.text import plural, visible, wrap
 
 _HANG = " " * 4
 

@@ -25,13 +25,13 @@ from typing import TypeAlias
 
 from attrs import evolve, frozen
 
-from modelcheck.core.model import Model
-from modelcheck.core.terms import Binder
-from modelcheck.core.trace import Step
-from modelcheck.core.types import Bag, Bool, Map, Seq, Set, Sort, Type, Union, identity
-from modelcheck.core.values import State, Value, key_positions, show, values_of
-from modelcheck.core.variables import Variable
-from modelcheck.report.text import visible
+from modelcheck.model.model import Model
+from modelcheck.model.terms import Binder
+from modelcheck.model.trace import Step
+from modelcheck.model.types import Bag, Bool, Map, Seq, Set, Sort, Type, Union, identity
+from modelcheck.model.values import State, Value, key_positions, show, values_of
+from modelcheck.model.variables import Variable
+from modelcheck.text import visible
 
 Cell: TypeAlias = "tuple[str, ...]"
 """Lines of a cell; each may be wrapped further."""

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from modelcheck.core.agreement import Agreement
-from modelcheck.report.text import plural
+from modelcheck.model.agreement import Agreement
+from modelcheck.text import plural
 
 
 def remark(agreement: Agreement) -> str:

@@ -8,8 +8,15 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from modelcheck.core.frame import Frame
-from modelcheck.core.hindrance import (
+from modelcheck.diagnostics import listing
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.model import Action, Model
+from modelcheck.model.trace import Trace
+from modelcheck.model.values import State
+from modelcheck.referee.semantics import Semantics
+from modelcheck.report.cells import call
+from modelcheck.why.blame import blame, clause
+from modelcheck.why.disabled import (
     Answer,
     BudgetSpent,
     Changes,
@@ -21,13 +28,6 @@ from modelcheck.core.hindrance import (
     attempts,
     furthest,
 )
-from modelcheck.core.model import Action, Model
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.trace import Trace
-from modelcheck.core.values import State
-from modelcheck.diagnostics import listing
-from modelcheck.report.blame import blame, clause
-from modelcheck.report.cells import call
 
 
 def why_disabled(semantics: Semantics, action: Action, state: State) -> str:

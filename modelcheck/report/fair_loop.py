@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.core.outcome import Found, Verdict
-from modelcheck.core.trace import Disabled, How, Taken, Treatment
-from modelcheck.core.values import show
+from modelcheck.model.outcome import Found, Verdict
+from modelcheck.model.trace import Disabled, How, Taken, Treatment
+from modelcheck.model.values import show
 from modelcheck.report.cells import call
-from modelcheck.report.text import visible
+from modelcheck.text import visible
 
 _MOST_INSTANCES = 3  # of an action that are named in a line
 _MOST_LINES = 8

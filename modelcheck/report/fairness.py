@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from modelcheck.core.outcome import Found, Mark, Needs, Outcome, Verdict
-from modelcheck.report.text import plural, visible
+from modelcheck.model.outcome import Found, Mark, Needs, Outcome, Verdict
+from modelcheck.text import plural, visible
 
 _MARGIN = " " * 12
 

@@ -18,8 +18,8 @@ from __future__ import annotations
 from itertools import groupby
 from typing import Any, assert_never
 
-from modelcheck.core.model import Model
-from modelcheck.core.types import (
+from modelcheck.model.model import Model
+from modelcheck.model.types import (
     Bag,
     Bool,
     Int,
@@ -33,7 +33,7 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import State, Value, show, values_of
+from modelcheck.model.values import State, Value, show, values_of
 
 _EXACT = 2**53
 

@@ -18,12 +18,12 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from itertools import accumulate, zip_longest
 
-from modelcheck.core.model import Model
-from modelcheck.core.trace import Trace
+from modelcheck.model.model import Model
+from modelcheck.model.trace import Trace
 from modelcheck.report.cells import Cell
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.data import Column, Message, Picture, Row
-from modelcheck.report.text import WIDTH, plural, wrap, wrap_values
+from modelcheck.text import WIDTH, plural, wrap, wrap_values
 
 LONGEST_TRACE = 200
 _NARROWEST = 14  # columns to which a lane may be squeezed

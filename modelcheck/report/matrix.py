@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.core.matrix import Cell, Matrix
-from modelcheck.core.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.model.matrix import Cell, Matrix
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.report import records
-from modelcheck.report.text import plural, visible
 from modelcheck.report.words import beside, judged
+from modelcheck.text import plural, visible
 
 _GAP = "  "
 

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from modelcheck.core.frame import Failed, Frame
-from modelcheck.core.meaning import Meanings
-from modelcheck.core.model import Liveness, Model, Obligation
-from modelcheck.core.outcome import Found, Verdict
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.terms import Term
-from modelcheck.core.trace import Trace
-from modelcheck.core.treatment import put_off
-from modelcheck.core.values import State, Value, show
 from modelcheck.diagnostics import listing
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.model import Liveness, Model, Obligation
+from modelcheck.model.outcome import Found, Verdict
+from modelcheck.model.terms import Term
+from modelcheck.model.trace import Trace
+from modelcheck.model.values import State, Value, show
+from modelcheck.referee.semantics import Semantics
 from modelcheck.report.disabled import only_faults
 from modelcheck.report.snippet import Mark
-from modelcheck.report.text import visible
+from modelcheck.text import visible
+from modelcheck.why.fair_loop import put_off
 
 
 def broken_promise(

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.core.model import Expectation
+from modelcheck.model.model import Expectation
 from modelcheck.report.proof import claim
-from modelcheck.report.text import visible
 from modelcheck.report.words import expectation, settings
+from modelcheck.text import visible
 
 
 def overview(

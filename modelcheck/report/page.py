@@ -5,16 +5,16 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterable, Sequence
 
-from modelcheck.core.outcome import Found, Outcome
+from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report.cells import Cell
 from modelcheck.report.lanes import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.picture.data import Picture
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.svg import svg
 from modelcheck.report.recorded import Recorded, Run
-from modelcheck.report.text import plural, prose, visible
 from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import finding, settings
+from modelcheck.text import plural, prose, visible
 
 TITLE = "# Counterexamples"
 """The first line of an index."""

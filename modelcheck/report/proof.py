@@ -12,9 +12,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from modelcheck.core.model import Invariant, StepProperty
-from modelcheck.core.outcome import Found, FoundKind, Verdict
-from modelcheck.core.proof import (
+from modelcheck.diagnostics import listing
+from modelcheck.model.model import Invariant, StepProperty
+from modelcheck.model.outcome import Found, FoundKind, Verdict
+from modelcheck.model.proof import (
     Argument,
     Concluded,
     Counterexample,
@@ -24,12 +25,11 @@ from modelcheck.core.proof import (
     Reach,
     Standing,
 )
-from modelcheck.core.trace import Trace
-from modelcheck.diagnostics import listing
+from modelcheck.model.trace import Trace
 from modelcheck.report.cells import step_name
 from modelcheck.report.lanes import table
-from modelcheck.report.text import WIDTH, plural, visible, wrap
 from modelcheck.report.violation import violation
+from modelcheck.text import WIDTH, plural, visible, wrap
 
 _STANDING_WIDTH = len(Standing.NOT_INDUCTIVE.value)
 _HANG = " " * (_STANDING_WIDTH + 2)

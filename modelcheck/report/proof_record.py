@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.core.proof import Concluded, Counterexample, Proved, Query
+from modelcheck.model.proof import Concluded, Counterexample, Proved, Query
 from modelcheck.report.proof import run_of, verdict
 from modelcheck.report.records import place
 from modelcheck.report.records import run_of as entries_of

@@ -18,7 +18,7 @@ from typing import Any
 
 from attrs import frozen
 
-from modelcheck.core.outcome import Found, Outcome
+from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report.cells import step_name
 from modelcheck.report.records import run_of
 from modelcheck.report.words import expectation

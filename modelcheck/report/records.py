@@ -10,15 +10,15 @@ from typing import Any
 
 from attrs import asdict
 
-from modelcheck.core.agreement import Agreement, Disagreement
-from modelcheck.core.antecedent import lines_of
-from modelcheck.core.expectations import matters
-from modelcheck.core.model import Model, Refinement
-from modelcheck.core.outcome import Found, Needs, Outcome
-from modelcheck.core.promises import judges_liveness, promises
-from modelcheck.core.trace import Disabled, Step, Taken, Trace, Treatment
-from modelcheck.core.values import show
 from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.model.antecedent import lines_of
+from modelcheck.model.expectations import matters
+from modelcheck.model.fairness_instances import judges_liveness, promises
+from modelcheck.model.model import Model, Refinement
+from modelcheck.model.outcome import Found, Needs, Outcome
+from modelcheck.model.trace import Disabled, Step, Taken, Trace, Treatment
+from modelcheck.model.values import show
 from modelcheck.report import timeline
 from modelcheck.report.cells import member_name
 from modelcheck.report.itf import encode, encode_state

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.core.model import Refinement
-from modelcheck.core.outcome import Outcome
 from modelcheck.diagnostics import Diagnostic, listing, near, there_are
+from modelcheck.model.model import Refinement
+from modelcheck.model.outcome import Outcome
 from modelcheck.report.cells import lane_names
 
 

@@ -8,20 +8,20 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.core.expectations import is_listed, wanted
-from modelcheck.core.model import (
+from modelcheck.model.expectations import is_listed, wanted
+from modelcheck.model.model import (
     ERROR_KINDS,
     ExpectCount,
     ExpectError,
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.core.outcome import VIOLATED, Found, Outcome, Verdict
-from modelcheck.core.sample import Sampled
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.model.sample import Sampled
 from modelcheck.report import records
 from modelcheck.report.summary import also, few, remarks, unexpected
-from modelcheck.report.text import plural, visible, wrap
 from modelcheck.report.words import beside, expectation, finding, judged, settings
+from modelcheck.text import plural, visible, wrap
 
 _HANG = " " * 4
 _NOT_JUDGED = ("liveness", "always possible", "refines")

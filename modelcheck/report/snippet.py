@@ -22,8 +22,8 @@ from collections.abc import Iterable, Sequence
 from attrs import frozen
 
 from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.report.text import WIDTH, ShownLine, visible, visible_lines, wrap
 from modelcheck.source import Source, Span
+from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap
 
 LONGEST_LINE = 120
 _CONTEXT = 20  # columns shown before the first mark of a line that is cut
@@ -239,9 +239,3 @@ class _Canvas:
 
     def rows(self) -> list[str]:
         return ["".join(cells).rstrip() for cells in self._rows]
-
-
-def one_line(span: Span) -> Span:
-    """The first line of a span: the header of a declaration."""
-    first = span.text.split("\n", 1)[0].rstrip()
-    return Span(span.source, span.start, span.start + len(first))

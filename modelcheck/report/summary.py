@@ -13,12 +13,12 @@ from collections.abc import Collection, Iterable, Sequence
 
 from attrs import frozen
 
-from modelcheck.core.expectations import is_listed, wanted
-from modelcheck.core.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
-from modelcheck.core.outcome import VIOLATED, Found, Outcome, Verdict
-from modelcheck.core.promises import judges_liveness, promises, shown
-from modelcheck.report.text import plural, visible, wrap
+from modelcheck.model.expectations import is_listed, wanted
+from modelcheck.model.fairness_instances import judges_liveness, promises, shown
+from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.report.words import beside, finding, judged, mismatch, settings, surprises
+from modelcheck.text import plural, visible, wrap
 
 _VERDICT_WIDTH = len("unfinished")
 _WIDEST_FINDING = 100

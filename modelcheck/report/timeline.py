@@ -14,11 +14,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.core.events import Caller
-from modelcheck.core.linearizing import show_caller
-from modelcheck.core.timeline import Interval, Timeline
-from modelcheck.core.values import State, show
-from modelcheck.report.text import visible
+from modelcheck.histories.numbering import show_caller
+from modelcheck.model.events import Caller
+from modelcheck.model.values import State, show
+from modelcheck.text import visible
+from modelcheck.why.timeline import Interval, Timeline
 
 _MOST_SHOWN = 4
 NO_PLACE = "no place"

@@ -17,9 +17,9 @@ from collections.abc import Collection, Sequence
 
 from attrs import evolve, frozen
 
-from modelcheck.core.frame import Failed, Frame
-from modelcheck.core.meaning import Meanings
-from modelcheck.core.model import (
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.model import (
     AlwaysPossible,
     Invariant,
     Linearizable,
@@ -32,22 +32,22 @@ from modelcheck.core.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.core.outcome import VIOLATED, Found, Outcome, Verdict
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.terms import Term
-from modelcheck.core.timeline import Timeline, timeline
-from modelcheck.core.trace import Trace
-from modelcheck.core.values import Value
-from modelcheck.report.blame import Blame, blame, quoted
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.model.terms import Term
+from modelcheck.model.trace import Trace
+from modelcheck.model.values import Value
+from modelcheck.referee.semantics import Semantics
 from modelcheck.report.cells import step_name
 from modelcheck.report.disabled import only_faults, why_disabled
 from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.lanes import table
 from modelcheck.report.obligation import broken_promise, manner
 from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.text import WIDTH, plural
 from modelcheck.report.timeline import time_line, why_unplaced
 from modelcheck.source import Span
+from modelcheck.text import WIDTH, plural
+from modelcheck.why.blame import Blame, blame, quoted
+from modelcheck.why.timeline import Timeline, timeline
 
 _LONGEST_VALUE = 40  # a longer one is said in a note
 _MOST_DISABLED = 6

@@ -13,8 +13,20 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, assert_never
 
-from modelcheck.core.frame import Frame
-from modelcheck.core.hindrance import (
+from modelcheck.diagnostics import Diagnostic, listing, near
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.model import Action
+from modelcheck.model.values import State
+from modelcheck.report.cells import call
+from modelcheck.report.disabled import obstacle
+from modelcheck.report.itf import encode
+from modelcheck.report.records import place
+from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.violation import told_by
+from modelcheck.source import Span, one_line
+from modelcheck.text import plural
+from modelcheck.why.blame import blame, quoted
+from modelcheck.why.disabled import (
     Attempt,
     BudgetSpent,
     Changes,
@@ -24,18 +36,6 @@ from modelcheck.core.hindrance import (
     NotTaken,
     NoValue,
 )
-from modelcheck.core.model import Action
-from modelcheck.core.values import State
-from modelcheck.diagnostics import Diagnostic, listing, near
-from modelcheck.report.blame import blame, quoted
-from modelcheck.report.cells import call
-from modelcheck.report.disabled import obstacle
-from modelcheck.report.itf import encode
-from modelcheck.report.records import place
-from modelcheck.report.snippet import Mark, excerpt, one_line
-from modelcheck.report.text import plural
-from modelcheck.report.violation import told_by
-from modelcheck.source import Span
 
 _MOST_REASONS = 5
 _MOST_CHOICES = 3  # that are named in a headline

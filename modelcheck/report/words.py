@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import assert_never
 
-from modelcheck.core.expectations import matters
-from modelcheck.core.model import (
+from modelcheck.model.expectations import matters
+from modelcheck.model.model import (
     ERROR_KINDS,
     Expectation,
     ExpectCount,
@@ -14,8 +14,8 @@ from modelcheck.core.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.core.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
-from modelcheck.report.text import plural
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
+from modelcheck.text import plural
 
 
 def expectation(expected: Expectation) -> str:

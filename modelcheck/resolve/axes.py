@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from modelcheck.core.matrix import Axis
-from modelcheck.core.types import Type
-from modelcheck.core.values import cardinality, is_finite, show, values_of
 from modelcheck.diagnostics import Collector
+from modelcheck.model.matrix import Axis
+from modelcheck.model.types import Type
+from modelcheck.model.values import cardinality, is_finite, show, values_of
 from modelcheck.resolve.file import ResolvedFile, open_elaborator
 from modelcheck.resolve.names import ParameterEntity
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from modelcheck.core.dependence import dependence
-from modelcheck.core.proof import Axiom
-from modelcheck.core.terms import Term
 from modelcheck.diagnostics import Collector, Label
+from modelcheck.model.proof import Axiom
+from modelcheck.model.terms import Term
+from modelcheck.model.visit import dependence
 from modelcheck.resolve.state import evaluate
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     BOOL,
     INT,
     NOTHING,

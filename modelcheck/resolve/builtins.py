@@ -10,8 +10,8 @@ from typing import Literal
 
 from attrs import frozen
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     BOOL,
     INT,
     NOTHING,
@@ -24,7 +24,7 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import cardinality, is_finite
+from modelcheck.model.values import cardinality, is_finite
 from modelcheck.resolve.intervals import HIGHEST, is_number, larger, smaller
 from modelcheck.source import Span
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Label, listing, near
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     NOTHING,
     Bag,
     Nothing,
     Set,
     Type,
 )
-from modelcheck.diagnostics import Label, listing, near
 from modelcheck.parse import tree
 from modelcheck.resolve.builtins import (
     ARGUMENT_COUNTS,

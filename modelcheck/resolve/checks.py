@@ -7,8 +7,8 @@ from typing import Literal, TypeAlias, assert_never
 
 from attrs import define, field
 
-from modelcheck.core import model as core
 from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.model import model as core
 from modelcheck.parse import tree
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity, TemplateEntity
 from modelcheck.source import Span

@@ -6,14 +6,14 @@ from collections.abc import Mapping
 
 from attrs import define, evolve, field
 
-from modelcheck.core import terms as core
-from modelcheck.core.dependence import dependence
-from modelcheck.core.fits import always_fits
-from modelcheck.core.model import Initial
-from modelcheck.core.types import BOOL, NOTHING, Bool, Nothing, Set, Sort, Type
-from modelcheck.core.values import Value, misfit
-from modelcheck.core.variables import Owner, Variable
 from modelcheck.diagnostics import Collector, Diagnostic, Label
+from modelcheck.interpreter.bounds import always_fits
+from modelcheck.model import terms as core
+from modelcheck.model.model import Initial
+from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Set, Sort, Type
+from modelcheck.model.values import Value, misfit
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.model.visit import dependence
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import subsets_of
 from modelcheck.resolve.elaborating import bare

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Label
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     NOTHING,
     Bag,
     Map,
@@ -15,7 +16,6 @@ from modelcheck.core.types import (
     Set,
     Type,
 )
-from modelcheck.diagnostics import Label
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
 from modelcheck.resolve.builtins import (

@@ -19,9 +19,9 @@ from contextlib import contextmanager
 
 from attrs import Factory, define, evolve, field
 
-from modelcheck.core import terms as core
-from modelcheck.core.dependence import dependence, read_in
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Collector, Label
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     NOTHING,
     Bag,
     Nothing,
@@ -31,8 +31,8 @@ from modelcheck.core.types import (
     Set,
     Type,
 )
-from modelcheck.core.values import is_finite
-from modelcheck.diagnostics import Collector, Label
+from modelcheck.model.values import is_finite
+from modelcheck.model.visit import dependence, read_in
 from modelcheck.parse import tree
 from modelcheck.resolve import intervals
 from modelcheck.resolve.builtins import size_interval

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.core.types import Union
+from modelcheck.model.types import Union
 from modelcheck.parse import tree
 from modelcheck.resolve.elaborating import Elaborating, bare, shortened
 from modelcheck.resolve.forms import wrong_arguments

@@ -11,10 +11,10 @@ from typing import TypeAlias
 
 from attrs import Factory, define, field, frozen
 
-from modelcheck.core import terms as core
-from modelcheck.core.model import Expectation
-from modelcheck.core.types import Sort, Type
 from modelcheck.diagnostics import Collector, Diagnostic, Label, Refused, listing, near
+from modelcheck.model import terms as core
+from modelcheck.model.model import Expectation
+from modelcheck.model.types import Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.elaborating import CLOSED

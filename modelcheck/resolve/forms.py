@@ -6,15 +6,15 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Label, listing, near
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     Form,
     Nothing,
     Set,
     Type,
     Union,
 )
-from modelcheck.diagnostics import Label, listing, near
 from modelcheck.parse import tree
 from modelcheck.resolve.builtins import number_of_values
 from modelcheck.resolve.elaborating import Elaborating, shortened

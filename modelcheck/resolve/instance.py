@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 from attrs import define, evolve, field, frozen
 
-from modelcheck.core.model import Check, Model, Property
-from modelcheck.core.terms import Let, Number, Term
-from modelcheck.core.types import Nothing, Sort
-from modelcheck.core.values import show
 from modelcheck.diagnostics import Collector, Refused
+from modelcheck.model.model import Check, Model, Property
+from modelcheck.model.terms import Let, Number, Term
+from modelcheck.model.types import Nothing, Sort
+from modelcheck.model.values import show
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms
 from modelcheck.resolve.checks import shown_budgets

@@ -12,7 +12,7 @@ from typing import TypeGuard
 
 from attrs import evolve
 
-from modelcheck.core.types import (
+from modelcheck.model.types import (
     INT,
     Bag,
     DeclaredRange,

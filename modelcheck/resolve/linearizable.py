@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from attrs import Factory, define, frozen
 
-from modelcheck.core.model import (
+from modelcheck.diagnostics import Collector, listing, near
+from modelcheck.model.model import (
     Claim,
     Linearizable,
     Operation,
     SequentiallyConsistent,
     SequentialObject,
 )
-from modelcheck.core.types import Type
-from modelcheck.core.variables import Owner
-from modelcheck.diagnostics import Collector, listing, near
+from modelcheck.model.types import Type
+from modelcheck.model.variables import Owner
 from modelcheck.parse import tree
 from modelcheck.resolve.calls import parameter_types
 from modelcheck.resolve.markers import Signature

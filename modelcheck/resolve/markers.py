@@ -7,9 +7,10 @@ from typing import TypeAlias
 
 from attrs import Factory, evolve, frozen
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import Option, Type
 from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.types import Option, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.forms import number_of
 from modelcheck.resolve.intervals import is_number
@@ -38,7 +39,7 @@ class Markers:
 
     def marker(
         self, statement: tree.CallMarker | tree.ReturnMarker | tree.Abandon, scope: Scope, at: Scope
-    ) -> core.CallOperation | core.ReturnOperation | core.AbandonOperation:
+    ) -> stmt.CallOperation | stmt.ReturnOperation | stmt.AbandonOperation:
         """The marker as a statement.
 
         at  where what is returned is elaborated
@@ -50,11 +51,11 @@ class Markers:
             case tree.ReturnMarker(value, caller):
                 who = self._caller(caller, scope)
                 result = None if value is None else self._result(value, at)
-                return core.ReturnOperation(result, who, span=span)
+                return stmt.ReturnOperation(result, who, span=span)
             case tree.Abandon(caller):
-                return core.AbandonOperation(self._caller(caller, scope), span=span)
+                return stmt.AbandonOperation(self._caller(caller, scope), span=span)
 
-    def _call(self, call: tree.CallMarker, scope: Scope) -> core.CallOperation:
+    def _call(self, call: tree.CallMarker, scope: Scope) -> stmt.CallOperation:
         name = call.object.name
         types: tuple[Type, ...] = ()
         if name not in self.objects:
@@ -82,7 +83,7 @@ class Markers:
         else:
             arguments = tuple(self.terms.term(argument, scope) for argument in call.arguments)
         caller = self._caller(call.caller, scope)
-        return core.CallOperation(name, call.operation.name, arguments, caller, span=call.span)
+        return stmt.CallOperation(name, call.operation.name, arguments, caller, span=call.span)
 
     def _caller(self, written: tree.Term, scope: Scope) -> core.Term:
         """Who calls. A number of no named type is a member of the only group over a range."""

@@ -15,12 +15,12 @@ from typing import TypeAlias
 
 from attrs import Factory, define, field, frozen
 
-from modelcheck.core.model import Initial
-from modelcheck.core.terms import Term
-from modelcheck.core.types import Type
-from modelcheck.core.variables import Owner
-from modelcheck.core.variables import Variable as CoreVariable
 from modelcheck.diagnostics import Collector, Label
+from modelcheck.model.model import Initial
+from modelcheck.model.terms import Term
+from modelcheck.model.types import Type
+from modelcheck.model.variables import Owner
+from modelcheck.model.variables import Variable as CoreVariable
 from modelcheck.parse import tree
 from modelcheck.source import Source, Span
 

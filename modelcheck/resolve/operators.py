@@ -7,8 +7,9 @@ from typing import Literal, assert_never
 
 from attrs import evolve
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Label
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     Bag,
     Nothing,
     Option,
@@ -17,7 +18,6 @@ from modelcheck.core.types import (
     Set,
     Sort,
 )
-from modelcheck.diagnostics import Label
 from modelcheck.parse import tree
 from modelcheck.resolve import intervals
 from modelcheck.resolve.containers import (

@@ -11,9 +11,9 @@ from typing import assert_never
 
 from attrs import Factory, define
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Type, Union
 from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.model import terms as core
+from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Type, Union
 from modelcheck.parse import tree
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import Condition

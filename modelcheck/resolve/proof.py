@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from modelcheck.core.proof import Instances, Proof
 from modelcheck.diagnostics import Refused
+from modelcheck.model.proof import Instances, Proof
 from modelcheck.parse import tree
 from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.proof_model import elaborate_proof

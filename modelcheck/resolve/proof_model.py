@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 
 from attrs import define, evolve, field
 
-from modelcheck.core.model import Invariant, Model, StepProperty
-from modelcheck.core.proof import Argument, Goal, Proof
-from modelcheck.core.types import Bool
 from modelcheck.diagnostics import Collector, Label, Refused
+from modelcheck.model.model import Invariant, Model, StepProperty
+from modelcheck.model.proof import Argument, Goal, Proof
+from modelcheck.model.types import Bool
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms
 from modelcheck.resolve.closing import Closing

@@ -7,9 +7,10 @@ from typing import assert_never
 
 from attrs import define, evolve
 
-from modelcheck.core import terms as core
-from modelcheck.core.model import AlwaysPossible as CoreAlwaysPossible
-from modelcheck.core.model import (
+from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.model import terms as core
+from modelcheck.model.model import AlwaysPossible as CoreAlwaysPossible
+from modelcheck.model.model import (
     Event,
     Invariant,
     Liveness,
@@ -18,8 +19,7 @@ from modelcheck.core.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.core.types import BOOL, INT, NOTHING, Sort, Type
-from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.model.types import BOOL, INT, NOTHING, Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
 from modelcheck.resolve.forms import number_of

@@ -11,12 +11,13 @@ from typing import TypeAlias
 
 from attrs import Factory, define, evolve, field
 
-from modelcheck.core import terms as core
-from modelcheck.core.dependence import dependence, walk
-from modelcheck.core.model import Action, Claim, Fairness, History, Model, Property
-from modelcheck.core.proof import Axiom
-from modelcheck.core.types import Nothing, Type
 from modelcheck.diagnostics import Collector, Severity
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Action, Claim, Fairness, History, Model, Property
+from modelcheck.model.proof import Axiom
+from modelcheck.model.types import Nothing, Type
+from modelcheck.model.visit import dependence, walk
 from modelcheck.parse import tree
 from modelcheck.resolve import intervals
 from modelcheck.resolve.binders import bind
@@ -73,7 +74,7 @@ class Protocol:
     init: list[core.Term] = Factory(list)
     stops: core.Term | None = None
     constraint: core.Term | None = None
-    alone: list[core.Function | core.Effect] = Factory(list)
+    alone: list[core.Function | stmt.Effect] = Factory(list)
 
     def __attrs_post_init__(self) -> None:
         self.module.owners.clear()
@@ -196,7 +197,7 @@ class Protocol:
         )
 
     def _process(
-        self, binders: tuple[core.Binder, ...], body: tuple[core.Statement, ...]
+        self, binders: tuple[core.Binder, ...], body: tuple[stmt.Statement, ...]
     ) -> tuple[int | None, str | None]:
         """The first argument that indexes an `each` group, and the group.
 
@@ -317,13 +318,13 @@ def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
     """The first group whose member the name picks, also as the argument of a `let` or effect."""
     for node in walk(part, called=False):
         match node:
-            case core.Read(variable, core.Name(index)) | core.Place(variable, core.Name(index)) if (
+            case core.Read(variable, core.Name(index)) | stmt.Place(variable, core.Name(index)) if (
                 index == name
             ):
                 return variable.owner.name
-            case core.Lose(owner, core.Name(index)) if index == name:
+            case stmt.Lose(owner, core.Name(index)) if index == name:
                 return owner.name
-            case core.Call() | core.Invoke():
+            case core.Call() | stmt.Invoke():
                 called = node.function if isinstance(node, core.Call) else node.effect
                 for (inner, _), given in zip(called.parameters, node.arguments, strict=True):
                     if (

@@ -6,8 +6,9 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Label, listing, near
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     INT,
     NOTHING,
     Nothing,
@@ -15,8 +16,7 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.variables import Variable
-from modelcheck.diagnostics import Label, listing, near
+from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.builtins import EXAMPLES
 from modelcheck.resolve.calls import apply_let, wrong_count

@@ -7,8 +7,8 @@ from typing import TypeAlias
 
 from attrs import evolve, field, frozen
 
-from modelcheck.core.terms import Let, Term
-from modelcheck.core.types import Type
+from modelcheck.model.terms import Let, Term
+from modelcheck.model.types import Type
 from modelcheck.resolve.names import Module
 from modelcheck.source import Span
 

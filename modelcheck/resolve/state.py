@@ -6,13 +6,13 @@ from typing import Any, assert_never
 
 from attrs import define
 
-from modelcheck.core import terms as core
-from modelcheck.core.choices import domain_values
-from modelcheck.core.dependence import read_in
-from modelcheck.core.frame import Failed, Frame, Meaning
-from modelcheck.core.meaning import Meanings
-from modelcheck.core.model import Initial
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Collector, Label
+from modelcheck.interpreter.choices import domain_values
+from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model import terms as core
+from modelcheck.model.model import Initial
+from modelcheck.model.types import (
     Bag,
     Form,
     Int,
@@ -26,9 +26,9 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import Value, cardinality, is_finite, misfit, show
-from modelcheck.core.variables import Owner, Variable
-from modelcheck.diagnostics import Collector, Label
+from modelcheck.model.values import Value, cardinality, is_finite, misfit, show
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.model.visit import read_in
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import domain_of
 from modelcheck.resolve.builtins import number_of_values

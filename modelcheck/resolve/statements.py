@@ -7,10 +7,11 @@ from typing import assert_never
 
 from attrs import Factory, define, evolve
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import Bag, Map, Nothing, Seq, Set, Type, Union
-from modelcheck.core.variables import Owner, Variable
 from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.types import Bag, Map, Nothing, Seq, Set, Type, Union
+from modelcheck.model.variables import Owner, Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
 from modelcheck.resolve.calls import parameter_types
@@ -47,7 +48,7 @@ class Statements:
     collector: Collector
     markers: Markers | None
     result: Type | None = None
-    _effects: dict[object, tuple[core.Effect, Written]] = Factory(dict)
+    _effects: dict[object, tuple[stmt.Effect, Written]] = Factory(dict)
     _open_effects: list[EffectEntity] = Factory(list)
 
     def body(
@@ -56,12 +57,12 @@ class Statements:
         scope: Scope,
         written: Written,
         condition_ghost: Span | None = None,
-    ) -> tuple[core.Statement, ...]:
+    ) -> tuple[stmt.Statement, ...]:
         """A block in order; names bound in it are known to the statements after.
 
         condition_ghost  where a surrounding condition read a ghost: then only ghosts may be written
         """
-        done: list[core.Statement] = []
+        done: list[stmt.Statement] = []
         for statement in statements:
             more, scope = self.statement(statement, scope, written, condition_ghost)
             done += more
@@ -74,7 +75,7 @@ class Statements:
         scope: Scope,
         written: Written,
         condition_ghost: Span | None,
-    ) -> tuple[list[core.Statement], Scope]:
+    ) -> tuple[list[stmt.Statement], Scope]:
         """One statement, and the scope of what follows it."""
         terms = self.terms
         span = statement.span
@@ -82,15 +83,15 @@ class Statements:
             case tree.When(tested):
                 condition = terms.condition(tested, scope.at(_site(scope, "a guard")))
                 inner = terms.after(condition, scope, tested.span)
-                binds = [core.Bind(name, value, span=span) for name, value in condition.lets]
-                return [core.Guard(condition.term, span=span), *binds], inner
+                binds = [stmt.Bind(name, value, span=span) for name, value in condition.lets]
+                return [stmt.Guard(condition.term, span=span), *binds], inner
             case tree.LocalLet(name, value):
                 with terms.watch() as reads:
                     bound = terms.term(value, scope.at(_site(scope, "a `let`", ghosts=True)))
                 terms.refuse_shadowing(name.name, name.span, scope)
                 ghost = reads.ghost is not None
                 inner = scope.bind(name.name, Bound(bound.type, name.span, ghost))
-                return [core.Bind(name.name, bound, span=span)], inner
+                return [stmt.Bind(name.name, bound, span=span)], inner
             case tree.Update():
                 return self._update(statement, scope, written, condition_ghost), scope
             case tree.IfStatement():
@@ -102,7 +103,7 @@ class Statements:
                     )
                 ghost_place = condition_ghost or reads.ghost
                 body = self.block(block, inner.at(scope.site), written, ghost_place)
-                return [core.Repeat(made, body, span=span)], scope
+                return [stmt.Repeat(made, body, span=span)], scope
             case tree.Lose(owner):
                 return self._lose(owner, span, scope, written, condition_ghost), scope
             case tree.EffectCall():
@@ -113,7 +114,7 @@ class Statements:
                     return [], scope
                 result = scope.at(_site(scope, "a result", ghosts=True))
                 marker = self.markers.marker(statement, scope, result)
-                if isinstance(marker, core.ReturnOperation) and marker.value is not None:
+                if isinstance(marker, stmt.ReturnOperation) and marker.value is not None:
                     written.returns.append(marker.value.type)
                 return [marker], scope
             case tree.Returns(value):
@@ -133,7 +134,7 @@ class Statements:
 
     def _returns(
         self, value: tree.Term, span: Span, scope: Scope, written: Written
-    ) -> list[core.Statement]:
+    ) -> list[stmt.Statement]:
         if self.markers is not None:
             self.collector.error(
                 "returns-outside-operation",
@@ -152,7 +153,7 @@ class Statements:
         else:
             result = self.terms.wanted(value, scope, self.result)
             written.returns.append(result.type)
-            return [core.ReturnOperation(result, None, span=span)]
+            return [stmt.ReturnOperation(result, None, span=span)]
         return []
 
     def block(
@@ -161,14 +162,14 @@ class Statements:
         scope: Scope,
         written: Written,
         condition_ghost: Span | None,
-    ) -> tuple[core.Statement, ...]:
+    ) -> tuple[stmt.Statement, ...]:
         """The body of an `if` or `for`; that it has no guards is the parser's to say."""
         assert not any(isinstance(each, tree.When) for each in statements)
         return self.body(statements, scope, written, condition_ghost)
 
     # --- places ---------------------------------------------------------------------
 
-    def place(self, term: tree.Term, scope: Scope) -> core.Place | None:
+    def place(self, term: tree.Term, scope: Scope) -> stmt.Place | None:
         """Where an update writes; None after an error."""
         anywhere = scope.at(_site(scope, "a place", ghosts=True))
         value = self.terms.term(term, anywhere)
@@ -200,7 +201,7 @@ class Statements:
 
     def _update(
         self, update: tree.Update, scope: Scope, written: Written, condition_ghost: Span | None
-    ) -> list[core.Statement]:
+    ) -> list[stmt.Statement]:
         terms = self.terms
         place = self.place(update.place, scope)
         if place is None:
@@ -215,7 +216,7 @@ class Statements:
         span = update.span
         if update.operator == ":=":
             value = terms.wanted(update.value, reading, place.type)
-            return [core.Assign(place, value, span=span)]
+            return [stmt.Assign(place, value, span=span)]
         operator = update.operator
         type_ = place.type
         match type_:
@@ -274,7 +275,7 @@ class Statements:
                 )
                 terms.term(update.value, reading)
                 return []
-        return [core.Change(place, operator, value, span=span)]
+        return [stmt.Change(place, operator, value, span=span)]
 
     def _judge_ghost_index(self, place: tree.Term, scope: Scope) -> None:
         """A real variable's place may not be found through a ghost."""
@@ -308,23 +309,23 @@ class Statements:
 
     def _if(
         self, statement: tree.IfStatement, scope: Scope, written: Written, ghost: Span | None
-    ) -> core.Choice:
+    ) -> stmt.Choice:
         (tested, block), *more = statement.branches
         terms = self.terms
         with terms.watch() as reads:
             condition = terms.condition(tested, scope.at(_site(scope, "an `if`", ghosts=True)))
         ghost = ghost or reads.ghost
         inner = terms.after(condition, scope, tested.span)
-        binds = tuple(core.Bind(name, value, span=tested.span) for name, value in condition.lets)
+        binds = tuple(stmt.Bind(name, value, span=tested.span) for name, value in condition.lets)
         then = binds + self.block(block, inner, written, ghost)
         outer = scope.know(condition.when_false)
-        otherwise: tuple[core.Statement, ...] = ()
+        otherwise: tuple[stmt.Statement, ...] = ()
         if more:
             rest = evolve(statement, branches=tuple(more))
             otherwise = (self._if(rest, outer, written, ghost),)
         elif statement.otherwise is not None:
             otherwise = self.block(statement.otherwise, outer, written, ghost)
-        return core.Choice(condition.term, then, otherwise, span=statement.span)
+        return stmt.Choice(condition.term, then, otherwise, span=statement.span)
 
     def _lose(
         self,
@@ -333,7 +334,7 @@ class Statements:
         scope: Scope,
         written: Written,
         condition_ghost: Span | None,
-    ) -> list[core.Statement]:
+    ) -> list[stmt.Statement]:
         module = scope.module
         if isinstance(owner, tree.Name) and owner.name not in scope.names:
             group = module.find_lower(owner.name)
@@ -370,7 +371,7 @@ class Statements:
         module: Module,
         written: Written,
         condition_ghost: Span | None,
-    ) -> list[core.Statement]:
+    ) -> list[stmt.Statement]:
         volatile = [v for v in module.variables if v.owner in owners and v.volatile]
         if not volatile:
             self.collector.error(
@@ -386,13 +387,13 @@ class Statements:
         if member is not None and not all_of_one_type(losing):
             ambiguous_member(self.collector, "`lose`", losing, at)
             return []
-        return [core.Lose(owner, member, span=span) for owner in losing]
+        return [stmt.Lose(owner, member, span=span) for owner in losing]
 
     # --- effects --------------------------------------------------------------------
 
     def _invoke(
         self, call: tree.EffectCall, scope: Scope, written: Written, condition_ghost: Span | None
-    ) -> list[core.Statement]:
+    ) -> list[stmt.Statement]:
         name = call.effect.name
         entity = scope.module.find_lower(name)
         if not isinstance(entity, EffectEntity):
@@ -467,11 +468,11 @@ class Statements:
                 )
         written.ghost = written.ghost or inside.ghost
         written.returns += inside.returns
-        return [core.Invoke(effect, tuple(arguments), span=call.span)]
+        return [stmt.Invoke(effect, tuple(arguments), span=call.span)]
 
     def _effect(
         self, entity: EffectEntity, types: tuple[Type, ...], ghosts: tuple[bool, ...], span: Span
-    ) -> tuple[core.Effect, Written] | None:
+    ) -> tuple[stmt.Effect, Written] | None:
         key = (entity, types, ghosts)
         if key in self._effects:
             return self._effects[key]
@@ -497,7 +498,7 @@ class Statements:
         written = Written()
         body = self.body(entity.declaration.body, scope, written)
         self._open_effects.pop()
-        made = core.Effect(
+        made = stmt.Effect(
             entity.name,
             tuple(zip(names, types, strict=True)),
             body,
@@ -506,7 +507,7 @@ class Statements:
         self._effects[key] = (made, written)
         return made, written
 
-    def effect_alone(self, entity: EffectEntity) -> tuple[core.Effect, ...]:
+    def effect_alone(self, entity: EffectEntity) -> tuple[stmt.Effect, ...]:
         """An effect that may not be used anywhere; none after an error."""
         types = parameter_types(self.terms, entity.declaration.parameters, entity.module)
         made = self._effect(entity, types, tuple(False for _ in types), entity.span)
@@ -514,15 +515,15 @@ class Statements:
 
     # --- two writes -----------------------------------------------------------------
 
-    def _refuse_certain_double_writes(self, block: Sequence[core.Statement]) -> None:
+    def _refuse_certain_double_writes(self, block: Sequence[stmt.Statement]) -> None:
         """Two updates of one place in one block that cannot both take effect.
 
         What depends on values (two members that may be equal, a branch) is
         judged when the step is taken.
         """
-        seen: dict[core.Place, core.Assign | core.Change] = {}
+        seen: dict[stmt.Place, stmt.Assign | stmt.Change] = {}
         for statement in block:
-            if not isinstance(statement, core.Assign | core.Change):
+            if not isinstance(statement, stmt.Assign | stmt.Change):
                 continue
             first = seen.setdefault(statement.place, statement)
             if first is statement or not _conflict(first, statement):
@@ -546,25 +547,25 @@ def _operator(update: tree.Update) -> Span:
     return Span(source, start, start + len(update.operator))
 
 
-def _conflict(first: core.Assign | core.Change, second: core.Assign | core.Change) -> bool:
-    if isinstance(first, core.Assign) and isinstance(second, core.Assign):
+def _conflict(first: stmt.Assign | stmt.Change, second: stmt.Assign | stmt.Change) -> bool:
+    if isinstance(first, stmt.Assign) and isinstance(second, stmt.Assign):
         return first.value != second.value
-    if isinstance(first, core.Change) and isinstance(second, core.Change):
+    if isinstance(first, stmt.Change) and isinstance(second, stmt.Change):
         return isinstance(first.place.type, Seq)
     return True
 
 
-def _as_place(value: core.Term) -> core.Place | None:
+def _as_place(value: core.Term) -> stmt.Place | None:
     """The place whose value the term reads."""
     match value:
         case core.Read(variable, index):
-            return core.Place(variable, index, (), type=value.type)
+            return stmt.Place(variable, index, (), type=value.type)
         case core.Lookup(inner, key):
-            return _into(inner, core.AtKey(key), value.type)
+            return _into(inner, stmt.AtKey(key), value.type)
         case core.At(inner, key):
-            return _into(inner, core.AtKey(key), value.type)
+            return _into(inner, stmt.AtKey(key), value.type)
         case core.Get(inner, name):
-            return _into(inner, core.AtField(name, type=value.type), value.type)
+            return _into(inner, stmt.AtField(name, type=value.type), value.type)
         case _:
             return None
 
@@ -580,11 +581,11 @@ def _of_several_types(value: core.Term) -> Span | None:
     return None
 
 
-def _into(inner: core.Term, step: core.AtKey | core.AtField, type_: Type) -> core.Place | None:
+def _into(inner: core.Term, step: stmt.AtKey | stmt.AtField, type_: Type) -> stmt.Place | None:
     outer = _as_place(inner)
     if outer is None or not isinstance(outer.type, Map | Seq | Union):
         return None
-    return core.Place(outer.variable, outer.index, (*outer.path, step), type=type_)
+    return stmt.Place(outer.variable, outer.index, (*outer.path, step), type=type_)
 
 
 def _site(scope: Scope, word: str, ghosts: bool = False) -> Site:

@@ -6,8 +6,9 @@ from typing import assert_never
 
 from attrs import define, evolve
 
-from modelcheck.core import terms as core
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Label
+from modelcheck.model import terms as core
+from modelcheck.model.types import (
     NOTHING,
     Bag,
     Bool,
@@ -17,7 +18,6 @@ from modelcheck.core.types import (
     Set,
     Type,
 )
-from modelcheck.diagnostics import Label
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind, quantified
 from modelcheck.resolve.calls import call

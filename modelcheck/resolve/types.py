@@ -12,8 +12,9 @@ from typing import TypeAlias, assert_never
 
 from attrs import Factory, define, evolve, field
 
-from modelcheck.core.terms import Term
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.model.terms import Term
+from modelcheck.model.types import (
     BOOL,
     INT,
     NOTHING,
@@ -33,7 +34,6 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.diagnostics import Collector, Label, listing, near
 from modelcheck.parse import tree
 from modelcheck.resolve.intervals import hull, is_number
 from modelcheck.resolve.names import (

@@ -7,10 +7,11 @@ from typing import Final
 
 from attrs import fields, has
 
-from modelcheck.core import terms as core
-from modelcheck.core.model import Refinement
-from modelcheck.core.variables import Variable
 from modelcheck.diagnostics import Severity
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Refinement
+from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.names import (
     FormEntity,
@@ -160,11 +161,11 @@ def _read(protocol: Protocol) -> set[Variable]:
                 if variable != updated:
                     found.add(variable)
                 stack.append((index, updated))
-            case core.Assign(place, value) | core.Change(place, _, value):
+            case stmt.Assign(place, value) | stmt.Change(place, _, value):
                 stack += [(place, None), (value, place.variable)]
             case Refinement():
                 stack.append((part.mapping, None))  # what it reads beside belongs to another state
-            case core.Function() | core.Effect():
+            case core.Function() | stmt.Effect():
                 if id(part) not in seen:
                     seen.add(id(part))
                     stack.append((part.body, None))

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.core.types import (
+from modelcheck.diagnostics import Collector, Label, listing
+from modelcheck.model.types import (
     Nothing,
     Type,
 )
-from modelcheck.core.variables import Owner, Variable
-from modelcheck.diagnostics import Collector, Label, listing
+from modelcheck.model.variables import Owner, Variable
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import (
     GroupEntity,

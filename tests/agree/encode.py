@@ -5,13 +5,13 @@ from __future__ import annotations
 from counts.common import Graph, Label, freeze
 from counts.common import State as NeutralState
 
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Action, Model
-from modelcheck.core.search import Exploration, explore
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
-from modelcheck.core.values import State, Value, show, values_of
-from modelcheck.core.variables import Variable
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Action, Model
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.model.values import State, Value, show, values_of
+from modelcheck.model.variables import Variable
+from modelcheck.referee.search import Exploration, explore
+from modelcheck.referee.semantics import Semantics
 
 
 def whole(model: Model) -> Exploration:

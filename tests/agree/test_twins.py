@@ -19,7 +19,7 @@ from attrs import evolve
 
 import modelcheck
 from agree.encode import neutral_graph, whole
-from modelcheck.core.model import Claim, Model
+from modelcheck.model.model import Claim, Model
 
 ROOT = Path(__file__).resolve().parents[2]
 TWINS = [

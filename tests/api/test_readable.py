@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Record, state_as_dict, walk
-from modelcheck.core.types import (
+from modelcheck.model.types import (
     BOOL,
     INT,
     Bag,
@@ -24,7 +24,7 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import Value
+from modelcheck.model.values import Value
 from modelcheck.readable import Plain, plain
 
 NODE = Sort("Node", 2, "n")

@@ -14,7 +14,7 @@ from _pytest.mark import ParameterSet
 
 import modelcheck
 from benchmarks.cases import LARGER, MODELS, PARAMETERS, Case, Row, known, table
-from modelcheck.core.model import ExpectCount
+from modelcheck.model.model import ExpectCount
 
 QUICK = 4_000_000
 """Generated states up to which a row is always run."""

@@ -17,7 +17,7 @@ import pytest
 from agree.encode import neutral_graph, whole
 
 import modelcheck
-from modelcheck.core.model import ExpectCount
+from modelcheck.model.model import ExpectCount
 
 ROOT = Path(__file__).resolve().parents[2]
 HERE = Path(__file__).parent

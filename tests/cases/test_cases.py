@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
+from modelcheck.model.limits import Limits
 from modelcheck.report.violation import report
 from tests.compile.agreement import compare as compare_states
 from tests.outcomes import NEVER, compare

@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck.commands.console import progress
-from modelcheck.core.outcome import Found, Verdict
-from modelcheck.core.progress import Snapshot
+from modelcheck.model.outcome import Found, Verdict
+from modelcheck.model.progress import Snapshot
 
 pytestmark = [
     pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them"),
@@ -53,7 +53,7 @@ action never
 
 stops when it.third > 0
 
-invariant Early
+invariant Hoisted
   it.first != 5
 
 check all
@@ -120,7 +120,7 @@ def interrupted(here: Path, name: str, *arguments: str) -> str:
     process.send_signal(signal.Signals[name])
     out, err = process.communicate(timeout=120)
     assert first.startswith("violated "), first + err
-    assert "Early fails after 1 step; the search goes on" in first
+    assert "Hoisted fails after 1 step; the search goes on" in first
     code, word = SIGNALS[name]
     assert process.returncode == code
     assert err.strip() == word
@@ -131,7 +131,7 @@ def interrupted(here: Path, name: str, *arguments: str) -> str:
 def test_finished_checks_are_kept_and_summed_up(here: Path, name: str) -> None:
     out = interrupted(here, name, "check", "short.model", "long.model")
     assert "short.model: 2 of 2 checks as expected\n" in out
-    assert "NOT AS EXPECTED: expected holds, got Early fails after 1 step" in out
+    assert "NOT AS EXPECTED: expected holds, got Hoisted fails after 1 step" in out
     assert re.search(r"stopped by an interruption; at least [\d,]+ states, depth at least", out)
     assert "choose(5)" in out  # the trace
     assert out.endswith("long.model: 0 of 2 checks as expected, 1 not as expected, 1 not run\n")
@@ -143,7 +143,7 @@ def test_json_is_whole(here: Path) -> None:
     assert (check["verdict"], check["as_expected"]) == ("violated", False)
     assert check["limits"] == ["an interruption"]
     assert check["distinct"] > 1000
-    early = next(each for each in check["properties"] if each["name"] == "Early")
+    early = next(each for each in check["properties"] if each["name"] == "Hoisted")
     assert early["trace"] is not None
 
 
@@ -151,7 +151,7 @@ def test_json_is_whole(here: Path) -> None:
     ("arguments", "said"),
     [
         (("trace", "long.model", "all"), "choose(5)"),
-        (("matrix", "long.model"), "Early fails"),
+        (("matrix", "long.model"), "Hoisted fails"),
         (("record", "long.model"), "not recorded: all"),
         (("why-not", "long.model", "all", "go", "--at", "0"), "stopped by an interruption"),
     ],
@@ -199,7 +199,7 @@ WORKS_ON = "time.sleep(100)"
 @pytest.mark.parametrize("name", SIGNALS)
 @pytest.mark.parametrize("then", [ASKS, WORKS_ON], ids=["asks", "works on"])
 def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: str) -> None:
-    out = at(here, name, "explore.judge.FairRuns", "check", "short.model", then=then)
+    out = at(here, name, "native.graph.properties.FairRuns", "check", "short.model", then=then)
     first, *_, last = out.splitlines()
     assert first.startswith("unfinished  one")
     assert "Returns is undecided" in first and "4 states, depth 4" in first
@@ -207,7 +207,7 @@ def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: s
 
 
 def test_the_compiler_is_left_alone_with_its_work(here: Path) -> None:
-    place = "explore.engine.prepare"
+    place = "native.search.engine.prepare"
     out = at(here, "SIGTERM", place, "check", "short.model", "two", then=WORKS_ON)
     assert out.startswith("unfinished  two  stopped by an interruption; at least 0 states")
     assert out.endswith("short.model: 0 of 1 check as expected, 1 not decided\n")
@@ -225,7 +225,7 @@ def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
 
 
 def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
-    out = at(here, "SIGINT", "enabling.Run", "why-not", "long.model", "all", "never")
+    out = at(here, "SIGINT", "combine.nearest_enabled.Run", "why-not", "long.model", "all", "never")
     assert "never is taken in no state visited: a limit stopped the search (an interr" in out
 
 
@@ -268,18 +268,18 @@ def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) 
 
 def test_a_trace_ends_the_search_as_soon_as_it_is_known(here: Path) -> None:
     """All 10^9 states would take minutes, and more memory than there is."""
-    process = started(here, "-m", "modelcheck", "trace", "long.model", "all", "Early")
+    process = started(here, "-m", "modelcheck", "trace", "long.model", "all", "Hoisted")
     out, _ = process.communicate(timeout=120)
     assert process.returncode == 1
-    assert "got Early fails after 1 step; at least 1,000 states" in out
+    assert "got Hoisted fails after 1 step; at least 1,000 states" in out
     assert "choose(5)" in out
 
 
 def test_a_trace_says_nothing_of_what_it_did_not_look_for(here: Path) -> None:
     """The check expects more than the wanted violation, and that was not looked for."""
-    more = LONG + "\ncheck both like all\n  expect Early fails, distinct 7\n"
+    more = LONG + "\ncheck both like all\n  expect Hoisted fails, distinct 7\n"
     (here / "both.model").write_text(more, encoding="utf-8")
-    process = started(here, "-m", "modelcheck", "trace", "both.model", "both", "Early")
+    process = started(here, "-m", "modelcheck", "trace", "both.model", "both", "Hoisted")
     out, _ = process.communicate(timeout=120)
     assert process.returncode == 3
     assert "choose(5)" in out

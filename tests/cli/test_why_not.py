@@ -10,14 +10,12 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.core.constant import constant
-from modelcheck.core.frame import Frame
-from modelcheck.core.hindrance import attempts
-from modelcheck.core.limits import Limits
-from modelcheck.core.meaning import Meanings
-from modelcheck.core.search import explore
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.types import (
+from modelcheck.combine.nearest_enabled import first_taken, nearest_from
+from modelcheck.interpreter.frame import Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.constant import constant
+from modelcheck.model.limits import Limits
+from modelcheck.model.types import (
     BOOL,
     Bag,
     Field,
@@ -31,8 +29,10 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import Value, values_of
-from modelcheck.enabling import first_taken, nearest_from
+from modelcheck.model.values import Value, values_of
+from modelcheck.referee.search import explore
+from modelcheck.referee.semantics import Semantics
+from modelcheck.why.disabled import attempts
 
 FENCED = "fencing/fenced_leader"
 NODE = Sort("Node", 2, "n")

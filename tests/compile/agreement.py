@@ -12,12 +12,9 @@ from typing import Any
 
 from attrs import Factory, define, frozen
 
-from modelcheck.compile import record
-from modelcheck.compile.layout import unpack
-from modelcheck.compile.lower.program import lower
-from modelcheck.core.antecedent import lines_of
-from modelcheck.core.frame import Failed, Frame, Meaning
-from modelcheck.core.model import (
+from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.model.antecedent import lines_of
+from modelcheck.model.model import (
     ERROR_KINDS,
     Event,
     Invariant,
@@ -29,12 +26,15 @@ from modelcheck.core.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.core.outcome import Failure
-from modelcheck.core.safety import all_of
-from modelcheck.core.semantics import Instance, Semantics
-from modelcheck.core.values import State, Value
-from modelcheck.explore.prepare import AT_ONCE, FOR_LONG_SEARCHES
-from modelcheck.explore.probe import Probe, Seen
+from modelcheck.model.outcome import Failure
+from modelcheck.model.values import State, Value
+from modelcheck.native import record
+from modelcheck.native.layout import unpack
+from modelcheck.native.lower.program import lower
+from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
+from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.referee.safety import all_of
+from modelcheck.referee.semantics import Instance, Semantics
 
 from .checked import checked
 
@@ -295,33 +295,33 @@ class Native:
         self.model = model
         with checked():
             program = lower(model, written, detailed=True)
-        self.probe = Probe(model, level, program=program)
+        self.stepper = Stepper(model, level, program=program)
         self.names = goal_names(model)
 
     @property
     def layout(self) -> Any:
-        return self.probe.program.layout
+        return self.stepper.program.layout
 
     def _hits(self) -> frozenset[str]:
-        return frozenset(n for n, hit in zip(self.names, self.probe.hits, strict=False) if hit)
+        return frozenset(n for n, hit in zip(self.names, self.stepper.hits, strict=False) if hit)
 
     def judge(self, state: State) -> Judged:
         failures: list[tuple[int | str, Why | None]] = []
-        for seen in self.probe.judge(state):
+        for seen in self.stepper.judge(state):
             what = "constraint" if seen.what == record.CONSTRAINT else seen.number
             failures.append((what, why(seen.failure)))
         lines = tuple(
-            (number, self.probe.hits[number])
+            (number, self.stepper.hits[number])
             for number, each in enumerate(self.model.properties)
-            if isinstance(each, Invariant) and self.probe.hits[number]
+            if isinstance(each, Invariant) and self.stepper.hits[number]
         )
-        return Judged(self.probe.inside(state), tuple(failures), self._hits(), lines)
+        return Judged(self.stepper.inside(state), tuple(failures), self._hits(), lines)
 
     def moves(self, state: State) -> Moves:
         stops, steps = None, list[Step]()
         violated: frozenset[int] = frozenset()
         unclear: list[tuple[int, Why | None]] = []
-        for seen in self.probe.steps(state):
+        for seen in self.stepper.steps(state):
             violated |= seen.violated
             if seen.what == record.STOPS:
                 stops = why(seen.failure)
@@ -331,7 +331,7 @@ class Native:
             else:
                 steps.append(self._step(seen, violated, tuple(unclear)))
                 violated, unclear = frozenset(), []
-        counts = tuple(self.probe.counts)[: len(self.model.actions)]
+        counts = tuple(self.stepper.counts)[: len(self.model.actions)]
         return Moves(tuple(steps), counts, stops, self._hits())
 
     def _step(
@@ -351,13 +351,13 @@ class Native:
 
     def first(self) -> list[list[Value]]:
         """For each variable, the values with which it may begin, ascending; every copy has them."""
-        layout, native = self.layout, self.probe.native
+        layout, native = self.layout, self.stepper.native
         room = (ctypes.c_uint64 * (layout.words + 1))()
         native.function("first", 1)(ctypes.addressof(room))
         state = layout.unpack(int.from_bytes(bytes(room)[: 8 * layout.words], "little"))
         values: list[list[Value]] = []
         for position, entry in enumerate(layout.entries):
-            if position in self.probe.program.choices:
+            if position in self.stepper.program.choices:
                 values.append(sorted(self._choices(position)))
             elif entry.copies is None:
                 values.append([state[position]])
@@ -367,7 +367,7 @@ class Native:
         return values
 
     def _choices(self, position: int) -> list[Value]:
-        choice = self.probe.native.function(f"choice.{position}", 1)
+        choice = self.stepper.native.function(f"choice.{position}", 1)
         type_ = self.layout.entries[position].type
         count, words = choice(0), record.words_of(type_)
         room = (ctypes.c_uint64 * (count * words + 1))()
@@ -431,7 +431,7 @@ class Comparison:
             wanted = False, why(failed.failure)
         hits = {f"initial {wanted[1][0]}"} if wanted[1] else set()
         for native in self.natives:
-            accepted, seen = native.probe.accept(state)
+            accepted, seen = native.stepper.accept(state)
             _same(wanted, (accepted, why(seen[0].failure) if seen else None), f"init at {state}")
             _same(hits, native._hits(), f"hits of init at {state}")
         return wanted[0]

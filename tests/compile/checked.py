@@ -15,9 +15,9 @@ from unittest import mock
 
 from attrs import frozen
 
-from modelcheck.compile.ir import Function, Operand
-from modelcheck.compile.lower.bits import Bits
-from modelcheck.compile.lower.program import Lowering, Program
+from modelcheck.native.ir import Function, Operand
+from modelcheck.native.lower.bits import Bits
+from modelcheck.native.lower.program import Lowering, Program
 
 _SPARE = 7
 """Bytes behind a state that may be written over with what they are: see `kernel`."""
@@ -181,6 +181,6 @@ def checked() -> Iterator[None]:
     program = Lowering.program
     with (
         mock.patch.object(Lowering, "program", lambda self: _program(self, program)),
-        mock.patch("modelcheck.explore.upgrade._AFTER_SECONDS", float("inf")),
+        mock.patch("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf")),
     ):
         yield

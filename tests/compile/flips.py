@@ -11,18 +11,18 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.compile.ir import Function
-from modelcheck.compile.lower import places, plan, steps
-from modelcheck.compile.lower.bits import Bits, Word
-from modelcheck.compile.lower.collections import Collections
-from modelcheck.compile.lower.domains import Domains
-from modelcheck.compile.lower.piles import Piles
-from modelcheck.compile.lower.plan import Plan
-from modelcheck.compile.lower.steps import Steps
-from modelcheck.compile.lower.terms import Terms
-from modelcheck.compile.lower.updates import Updates
-from modelcheck.compile.lower.values import Values
-from modelcheck.core.types import Option, Range
+from modelcheck.model.types import Option, Range
+from modelcheck.native.ir import Function
+from modelcheck.native.lower import places, plan, steps
+from modelcheck.native.lower.bits import Bits, Word
+from modelcheck.native.lower.collections import Collections
+from modelcheck.native.lower.domains import Domains
+from modelcheck.native.lower.piles import Piles
+from modelcheck.native.lower.plan import Plan
+from modelcheck.native.lower.steps import Steps
+from modelcheck.native.lower.terms import Terms
+from modelcheck.native.lower.updates import Updates
+from modelcheck.native.lower.values import Values
 from tests.flipping import Flip, Make, how_noticed
 
 from .corpus import specimen

@@ -14,10 +14,10 @@ from random import Random
 
 from attrs import frozen
 
-from modelcheck.compile.layout import Unsupported
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check, Liveness, Refinement
 from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, Liveness, Refinement
+from modelcheck.native.layout import Unsupported
 from tests import outcomes
 from tests.generate.loading import load
 

@@ -16,8 +16,8 @@ NOT_COUNTED = (r"case .*:\n\s*(raise|assert_never)\b", r"^\s*raise\b")
 
 def lower_all() -> None:
     from modelcheck import api
-    from modelcheck.compile.lower.program import lower
-    from modelcheck.core.limits import Limits
+    from modelcheck.model.limits import Limits
+    from modelcheck.native.lower.program import lower
     from tests.explore.test_outcomes import drawn
     from tests.generate.drawn import draft
     from tests.second.compare import by_tool, small
@@ -38,7 +38,7 @@ def lower_all() -> None:
 
 
 def main() -> None:
-    measured = Coverage(data_file=None, branch=True, include=["*/compile/lower/*"])
+    measured = Coverage(data_file=None, branch=True, include=["*/native/lower/*"])
     for pattern in NOT_COUNTED:
         measured.exclude(pattern)
     with measured.collect():

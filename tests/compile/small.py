@@ -5,7 +5,7 @@ from __future__ import annotations
 from textwrap import dedent
 
 from modelcheck import api
-from modelcheck.core.model import Model
+from modelcheck.model.model import Model
 from modelcheck.source import Source
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.explore.prepare import FOR_LONG_SEARCHES
+from modelcheck.native.search.prepare import FOR_LONG_SEARCHES
 from tests.generate.drawn import draft
 
 from .agreement import WRITTEN, compare

@@ -6,12 +6,12 @@ import psutil
 import pytest
 
 from modelcheck import api
-from modelcheck.compile import apart, budget
-from modelcheck.compile.budget import Budget, OutOfMemory, OutOfTime
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Verdict
-from modelcheck.enabling import first_taken
+from modelcheck.combine.nearest_enabled import first_taken
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Verdict
+from modelcheck.native import background_compile, budget
+from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 
 LONG = "".join(f"define i64 @f{n}(i64 %a) {{\n  ret i64 %a\n}}\n" for n in range(100_000))
 
@@ -60,10 +60,10 @@ def test_why_not_says_that_it_has_not_searched():
 def test_llvm_is_ended_when_time_is_up():
     before = set(psutil.Process().children())
     with pytest.raises(OutOfTime), Budget(seconds=0).applied():
-        apart.compile_ir(LONG, 0)
+        background_compile.compile_ir(LONG, 0)
     assert set(psutil.Process().children()) <= before
 
 
 def test_llvm_is_ended_when_it_has_grown_too_much():
     with pytest.raises(OutOfMemory):
-        apart.object_code_apart(LONG, 2, 1 << 20)
+        background_compile.object_code_in_subprocess(LONG, 2, 1 << 20)

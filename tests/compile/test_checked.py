@@ -12,7 +12,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.compile.lower.places import Places
+from modelcheck.native.lower.places import Places
 from tests.flipping import Flip, how_noticed
 
 from .agreement import compare

@@ -9,7 +9,22 @@ import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 
-from modelcheck.compile.layout import (
+from modelcheck.model.types import (
+    BOOL,
+    Bag,
+    Field,
+    Form,
+    Map,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
+from modelcheck.model.values import Value, cardinality, make_bag, make_set, values_of
+from modelcheck.native.layout import (
     WIDEST_BIT_SET,
     WORD,
     Entry,
@@ -25,21 +40,6 @@ from modelcheck.compile.layout import (
     unpack,
     width,
 )
-from modelcheck.core.types import (
-    BOOL,
-    Bag,
-    Field,
-    Form,
-    Map,
-    Option,
-    Range,
-    Seq,
-    Set,
-    Sort,
-    Type,
-    Union,
-)
-from modelcheck.core.values import Value, cardinality, make_bag, make_set, values_of
 
 from .small import model
 

@@ -6,12 +6,12 @@ import ctypes
 
 import pytest
 
-from modelcheck.compile.apart import compile_ir
-from modelcheck.compile.ir import Function, Module
-from modelcheck.compile.layout import pack
-from modelcheck.compile.lower.values import Values
-from modelcheck.core.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union
-from modelcheck.core.values import values_of
+from modelcheck.model.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.model.values import values_of
+from modelcheck.native.background_compile import compile_ir
+from modelcheck.native.ir import Function, Module
+from modelcheck.native.layout import pack
+from modelcheck.native.lower.values import Values
 
 _SMALL_SET = Set(Range(0, 3))
 _ROW = Union(

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.compile.layout import Unsupported, layout_of
-from modelcheck.compile.lower.program import lower
-from modelcheck.explore.probe import Probe
+from modelcheck.native.layout import Unsupported, layout_of
+from modelcheck.native.lower.program import lower
+from modelcheck.native.search.stepper import Stepper
 
 from .agreement import compare, compare_at
 from .small import model
@@ -321,7 +321,7 @@ def test_the_code_of_a_loop_does_not_grow_with_its_values(update):
 )
 def test_what_is_too_large_is_refused(text, why):
     with pytest.raises(Unsupported, match=why):
-        Probe(model(text))
+        Stepper(model(text))
 
 
 def test_lets_that_double_thirty_times_are_refused_and_not_unfolded():

@@ -11,7 +11,7 @@ from random import Random
 
 import pytest
 
-from modelcheck.core.model import Model
+from modelcheck.model.model import Model
 
 from .agreement import compare_at
 from .tiny import FAMILIES, Family

@@ -17,9 +17,9 @@ from itertools import product
 from attrs import evolve, frozen
 
 from modelcheck import api
-from modelcheck.core.model import Model
-from modelcheck.core.values import State, Value, values_of
 from modelcheck.diagnostics import Refused
+from modelcheck.model.model import Model
+from modelcheck.model.values import State, Value, values_of
 from modelcheck.source import Source
 
 _PLACE = re.compile("<(.)>")

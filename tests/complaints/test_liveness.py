@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.replay import replay
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.treatment import treatment
+from modelcheck.model.limits import Limits
+from modelcheck.model.outcome import Verdict
+from modelcheck.referee.replay import replay
+from modelcheck.referee.semantics import Semantics
+from modelcheck.why.fair_loop import treatment
 
 from .ask import call, outcome, told
 

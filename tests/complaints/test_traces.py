@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.values import State
+from modelcheck.model.values import State
+from modelcheck.referee.semantics import Semantics
 from modelcheck.report.cells import lanes
 from modelcheck.report.lanes import LONGEST_TRACE, table
 from modelcheck.report.violation import report

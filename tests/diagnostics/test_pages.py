@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from modelcheck.api import format_source
 from modelcheck.cli import program
-from modelcheck.core.outcome import FoundKind
+from modelcheck.model.outcome import FoundKind
 from modelcheck.source import Source
 
 from .documents import (

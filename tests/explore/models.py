@@ -11,13 +11,13 @@ from typing import TypeAlias
 
 from attrs import field, frozen
 
-from modelcheck.compile.apart import compile_ir
-from modelcheck.compile.ir import Module
-from modelcheck.compile.kernel import Shape, Tuning, add_search
-from modelcheck.compile.kernel.code import Code
-from modelcheck.explore.initial import Combinations
-from modelcheck.explore.levels import Levels
-from modelcheck.explore.store import Program
+from modelcheck.native.background_compile import compile_ir
+from modelcheck.native.ir import Module
+from modelcheck.native.kernel import Shape, Tuning, add_search
+from modelcheck.native.kernel.code import Code
+from modelcheck.native.search.initial import Combinations
+from modelcheck.native.search.levels import Levels
+from modelcheck.native.search.store import Program
 
 Successors: TypeAlias = Iterable[tuple[int, int]]
 """Action and packed state."""

@@ -6,8 +6,8 @@ from itertools import product
 
 from attrs import define, field
 
-from modelcheck.explore.initial import Combinations
-from modelcheck.explore.search import INITIAL, NEVER
+from modelcheck.native.search.breadth_first import INITIAL, NEVER
+from modelcheck.native.search.initial import Combinations
 
 from .models import Hand
 

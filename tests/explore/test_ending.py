@@ -6,13 +6,13 @@ import pytest
 from generate.loading import load
 
 from modelcheck import api
-from modelcheck.compile.budget import OutOfTime
-from modelcheck.core import progress
-from modelcheck.core.limits import INTERRUPTION, Limits
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Outcome, Verdict
-from modelcheck.core.progress import Snapshot
-from modelcheck.explore.liveness import FairRuns
+from modelcheck.model import progress
+from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.model.progress import Snapshot
+from modelcheck.native.budget import OutOfTime
+from modelcheck.native.graph.liveness import FairRuns
 
 WIDE = """protocol Wide
 
@@ -37,7 +37,7 @@ action end(n in 1..100)
   when it.second > 0 and it.third == 0
   it.third := n
 
-invariant Early
+invariant Hoisted
   it.first != 5
 
 invariant Late
@@ -109,10 +109,10 @@ def test_a_violation_is_told_before_the_search_has_ended(engine: str) -> None:
 
     told: list[Snapshot] = []
     outcome = api.check(wide(), engine=engine, progress=enough)
-    assert [(each.name, each.steps) for each in told[-1].violated] == [("Early", 1)]
+    assert [(each.name, each.steps) for each in told[-1].violated] == [("Hoisted", 1)]
     assert told[-1].distinct < 10_000_000
     is_partial(outcome)
-    assert outcome["Early"].trace is not None
+    assert outcome["Hoisted"].trace is not None
 
 
 def test_an_interruption_that_nobody_wants_goes_on() -> None:
@@ -137,12 +137,12 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
     def enough(so_far: Snapshot) -> bool:
         return bool(so_far.violated)
 
-    monkeypatch.setattr("modelcheck.explore.engine.Backtracker", interrupt)
-    monkeypatch.setattr("modelcheck.core.referee.find_all", interrupt)
+    monkeypatch.setattr("modelcheck.native.search.engine.Backtracker", interrupt)
+    monkeypatch.setattr("modelcheck.referee.engine.find_all", interrupt)
     outcome = api.check(wide(), engine=engine, progress=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
-    early = outcome["Early"]
+    early = outcome["Hoisted"]
     assert (early.verdict, early.steps, early.trace) == (Verdict.FAILS, 1, None)
     assert outcome.stats.distinct >= 1000
 
@@ -152,17 +152,17 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
 
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_until_a_violation_ends_with_its_level(engine: str) -> None:
-    outcome = api.check(wide(), engine=engine, until=["Early"])
+    outcome = api.check(wide(), engine=engine, until=["Hoisted"])
     is_partial(outcome)
     assert outcome.limits == ()
-    assert outcome["Early"].trace is not None
+    assert outcome["Hoisted"].trace is not None
     assert outcome.stats.distinct == 1000
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> None:
-    outcome = api.check(wide("small"), engine=engine, until=["Early", "Late"])
-    assert {outcome["Early"].steps, outcome["Late"].steps} == {1, 3}
+    outcome = api.check(wide("small"), engine=engine, until=["Hoisted", "Late"])
+    assert {outcome["Hoisted"].steps, outcome["Late"].steps} == {1, 3}
     assert outcome["Never"].verdict is Verdict.UNDECIDED
 
 
@@ -258,7 +258,7 @@ def test_an_interruption_of_the_compiler_leaves_liveness_open(
         raise KeyboardInterrupt
 
     came: list[bool] = []
-    monkeypatch.setattr("modelcheck.explore.liveness.compile_ir", interrupt)
+    monkeypatch.setattr("modelcheck.native.graph.liveness.compile_ir", interrupt)
     outcome = api.check(lively("it.at == 6"), progress=lambda so_far: bool(came))
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["Low"].verdict is Verdict.HOLDS

@@ -12,16 +12,16 @@ from generate.loading import load
 from generate.size import size_of
 
 import modelcheck
-from modelcheck import engines
-from modelcheck.compile.budget import OutOfMemory, OutOfTime
-from modelcheck.compile.kernel import SANITY, Tuning
-from modelcheck.core import referee
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
-from modelcheck.core.outcome import Found, Outcome, Verdict
-from modelcheck.explore import passes, predicates
-from modelcheck.explore.deadline import Deadline
-from modelcheck.explore.engine import Settings
+from modelcheck.combine import search
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
+from modelcheck.model.outcome import Found, Outcome, Verdict
+from modelcheck.native.budget import OutOfMemory, OutOfTime
+from modelcheck.native.graph import passes, predicates
+from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.kernel import SANITY, Tuning
+from modelcheck.native.search.engine import Settings
+from modelcheck.referee import engine
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -39,8 +39,8 @@ def agree(check: Check, limits: Limits | None = None, tuning: Tuning | None = No
     limits = limits or Limits()
     for threads, keep_going in ((1, False), (2, True)):
         settings = Settings(threads, keep_going=keep_going, tuning=tuning)
-        outcome = engines.native(check, limits, settings)
-        same(outcome, referee.check(check, limits, keep_going))
+        outcome = search.native(check, limits, settings)
+        same(outcome, engine.check(check, limits, keep_going))
     return outcome
 
 
@@ -109,7 +109,7 @@ always possible Sometimes
 reachable Low
   place.y <= MOST
 
-invariant Early
+invariant Hoisted
   PART != 2 or same(place.x, 2) < 5
 
 check open
@@ -164,7 +164,7 @@ def test_only_actions_make_something_possible() -> None:
 
 def test_an_error_is_shown_where_it_is_met_first() -> None:
     file = load({"main.model": ROOMS})
-    for name, verdict in (("unclear", "Sometimes"), ("twice", "Early"), ("second_line", None)):
+    for name, verdict in (("unclear", "Sometimes"), ("twice", "Hoisted"), ("second_line", None)):
         outcome = agree(file.check(name))
         assert outcome["undefined"].verdict is Verdict.FAILS
         if verdict is not None:
@@ -330,7 +330,7 @@ def test_generated_models_agree(small: None, block: int) -> None:
 
 
 def open_reasons(check: Check, limits: Limits) -> list[str]:
-    outcome = engines.native(check, limits, Settings())
+    outcome = search.native(check, limits, Settings())
     assert outcome.complete
     found = [f for f in outcome.found if f.kind in ("refines", "always possible")]
     assert found

@@ -82,7 +82,7 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 def test_where_addresses_are_limited_a_thread_takes_little_more_than_its_stack() -> None:
     text = (
-        "import psutil; from modelcheck.explore.crew import start_threads\n"
+        "import psutil; from modelcheck.native.threads import start_threads\n"
         "before = psutil.Process().memory_info().vms\n"
         "pool = start_threads(4, 'test')\n"
         "print(psutil.Process().memory_info().vms - before)"

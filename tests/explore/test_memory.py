@@ -10,11 +10,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from modelcheck.compile.budget import OutOfMemory
-from modelcheck.explore import memory
-from modelcheck.explore.levels import Levels
-from modelcheck.explore.memory import Region, available_memory
-from modelcheck.explore.search import memory_clause
+from modelcheck.native import memory
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.memory import Region, available_memory
+from modelcheck.native.search.breadth_first import memory_clause
+from modelcheck.native.search.levels import Levels
 
 from .models import depth_of
 
@@ -69,7 +69,7 @@ def test_without_such_files_the_machine_is_the_limit(
 def test_a_limit_of_the_address_space_counts() -> None:
     script = (
         "import psutil, resource\n"
-        "from modelcheck.explore.memory import available_memory\n"
+        "from modelcheck.native.memory import available_memory\n"
         "now = psutil.Process().memory_info().vms\n"
         f"resource.setrlimit(resource.RLIMIT_AS, (now + {200 * MIB},) * 2)\n"
         "print(available_memory())\n"

@@ -14,8 +14,8 @@ from typing import Any
 import pytest
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
 from tests import declared
 from tests.generate import generate
 from tests.generate.loading import load

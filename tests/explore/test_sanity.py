@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from modelcheck import api
-from modelcheck.compile.kernel import SANITY, Tuning
-from modelcheck.core.limits import Limits
-from modelcheck.explore.prepare import Prepared, combinations, prepare
-from modelcheck.explore.search import Explored, explore
+from modelcheck.model.limits import Limits
+from modelcheck.native.kernel import SANITY, Tuning
+from modelcheck.native.search.breadth_first import Explored, explore
+from modelcheck.native.search.prepare import Prepared, combinations, prepare
 
 ROOT = Path(__file__).resolve().parents[2]
 TINY = [

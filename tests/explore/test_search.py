@@ -11,14 +11,14 @@ from functools import cache
 import pytest
 from attrs import evolve
 
-from modelcheck.compile.budget import OutOfMemory
-from modelcheck.compile.kernel import SANITY, Tuning
-from modelcheck.core.limits import Limits
-from modelcheck.core.progress import Snapshot
-from modelcheck.explore.crew import Crew
-from modelcheck.explore.initial import Choice, Combinations
-from modelcheck.explore.search import INITIAL, NEVER, Decided, Explored, explore
-from modelcheck.explore.store import Program, Store
+from modelcheck.model.limits import Limits
+from modelcheck.model.progress import Snapshot
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.kernel import SANITY, Tuning
+from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
+from modelcheck.native.search.initial import Choice, Combinations
+from modelcheck.native.search.store import Program, Store
+from modelcheck.native.threads import ThreadPool
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
 from .plain import Plain, combinations_of, search
@@ -118,7 +118,7 @@ def test_counts_levels_and_events_are_those_of_a_plain_search(
     name: str, tuning: str, threads: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # Levels of a few states are divided among the threads.
-    monkeypatch.setattr("modelcheck.explore.search._LARGE_LEVEL", 5)
+    monkeypatch.setattr("modelcheck.native.search.breadth_first._LARGE_LEVEL", 5)
     found = explored(MODELS[name], TUNINGS[tuning], threads)
     assert found.complete
     assert not found.partial
@@ -185,7 +185,7 @@ def test_a_limit_of_depth_ends_it_between_levels(depth: int, threads: int) -> No
 def test_a_limit_of_states_ends_it_after_the_level_that_reaches_it(
     states: int, threads: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.explore.search._LARGE_LEVEL", 5)
+    monkeypatch.setattr("modelcheck.native.search.breadth_first._LARGE_LEVEL", 5)
     model = two_phase(4)
     found = explored(model, SMALL, threads, Limits(states=states))
     if states == 0:
@@ -336,15 +336,15 @@ def test_progress_is_reported_while_a_level_is_expanded() -> None:
 def test_every_state_is_found_at_its_index_and_no_other_is(
     name: str, tuning: str, threads: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.explore.search._LARGE_LEVEL", 5)
+    monkeypatch.setattr("modelcheck.native.search.breadth_first._LARGE_LEVEL", 5)
     model = MODELS[name]
     found = explored(model, TUNINGS[tuning], threads)
     store = found.store
     assert store is not None
-    crew = Crew(threads, lambda: None, lambda: None)
+    pool = ThreadPool(threads, lambda: None, lambda: None)
     if not store.indexed:
-        store.index(crew)
-    crew.close()
+        store.index(pool)
+    pool.close()
     for depth in range(len(found.levels)):
         for first, end in found.levels.ranges(depth):
             for index in range(first, end):

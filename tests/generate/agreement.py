@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from importlib import import_module
 
-from modelcheck.core import referee
-from modelcheck.core.frame import Failed
-from modelcheck.core.model import (
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
     Check,
@@ -19,8 +18,9 @@ from modelcheck.core.model import (
     Refinement,
     StepProperty,
 )
-from modelcheck.core.outcome import Found, Outcome, Verdict
-from modelcheck.core.replay import replay
+from modelcheck.model.outcome import Found, Outcome, Verdict
+from modelcheck.referee import engine
+from modelcheck.referee.replay import replay
 
 from .plain import Nearest, nearest
 
@@ -35,12 +35,12 @@ _ON_THE_GRAPH = (Liveness, AlwaysPossible, Refinement)
 
 def complaints(check: Check) -> Iterator[str]:
     """What is wrong with the referee's outcomes of the check: nothing, it is to be hoped."""
-    whole, plain = referee.check(check, keep_going=True), nearest(check)
+    whole, plain = engine.check(check, keep_going=True), nearest(check)
     yield from _counts(whole, plain)
     yield from _properties(whole, plain)
     yield from _errors(whole, plain)
     yield from _traces(whole)
-    yield from _early(referee.check(check), whole)
+    yield from _early(engine.check(check), whole)
 
 
 def _counts(outcome: Outcome, plain: Nearest) -> Iterator[str]:

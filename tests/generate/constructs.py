@@ -7,10 +7,11 @@ from typing import Any
 
 import attrs
 
-from modelcheck.core import model as core_model
-from modelcheck.core import terms as core
-from modelcheck.core import variables
-from modelcheck.core.types import Bag, Map, Option, Range, Seq, Set, Sort, Union
+from modelcheck.model import model as core_model
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model import variables
+from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Sort, Union
 from modelcheck.parse import tree
 
 from . import construct_names
@@ -65,7 +66,7 @@ def _walk(node: Any) -> Iterator[Any]:
 
 def _typed(node: Any) -> Iterator[str]:
     match node:
-        case core.Change(place, operator):
+        case stmt.Change(place, operator):
             words = {Set: "a set", Bag: "a bag", Seq: "a sequence"}
             yield f"{operator} on {words.get(type(place.type), 'a number')}"
         case core.Binder(_, core.Values(term)):
@@ -98,7 +99,7 @@ def _typed(node: Any) -> Iterator[str]:
             yield "bag literal"
         case core.AsBag():
             yield "set as a bag"
-        case core.Place(_, _, path) if path:
+        case stmt.Place(_, _, path) if path:
             yield from _place(node)
         case variables.Owner(_, "each", key):
             over = {Sort: "a sort", Range: "a range", Union: "an enum"}
@@ -112,16 +113,16 @@ def _typed(node: Any) -> Iterator[str]:
             pass
 
 
-def _place(place: core.Place) -> Iterator[str]:
+def _place(place: stmt.Place) -> Iterator[str]:
     for step in place.path:
-        if isinstance(step, core.AtField):
+        if isinstance(step, stmt.AtField):
             yield "place: a field"
     last = place.path[-1]
-    if isinstance(last, core.AtKey) and isinstance(place.variable.type, Map):
+    if isinstance(last, stmt.AtKey) and isinstance(place.variable.type, Map):
         yield "place: an entry of a map"
         if len(place.path) > 1:
             yield "place: an entry of a map in a map"
     if isinstance(place.variable.type, Union) and len(place.variable.type.forms) > 1:
         yield "place: a field of a matched form"
-    if isinstance(last, core.AtKey) and isinstance(place.variable.type, Seq):
+    if isinstance(last, stmt.AtKey) and isinstance(place.variable.type, Seq):
         yield "place: a position in a sequence"

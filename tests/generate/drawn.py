@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from modelcheck.core.model import Check, Model
 from modelcheck.diagnostics import Refused
+from modelcheck.model.model import Check, Model
 
 from .chance import Stuck
 from .checks import check_lines, expectations, faults, settings

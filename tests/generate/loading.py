@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from attrs import frozen
 
 from modelcheck.api import allow_deep_recursion
-from modelcheck.core.model import Check
+from modelcheck.model.model import Check
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
 from modelcheck.resolve.file import ResolvedFile, resolve

@@ -10,11 +10,11 @@ from collections.abc import Iterator
 
 from attrs import Factory, define
 
-from modelcheck.core.frame import Failed, Frame
-from modelcheck.core.model import Check, Invariant, Reachable, StepProperty
-from modelcheck.core.semantics import Instance, Semantics
-from modelcheck.core.terms import Term
-from modelcheck.core.values import State
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.model import Check, Invariant, Reachable, StepProperty
+from modelcheck.model.terms import Term
+from modelcheck.model.values import State
+from modelcheck.referee.semantics import Instance, Semantics
 
 
 @define

@@ -8,9 +8,9 @@ from functools import lru_cache
 
 from attrs import field, frozen
 
-from modelcheck.core import referee
-from modelcheck.core.limits import Limits
-from modelcheck.core.outcome import VIOLATED, Outcome
+from modelcheck.model.limits import Limits
+from modelcheck.model.outcome import VIOLATED, Outcome
+from modelcheck.referee import engine
 
 from .constructs import of_check, of_file, of_text
 from .drawn import generate
@@ -57,7 +57,7 @@ def specimen(made: Generated) -> Specimen:
     """The model's constructs and its outcome."""
     started = time.perf_counter()
     found = constructs(made)
-    outcome = referee.check(load(made.files).checks()[0], FEW_STATES, keep_going=True)
+    outcome = engine.check(load(made.files).checks()[0], FEW_STATES, keep_going=True)
     return Specimen(made, found, outcome, time.perf_counter() - started)
 
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from attrs import frozen
 
-from modelcheck.core.frame import Failed
-from modelcheck.core.model import Model
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.values import State
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.model import Model
+from modelcheck.model.values import State
+from modelcheck.referee.semantics import Semantics
 
 
 @frozen

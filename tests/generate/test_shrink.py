@@ -38,10 +38,10 @@ check small
 
 
 def _leaves_its_range(file: Loaded) -> bool:
-    from modelcheck.core import referee
+    from modelcheck.referee import engine
 
     (check,) = file.checks()
-    return referee.check(check, keep_going=True)["range"].steps is not None
+    return engine.check(check, keep_going=True)["range"].steps is not None
 
 
 def test_a_file_becomes_small_and_still_shows_it():

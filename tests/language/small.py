@@ -6,8 +6,8 @@ import re
 from pathlib import Path
 
 from modelcheck import api
-from modelcheck.core.outcome import Outcome
 from modelcheck.diagnostics import Refused
+from modelcheck.model.outcome import Outcome
 from modelcheck.source import Source
 
 Count = tuple[int, int, int]

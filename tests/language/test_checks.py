@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
+from modelcheck.model.limits import Limits
 
 from .small import loaded, ran, refused
 

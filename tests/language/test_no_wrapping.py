@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.core.model import Check
 from modelcheck.diagnostics import Refused
+from modelcheck.model.model import Check
 
 TWO = {
     "a set": ("let f(x: set of int) = max(x)", "f({v.n})"),

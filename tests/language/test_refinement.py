@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.outcome import Outcome
 from modelcheck.diagnostics import Refused
+from modelcheck.model.outcome import Outcome
 from modelcheck.source import Source
 
 from .small import beside

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.core.values import show
+from modelcheck.model.values import show
 
 from .small import run
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.core.values import show
+from modelcheck.model.values import show
 
 from .small import counts, loaded, refused, run, verdicts
 

@@ -8,8 +8,8 @@ from collections.abc import Iterable
 import pytest
 
 from modelcheck import api
-from modelcheck.core.outcome import VIOLATED, Outcome
-from modelcheck.explore.simulate import Settings
+from modelcheck.model.outcome import VIOLATED, Outcome
+from modelcheck.native.simulation.simulate import Settings
 from modelcheck.report import summary
 
 from .small import loaded, ran

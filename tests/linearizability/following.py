@@ -7,10 +7,10 @@ from functools import cache
 from typing import Any
 
 from modelcheck import api
-from modelcheck.core.events import Abandoned, Called, Caller, Returned
-from modelcheck.core.events import Event as Happened
-from modelcheck.core.linearizing import BEGIN, Tracker
-from modelcheck.core.types import INT, Option
+from modelcheck.histories.numbering import BEGIN, Tracker
+from modelcheck.model.events import Abandoned, Called, Caller, Returned
+from modelcheck.model.events import Event as Happened
+from modelcheck.model.types import INT, Option
 from modelcheck.source import Source
 
 from .objects import Object

@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from modelcheck.core.linearizing import BEGIN
+from modelcheck.histories.numbering import BEGIN
 
 from .following import as_followed, first_violated, tracker
 from .histories import random_history, random_program_orders

@@ -6,7 +6,7 @@ import pytest
 from language.small import loaded, refused
 
 from modelcheck import api
-from modelcheck.core.outcome import Outcome, Verdict
+from modelcheck.model.outcome import Outcome, Verdict
 
 from .texts import cell, shipped
 

@@ -6,10 +6,10 @@ import pytest
 from compile.agreement import compare
 
 from modelcheck import api
-from modelcheck.core import referee
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Found, Outcome
-from modelcheck.core.trace import Trace
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Found, Outcome
+from modelcheck.model.trace import Trace
+from modelcheck.referee import engine
 from modelcheck.source import Source
 
 from .objects import OBJECTS, Object
@@ -211,7 +211,7 @@ def _steps(trace: Trace) -> list[tuple[object, ...]]:
 @pytest.mark.parametrize("threads", [pytest.param(1, marks=pytest.mark.full), 2])
 @pytest.mark.parametrize("make", CHECKS)
 def test_both_come_to_the_same_outcome(make, threads: int) -> None:
-    wanted = referee.check(make(), DEPTH, keep_going=True)
+    wanted = engine.check(make(), DEPTH, keep_going=True)
     # Another model, so that nothing is known yet.
     found = api.check(make(), DEPTH, keep_going=True, threads=threads)
     assert not found.warnings or "slow" not in found.warnings[0]

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from modelcheck import api
-from modelcheck.compile.histories import Histories, histories_of
-from modelcheck.core.linearizing import Tracker
-from modelcheck.core.types import INT
+from modelcheck.histories.numbering import Tracker
+from modelcheck.model.types import INT
+from modelcheck.native.histories import Histories, histories_of
 
 from .texts import cell
 

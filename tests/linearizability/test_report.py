@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck import api
-from modelcheck.core.model import Check
+from modelcheck.model.model import Check
 from modelcheck.report.records import check as as_record
 from modelcheck.report.violation import report
 from modelcheck.source import Source

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.core.outcome import Outcome, Verdict
+from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.report.records import check as as_record
 from modelcheck.report.violation import report
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from modelcheck.core.model import Model, Obligation
-from modelcheck.core.outcome import Found, Verdict
-from modelcheck.core.replay import replay
-from modelcheck.core.semantics import Semantics
+from modelcheck.model.model import Model, Obligation
+from modelcheck.model.outcome import Found, Verdict
+from modelcheck.referee.replay import replay
+from modelcheck.referee.semantics import Semantics
 
 
 def complaint(model: Model, obligation: Obligation, found: Found) -> str | None:

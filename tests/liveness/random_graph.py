@@ -7,9 +7,9 @@ import random
 from attrs import frozen
 from semantics.build import Building, binder, both, eq, lit, name, put, read, to, when
 
-from modelcheck.core.model import Liveness, Model, Obligation
-from modelcheck.core.terms import If, Or, Term
-from modelcheck.core.types import INT, Range
+from modelcheck.model.model import Liveness, Model, Obligation
+from modelcheck.model.terms import If, Or, Term
+from modelcheck.model.types import INT, Range
 
 CHOICES = (0, 1)
 

@@ -7,11 +7,11 @@ from collections import Counter
 
 import pytest
 
-from modelcheck.core.limits import Limits
-from modelcheck.core.liveness import judge_liveness
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.search import explore
-from modelcheck.core.semantics import Semantics
+from modelcheck.model.limits import Limits
+from modelcheck.model.outcome import Verdict
+from modelcheck.referee.liveness import judge_liveness
+from modelcheck.referee.search import explore
+from modelcheck.referee.semantics import Semantics
 
 from .brute_force import BruteForce
 from .check_lasso import complaint

@@ -21,10 +21,10 @@ from semantics.build import (
     when,
 )
 
-from modelcheck.core.model import Liveness, Obligation
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.replay import replay
-from modelcheck.core.types import INT, Range
+from modelcheck.model.model import Liveness, Obligation
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.types import INT, Range
+from modelcheck.referee.replay import replay
 
 from .check_lasso import complaint
 

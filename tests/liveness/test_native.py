@@ -10,14 +10,14 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.compile.kernel import SANITY
-from modelcheck.compile.kernel.descent import Descent
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check, ExpectHolds
-from modelcheck.core.outcome import Outcome, Verdict
-from modelcheck.engines import native
-from modelcheck.explore import components, fair, judge, owing
-from modelcheck.explore.engine import Settings
+from modelcheck.combine.search import native
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, ExpectHolds
+from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.native.graph import components, pending, properties, stored_graph
+from modelcheck.native.kernel import SANITY
+from modelcheck.native.kernel.descent import Descent
+from modelcheck.native.search.engine import Settings
 
 from .brute_force import BruteForce
 from .check_lasso import complaint
@@ -373,7 +373,7 @@ def test_what_blocks_comes_first_even_if_a_loop_is_too_long(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     right = run(tmp_path, TWO_WAYS, "all", "referee")
-    monkeypatch.setattr(fair, "MOST_STATES", 1)
+    monkeypatch.setattr(stored_graph, "MOST_STATES", 1)
     ours = run(tmp_path, TWO_WAYS, "all")
     assert ours.found == right.found
     assert ours["Both"].verdict is Verdict.BLOCKS
@@ -386,16 +386,16 @@ def test_a_loop_that_is_too_long_livelocks_all_the_same(
         "blocks in 3 steps", "livelocks"
     )
     assert run(tmp_path, text, "all")["Both"].steps == 1
-    monkeypatch.setattr(fair, "MOST_STATES", 1)
+    monkeypatch.setattr(stored_graph, "MOST_STATES", 1)
     found = run(tmp_path, text, "all")["Both"]
     assert (found.verdict, found.steps, found.trace) == (Verdict.LIVELOCKS, None, None)
-    assert found.reason == judge.NO_SHORT_LOOP
+    assert found.reason == properties.NO_SHORT_LOOP
 
 
 def test_a_way_that_is_too_long_is_told_by_its_steps(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(owing, "MOST_STEPS", 4)
+    monkeypatch.setattr(pending, "MOST_STEPS", 4)
     text = COUNTER.replace("1000000", "20")
     found = run(tmp_path, text, "all")["Past"]
     assert (found.verdict, found.steps, found.trace) == (Verdict.BLOCKS, 5, None)

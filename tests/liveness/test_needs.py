@@ -9,9 +9,9 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.core.limits import Limits
-from modelcheck.core.needs import with_needs
-from modelcheck.core.outcome import Verdict
+from modelcheck.combine.fairness_needed import with_needs
+from modelcheck.model.limits import Limits
+from modelcheck.model.outcome import Verdict
 from modelcheck.report.fairness import needs
 from modelcheck.source import Source
 

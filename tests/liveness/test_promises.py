@@ -9,7 +9,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.core.promises import promises, too_many
+from modelcheck.model.fairness_instances import promises, too_many
 from modelcheck.source import Source
 
 POST = """\

@@ -7,14 +7,14 @@ from pathlib import Path
 from attrs import frozen
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import ERROR_KINDS, ExpectError
-from modelcheck.core.outcome import VIOLATED, Outcome
 from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import ERROR_KINDS, ExpectError
+from modelcheck.model.outcome import VIOLATED, Outcome
 from modelcheck.parse.parser import parse
-from modelcheck.report.vacuity import file_warnings
 from modelcheck.resolve.file import resolve
 from modelcheck.source import Source
+from modelcheck.why.vacuity import file_warnings
 from mutants.mutate import Mutant, mutants
 
 SHORT = (Limits(states=50), Limits(states=250))

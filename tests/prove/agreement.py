@@ -16,14 +16,14 @@ from typing import Any
 import z3
 from attrs import define, frozen
 
-from modelcheck.core.model import ERROR_KINDS, Model
-from modelcheck.core.values import State, Value
-from modelcheck.prove.algebra import every, formula
-from modelcheck.prove.bounded import Formulas, constants
-from modelcheck.prove.decode import Decoder, known_state
-from modelcheck.prove.scope import leaves
-from modelcheck.prove.symbols import same
-from modelcheck.prove.system import Instance, System
+from modelcheck.model.model import ERROR_KINDS, Model
+from modelcheck.model.values import State, Value
+from modelcheck.solver.bounded import Formulas, constants
+from modelcheck.solver.counterexample import leaves
+from modelcheck.solver.formulas.algebra import every, formula
+from modelcheck.solver.formulas.decode import Decoder, known_state
+from modelcheck.solver.formulas.symbols import same
+from modelcheck.solver.formulas.system import Instance, System
 from tests.compile.agreement import Referee
 
 

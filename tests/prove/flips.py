@@ -12,22 +12,22 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.core.terms import Binder
-from modelcheck.prove import (
+from modelcheck.model.terms import Binder
+from modelcheck.solver.formulas import (
     algebra,
+    bounds,
     choices,
     containers,
-    fitting,
+    next_state,
     space,
     symbols,
     system,
     terms,
     unknowns,
     updates,
-    writing,
 )
-from modelcheck.prove.reach import Reach
-from modelcheck.prove.symbols import ABSENT, Bounds, Slots, Tagged
+from modelcheck.solver.formulas.path_condition import Reach
+from modelcheck.solver.formulas.symbols import ABSENT, Bounds, Slots, Tagged
 from tests.flipping import Flip, Make, how_noticed
 
 from .corpus import specimen
@@ -193,13 +193,13 @@ def _removals_last(old: Callable[..., Any]) -> Callable[..., Any]:
     """What is added and taken away in one step is taken away."""
 
     def state_after(model: Any, frame: Any, written: Any) -> Any:
-        kept = writing._is_number
-        writing._is_number = lambda write: write.operator == "-="  # type: ignore[assignment]
+        kept = next_state._is_number
+        next_state._is_number = lambda write: write.operator == "-="  # type: ignore[assignment]
         written.writes = sorted(written.writes, key=lambda w: w.operator == "-=")
         try:
             return old(model, frame, written)
         finally:
-            writing._is_number = kept
+            next_state._is_number = kept
 
     return state_after
 
@@ -286,12 +286,12 @@ FLIPS = [
     Flip(unknowns, "_within", _always(True), "values"),
     Flip(unknowns, "typed_entries", _always(True), "values"),
     # What fits
-    Flip(fitting, "covers", _always(True), "rest"),
-    Flip(fitting, "_holds_as_many", _always(True), "sets"),
-    Flip(fitting, "judge", _nothing, "rest"),
-    Flip(fitting, "_judge_forms", _nothing, "values"),
-    Flip(fitting, "_judge_members", _nothing, "sets"),
-    Flip(fitting, "_judge_members", _operand(1, lambda bound: None), "sets", "of any size"),
+    Flip(bounds, "covers", _always(True), "rest"),
+    Flip(bounds, "_holds_as_many", _always(True), "sets"),
+    Flip(bounds, "judge", _nothing, "rest"),
+    Flip(bounds, "_judge_forms", _nothing, "values"),
+    Flip(bounds, "_judge_members", _nothing, "sets"),
+    Flip(bounds, "_judge_members", _operand(1, lambda bound: None), "sets", "of any size"),
     # Where an evaluation is
     Flip(Reach, "fail", _nothing, "rest"),
     Flip(Reach, "fail", _no_path, "rest", "wherever it is"),
@@ -390,25 +390,25 @@ FLIPS = [
     Flip(updates, "_lose", _attribute(0, "index", lambda index: None), "members", "every member"),
     Flip(updates, "_must_be_key", _nothing, "mixed"),
     Flip(updates.Written, "condition", _always_executed, "members"),
-    Flip(writing, "state_after", _not_first_write, "rest", "without the first write"),
-    Flip(writing, "state_after", _removals_last, "sets", "removals last"),
-    Flip(writing, "_reset", _identity(1), "members"),
-    Flip(writing, "_resolve", _nothing, "sequences"),
-    Flip(writing, "_overlap", _always(True), "numbers", "always"),
-    Flip(writing, "_overlap", _always(False), "unions", "never"),
-    Flip(writing, "_clash", _always(False), "unions"),
-    Flip(writing, "_agree", _always(True), "unions", "always"),
-    Flip(writing, "_agree", _always(False), "numbers", "never"),
-    Flip(writing, "_put", _identity(0), "rest"),
-    Flip(writing, "_at_key", _operand(7, lambda hit: True), "mixed"),
-    Flip(writing, "_leaf", _operand(3, lambda hit: True), "sequences"),
-    Flip(writing, "_changed_set", _operand(1, _instead(_SIGN)), "subsets"),
-    Flip(writing, "_changed_set", _operand(3, lambda condition: True), "mixed", "always"),
-    Flip(writing, "_changed_bag", _operand(1, _instead(_SIGN)), "bags"),
-    Flip(writing, "_changed_bag", _operand(3, lambda condition: True), "around", "always"),
-    Flip(writing, "_judge", _nothing, "rest"),
-    Flip(writing, "_leaves", _result(_without_last), "rest"),
-    Flip(writing, "_source", _attribute(0, "operator", lambda operator: ":="), "rest"),
+    Flip(next_state, "state_after", _not_first_write, "rest", "without the first write"),
+    Flip(next_state, "state_after", _removals_last, "sets", "removals last"),
+    Flip(next_state, "_reset", _identity(1), "members"),
+    Flip(next_state, "_resolve", _nothing, "sequences"),
+    Flip(next_state, "_overlap", _always(True), "numbers", "always"),
+    Flip(next_state, "_overlap", _always(False), "unions", "never"),
+    Flip(next_state, "_clash", _always(False), "unions"),
+    Flip(next_state, "_agree", _always(True), "unions", "always"),
+    Flip(next_state, "_agree", _always(False), "numbers", "never"),
+    Flip(next_state, "_put", _identity(0), "rest"),
+    Flip(next_state, "_at_key", _operand(7, lambda hit: True), "mixed"),
+    Flip(next_state, "_leaf", _operand(3, lambda hit: True), "sequences"),
+    Flip(next_state, "_changed_set", _operand(1, _instead(_SIGN)), "subsets"),
+    Flip(next_state, "_changed_set", _operand(3, lambda condition: True), "mixed", "always"),
+    Flip(next_state, "_changed_bag", _operand(1, _instead(_SIGN)), "bags"),
+    Flip(next_state, "_changed_bag", _operand(3, lambda condition: True), "around", "always"),
+    Flip(next_state, "_judge", _nothing, "rest"),
+    Flip(next_state, "_leaves", _result(_without_last), "rest"),
+    Flip(next_state, "_source", _attribute(0, "operator", lambda operator: ":="), "rest"),
     # Steps
     Flip(system, "_begins", _always(True), "rest"),
     Flip(system, "in_domain", _always(True), "mixed"),

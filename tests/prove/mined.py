@@ -8,13 +8,13 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
-from modelcheck.core.proof import Argument, Proof
-from modelcheck.core.search import explore
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.values import State
-from modelcheck.prove.scope import sizable
+from modelcheck.model.limits import Limits
+from modelcheck.model.proof import Argument, Proof
+from modelcheck.model.values import State
+from modelcheck.referee.search import explore
+from modelcheck.referee.semantics import Semantics
 from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.solver.counterexample import sizable
 
 MODELS = Path(__file__).parent / "models"
 

@@ -11,15 +11,17 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api, bounding, crossing
-from modelcheck.core.agreement import Agreement, Disagreement
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import Check, ExpectHolds
-from modelcheck.core.outcome import Outcome, Verdict
-from modelcheck.core.replay import replay
+from modelcheck import api
+from modelcheck.combine import bounded as bounding
+from modelcheck.combine import cross_check
 from modelcheck.diagnostics import Refused
-from modelcheck.prove import bounded
-from modelcheck.prove.solver import Settings
+from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, ExpectHolds
+from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.referee.replay import replay
+from modelcheck.solver import bounded
+from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
 from tests.generate.drawn import draft
 
@@ -38,7 +40,7 @@ def searched(check: Check, steps: int) -> Outcome:
 def compare(check: Check, steps: int = MOST_STEPS) -> None:
     if check.model.history is not None:
         return
-    agreed = crossing.cross_check(searched(check, steps), most=steps, seconds=None)
+    agreed = cross_check.cross_check(searched(check, steps), most=steps, seconds=None)
     assert isinstance(agreed, Agreement), f"{check.name}: {agreed}"
     assert not agreed.open
     assert agreed.steps == steps or agreed.reason is not None
@@ -203,9 +205,9 @@ def test_a_history_has_no_formula() -> None:
 
 
 def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.prove.writing._put", lambda old, *rest: old)
+    monkeypatch.setattr("modelcheck.solver.formulas.next_state._put", lambda old, *rest: old)
     found = bounded.search(counter("full"), 3, Settings())
     assert found.met["deadlock"].steps == 0
     with pytest.raises(bounding.NotARun):
         bounding.outcome(counter("full"), found)
-    assert isinstance(crossing.cross_check(api.check(counter("full"))), Disagreement)
+    assert isinstance(cross_check.cross_check(api.check(counter("full"))), Disagreement)

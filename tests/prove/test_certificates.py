@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 
 from modelcheck import api
-from modelcheck.core.proof import Standing
-from modelcheck.prove.certificate import INDEX
-from modelcheck.prove.solver import Settings
+from modelcheck.model.proof import Standing
+from modelcheck.solver.certificate import INDEX
+from modelcheck.solver.queries import Settings
 
 from .test_shipped_proofs import SAFE, loaded, proofs
 

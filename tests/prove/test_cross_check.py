@@ -12,12 +12,13 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck import api, cli, crossing
-from modelcheck.commands.reproduction import save
-from modelcheck.core.agreement import Agreement, Disagreement
-from modelcheck.core.limits import Limits
-from modelcheck.core.outcome import Outcome, Verdict
-from modelcheck.core.proof import Argument, Concluded, Proved, Standing
+from modelcheck import api, cli
+from modelcheck.combine import cross_check
+from modelcheck.commands.bug_report import save
+from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.model.limits import Limits
+from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.model.proof import Argument, Concluded, Proved, Standing
 
 ELECTION = """\
 protocol Election
@@ -85,7 +86,7 @@ def changed(outcome: Outcome, name: str, **how: Any) -> Outcome:
 
 
 def disagreement(outcome: Outcome, proved: tuple[Proved, ...] = ()) -> Disagreement:
-    agreed = crossing.cross_check(outcome, proved)
+    agreed = cross_check.cross_check(outcome, proved)
     assert isinstance(agreed, Disagreement)
     return agreed
 
@@ -106,31 +107,31 @@ def test_an_early_end_is_gone_along_with(election: Path) -> None:
     outcome = api.check(api.load(str(election))["again"])
     # It ended when a range was left, in the third step.
     assert not outcome.complete
-    assert crossing.cross_check(outcome) == Agreement(3)
+    assert cross_check.cross_check(outcome) == Agreement(3)
 
 
 def test_a_limit_is_gone_along_with(election: Path) -> None:
     for depth in range(4):
         outcome = api.check(api.load(str(election))["once"], Limits(depth=depth))
-        assert isinstance(crossing.cross_check(outcome), Agreement)
+        assert isinstance(cross_check.cross_check(outcome), Agreement)
 
 
 def test_a_proof_counts_for_the_checks_that_are_its_instances(election: Path) -> None:
     file = api.load(str(election))
     outcome = api.check(file["once"])
-    assert crossing.cross_check(outcome, (proved(file),)) == Agreement(6, proofs=("AnySize",))
+    assert cross_check.cross_check(outcome, (proved(file),)) == Agreement(6, proofs=("AnySize",))
     other = api.check(file["again"])
-    agreed = crossing.cross_check(other, (proved(file),))
+    agreed = cross_check.cross_check(other, (proved(file),))
     assert isinstance(agreed, Agreement) and agreed.proofs == ()
 
 
 def test_more_faults_than_a_proof_allows_are_none_of_its_instances(election: Path) -> None:
     file = api.load(str(election))
     outcome = api.check(file.instance("once", faults="forget=2"))
-    agreed = crossing.cross_check(outcome, (proved(file),))
+    agreed = cross_check.cross_check(outcome, (proved(file),))
     assert isinstance(agreed, Agreement) and agreed.proofs == ()
     fewer = api.check(file.instance("once", faults="none"))
-    assert crossing.cross_check(fewer, (proved(file),)) == Agreement(6, proofs=("AnySize",))
+    assert cross_check.cross_check(fewer, (proved(file),)) == Agreement(6, proofs=("AnySize",))
 
 
 def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
@@ -141,7 +142,7 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
         proved(file, scope=(("Node", "2"),)),
         evolve(proved(file), alive=None),
     ):
-        assert isinstance(crossing.cross_check(wrong, (claimed,)), Agreement)
+        assert isinstance(cross_check.cross_check(wrong, (claimed,)), Agreement)
 
 
 # --- disagreement ----------------------------------------------------------------------
@@ -163,7 +164,7 @@ def test_another_finding_is_noticed(
     election: Path, check: str, name: str, how: dict[str, Any]
 ) -> None:
     outcome = api.check(api.load(str(election))[check], keep_going=True)
-    assert isinstance(crossing.cross_check(outcome), Agreement)
+    assert isinstance(cross_check.cross_check(outcome), Agreement)
     wrong = disagreement(changed(outcome, name, **how))
     assert wrong.name == name
     assert name in str(wrong)
@@ -223,7 +224,7 @@ def test_a_disagreement_is_a_bug_and_is_saved(
     here = election.parent / "here"
     here.mkdir()
     monkeypatch.chdir(here)
-    monkeypatch.setattr("modelcheck.prove.writing._put", lambda old, *rest: old)
+    monkeypatch.setattr("modelcheck.solver.formulas.next_state._put", lambda old, *rest: old)
     with pytest.raises(SystemExit) as left:
         cli.main(["check", str(election), "again", "--cross-check"])
     assert left.value.code == 70

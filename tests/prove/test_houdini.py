@@ -7,12 +7,12 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.core.proof import Argument, Proof
-from modelcheck.prove.houdini import Break, Relative
-from modelcheck.prove.induction import Induction
-from modelcheck.prove.mining import Candidates, Instance, mine
-from modelcheck.prove.scope import in_instance
-from modelcheck.prove.solver import Settings, ask
+from modelcheck.model.proof import Argument, Proof
+from modelcheck.solver.counterexample import in_instance
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.lemmas.houdini import Break, Relative
+from modelcheck.solver.lemmas.mining import Candidates, Instance, mine
+from modelcheck.solver.queries import Settings, ask
 from tests.prove.mined import BROKEN_TICKETS, MODELS, TICKETS, loaded, parts, reachable
 
 SETTINGS = Settings(seconds=20.0)

@@ -11,7 +11,7 @@ import pytest
 
 HARD = """
 import z3
-from modelcheck.prove.solver import Incremental, Settings, ask, question
+from modelcheck.solver.queries import Incremental, Settings, ask, question
 left, right = z3.BitVecs("left right", 96)
 small = [z3.And(z3.ULT(1, each), z3.ULT(each, 1 << 50)) for each in (left, right)]
 factors = z3.And(left * right == 0xFEDCBA9876543210ABCDEF12345, *small)

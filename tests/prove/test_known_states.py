@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.model import Model
-from modelcheck.prove.symbols import Unsupported
+from modelcheck.model.model import Model
+from modelcheck.solver.formulas.symbols import Unsupported
 from tests.compile.small import model
 from tests.generate.drawn import draft
 
@@ -159,6 +159,6 @@ def test_a_set_stands_for_a_bag() -> None:
 def test_a_missing_write_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     made = specimen("rest")
     assert isinstance(made, Specimen)
-    monkeypatch.setattr("modelcheck.prove.writing._put", lambda old, *rest: old)
+    monkeypatch.setattr("modelcheck.solver.formulas.next_state._put", lambda old, *rest: old)
     with pytest.raises(Disagreement):
         made.compare()

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.proof import Proved, Standing
-from modelcheck.core.replay import replay
+from modelcheck.model.proof import Proved, Standing
+from modelcheck.referee.replay import replay
 
 TRUTH = """
 protocol Truth

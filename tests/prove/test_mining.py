@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.frame import Frame
-from modelcheck.core.model import Invariant
-from modelcheck.core.semantics import Semantics
-from modelcheck.prove.mining import Instance, mine
-from modelcheck.prove.wording import declaration, text
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.model import Invariant
+from modelcheck.referee.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
+from modelcheck.solver.lemmas.mining import Instance, mine
+from modelcheck.solver.lemmas.text import declaration, text
 from tests.prove.mined import TICKETS, loaded, parts, reachable
 
 

@@ -8,17 +8,17 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.core.frame import Frame
-from modelcheck.core.model import Invariant
-from modelcheck.core.proof import Argument, Proof
-from modelcheck.core.semantics import Semantics
-from modelcheck.prove.engine import Judged, judge
-from modelcheck.prove.pdr import judge_pdr
-from modelcheck.prove.scope import Example, in_instance
-from modelcheck.prove.solver import Settings
-from modelcheck.prove.spacer import spacer
-from modelcheck.prove.suggesting import Seen, suggest
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Argument, Proof
+from modelcheck.referee.semantics import Semantics
 from modelcheck.resolve.proof import instances, open_proof, proof_instance
+from modelcheck.solver.counterexample import Example, in_instance
+from modelcheck.solver.engine import Judged, judge
+from modelcheck.solver.lemmas.pdr import judge_pdr
+from modelcheck.solver.lemmas.spacer import spacer
+from modelcheck.solver.lemmas.suggest import Seen, suggest
+from modelcheck.solver.queries import Settings
 from tests.prove.mined import BROKEN_TICKETS, MODELS, TICKETS, loaded, parts, reachable
 
 SETTINGS = Settings(seconds=20.0)
@@ -91,7 +91,9 @@ SHIPPED = [
 def test_shipped_proofs_need_no_lemmas_by_hand(
     path: str, name: str, goals: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("modelcheck.prove.pdr.SECONDS", 600.0)  # a slow machine finds them too
+    monkeypatch.setattr(
+        "modelcheck.solver.lemmas.pdr.SECONDS", 600.0
+    )  # a slow machine finds them too
     file = api.load(path)
     proof, argument, _, _ = parts(file, name)
     wanted = evolve(argument, goals=tuple(g for g in argument.goals if g.name in goals))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.core.proof import Concluded, Counterexample, Proved, Reach, Standing, Suggestion
-from modelcheck.core.trace import Process, Step, Trace
+from modelcheck.model.proof import Concluded, Counterexample, Proved, Reach, Standing, Suggestion
+from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.report.proof import report, summary, verdict
 from modelcheck.report.proof_record import record
 

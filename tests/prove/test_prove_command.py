@@ -13,8 +13,8 @@ from click.testing import CliRunner, Result
 
 import modelcheck
 from modelcheck.cli import program
-from modelcheck.core.proof import Instances, Proof, Proved
-from modelcheck.prove.solver import Settings
+from modelcheck.model.proof import Instances, Proof, Proved
+from modelcheck.solver.queries import Settings
 
 from .tokens import (
     PROOF,
@@ -50,7 +50,7 @@ def solver(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Solver:
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + PROOF, "utf-8")
     played = Solver()
-    monkeypatch.setattr("modelcheck.proving.prove", played.prove)
+    monkeypatch.setattr("modelcheck.combine.prove.prove", played.prove)
     return played
 
 
@@ -105,7 +105,7 @@ def test_a_certificate_that_cannot_be_written_is_told(
     def fail(*_: Any) -> Proved:
         raise PermissionError("no room in out")
 
-    monkeypatch.setattr("modelcheck.proving.prove", fail)
+    monkeypatch.setattr("modelcheck.combine.prove.prove", fail)
     result = prove("tokens.model", "--certificate", "out")
     assert result.return_value == 2
     assert "cannot write the certificate: no room in out" in result.output

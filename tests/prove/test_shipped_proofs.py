@@ -16,16 +16,17 @@ from typing import Any
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck import api, proving
-from modelcheck.core.limits import Limits
-from modelcheck.core.model import ExpectProperty, Invariant
-from modelcheck.core.proof import Counterexample, Proved, Reach, Standing
-from modelcheck.core.replay import replay
-from modelcheck.core.search import explore
-from modelcheck.core.semantics import Semantics
-from modelcheck.prove.solver import Settings
+from modelcheck import api
+from modelcheck.combine import prove
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import ExpectProperty, Invariant
+from modelcheck.model.proof import Counterexample, Proved, Reach, Standing
+from modelcheck.referee.replay import replay
+from modelcheck.referee.search import explore
+from modelcheck.referee.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.solver.queries import Settings
 from tests import declared
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -181,7 +182,7 @@ def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
         for lemma in argument.lemmas:
             fewer = tuple(each for each in argument.lemmas if each is not lemma)
             weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
-            proved = proving.prove(weaker, instances(file.resolved, name), SETTINGS)
+            proved = prove.prove(weaker, instances(file.resolved, name), SETTINGS)
             # The protocol is what it was: whatever is missing, nothing false can be reached.
             assert proved.standing is not Standing.VIOLATED, lemma.name
             judge(proved)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from modelcheck.api import File, load_source
-from modelcheck.core.proof import (
+from modelcheck.model.proof import (
     Concluded,
     Counterexample,
     Proof,
@@ -15,7 +15,7 @@ from modelcheck.core.proof import (
     Standing,
     Suggestion,
 )
-from modelcheck.core.trace import Process, Step, Trace
+from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.source import Source
 

@@ -7,8 +7,8 @@ from typing import Any
 
 import z3
 
-from modelcheck.core.model import ErrorKind
-from modelcheck.core.types import (
+from modelcheck.model.model import ErrorKind
+from modelcheck.model.types import (
     BOOL,
     Bag,
     Field,
@@ -22,13 +22,13 @@ from modelcheck.core.types import (
     Type,
     Union,
 )
-from modelcheck.core.values import misfit, values_of
-from modelcheck.prove.algebra import formula
-from modelcheck.prove.decode import Decoder
-from modelcheck.prove.fitting import judge
-from modelcheck.prove.symbols import NO_BOUNDS, lift, merge, same
-from modelcheck.prove.system import System
-from modelcheck.prove.unknowns import typed, unknown
+from modelcheck.model.values import misfit, values_of
+from modelcheck.solver.formulas.algebra import formula
+from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.symbols import NO_BOUNDS, lift, merge, same
+from modelcheck.solver.formulas.system import System
+from modelcheck.solver.formulas.unknowns import typed, unknown
 from tests.compile.small import model
 
 from .agreement import Disagreement

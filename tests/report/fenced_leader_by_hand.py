@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.core.model import (
+from modelcheck.model.model import (
     Action,
     Check,
     Event,
@@ -11,7 +11,7 @@ from modelcheck.core.model import (
     Model,
     StepProperty,
 )
-from modelcheck.core.terms import (
+from modelcheck.model.terms import (
     Absent,
     Arithmetic,
     Binder,
@@ -26,10 +26,10 @@ from modelcheck.core.terms import (
     Universe,
     Values,
 )
-from modelcheck.core.trace import Process, Step, Trace
-from modelcheck.core.types import BOOL, INT, Field, Form, Option, Range, Set, Sort, Union
-from modelcheck.core.values import State, Value
-from modelcheck.core.variables import Owner, Variable
+from modelcheck.model.trace import Process, Step, Trace
+from modelcheck.model.types import BOOL, INT, Field, Form, Option, Range, Set, Sort, Union
+from modelcheck.model.values import State, Value
+from modelcheck.model.variables import Owner, Variable
 from modelcheck.source import Source, Span
 
 SOURCE = Source(

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from fenced_leader_by_hand import NODE, SERVICE, VALUE
 
-from modelcheck.core.frame import Frame
-from modelcheck.core.terms import (
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.terms import (
     And,
     Binder,
     Call,
@@ -25,10 +25,10 @@ from modelcheck.core.terms import (
     Universe,
     Values,
 )
-from modelcheck.core.types import BOOL, INT, Set
-from modelcheck.core.variables import Variable
-from modelcheck.report.blame import Blame, Part, blame
+from modelcheck.model.types import BOOL, INT, Set
+from modelcheck.model.variables import Variable
 from modelcheck.source import Source, Span
+from modelcheck.why.blame import Blame, Part, blame
 
 TEXT = Source("m.model", "x < y and y < 2 and x == 0 or f(n) implies m == n")
 X = Variable("x", SERVICE, VALUE, 0)

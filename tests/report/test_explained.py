@@ -5,7 +5,7 @@ from __future__ import annotations
 from textwrap import dedent
 
 from modelcheck import api
-from modelcheck.core.outcome import Outcome
+from modelcheck.model.outcome import Outcome
 from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import surprises
 from modelcheck.source import Source

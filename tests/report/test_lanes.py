@@ -5,12 +5,12 @@ from __future__ import annotations
 from attrs import evolve
 from fenced_leader_by_hand import ACTIONS, MODEL, STATES, TRACE, step
 
-from modelcheck.core.model import Action, Model
-from modelcheck.core.terms import Binder, Universe, Values
-from modelcheck.core.trace import Process, Step, Trace
-from modelcheck.core.types import BOOL, Bag, Map, Range, Seq, Set, Sort
-from modelcheck.core.values import State
-from modelcheck.core.variables import Owner, Variable
+from modelcheck.model.model import Action, Model
+from modelcheck.model.terms import Binder, Universe, Values
+from modelcheck.model.trace import Process, Step, Trace
+from modelcheck.model.types import BOOL, Bag, Map, Range, Seq, Set, Sort
+from modelcheck.model.values import State
+from modelcheck.model.variables import Owner, Variable
 from modelcheck.report.lanes import table
 
 

@@ -13,10 +13,10 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.browse.documents import run_document
-from modelcheck.browse.stepping import Stepper
+from modelcheck.browse.stepping import ManualStepper
 from modelcheck.cli import program
-from modelcheck.core.limits import Limits
-from modelcheck.core.trace import Process
+from modelcheck.model.limits import Limits
+from modelcheck.model.trace import Process
 from modelcheck.report import words
 from modelcheck.report.lanes import table
 from modelcheck.report.picture import data
@@ -36,7 +36,7 @@ FENCED = "fencing/fenced_leader", "read_before_fence"
 
 
 def by_hand(file: str, check: str, steps: str) -> Picture:
-    stepper = Stepper(api.load(file)[check].model)
+    stepper = ManualStepper(api.load(file)[check].model)
     trace = stepper.follow(next(stepper.semantics.initial_states())[0], steps.split("; "))
     assert len(trace.steps) == len(steps.split("; "))
     return picture_of(stepper.model, trace)
@@ -146,7 +146,7 @@ def test_the_operation_without_a_place_is_marked():
 @pytest.mark.each
 @pytest.mark.parametrize("body", ["when idle(i)\n  log.n := 1", "log.n := 1\n  work(i)"])
 def test_a_number_that_picks_a_member_inside_a_let_or_effect_acts(body):
-    stepper = Stepper(
+    stepper = ManualStepper(
         model(
             "type Slot = 0..1\nstate\n  log\n    n: 0..1 = 0\n  each Slot\n    busy: bool = false\n"
             "let idle(j: int) = not j.busy\neffect work(j: int)\n  j.busy := true\n"
@@ -238,7 +238,7 @@ def test_no_specification_is_written_over():
     "claim", ["invariant I\n  first(b.s)", "action go\n  when b.s[1]\n  b.s := []"]
 )
 def test_a_term_without_a_value_is_found_by_hand(claim):
-    stepper = Stepper(model(f"state\n  b\n    s: seq of bool up to 1 = []\n{claim}"))
+    stepper = ManualStepper(model(f"state\n  b\n    s: seq of bool up to 1 = []\n{claim}"))
     assert stepper.finding(stepper.follow(((),), [])).name == "undefined"
 
 

@@ -7,10 +7,10 @@ from typing import Any
 
 from fenced_leader_by_hand import CHECK, MODEL, NODE, ROLE, STATES, TRACE, WRITE, span
 
-from modelcheck.core.outcome import Found, Outcome, Stats, Verdict
-from modelcheck.core.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
-from modelcheck.core.values import Value
 from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.model.outcome import Found, Outcome, Stats, Verdict
+from modelcheck.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
+from modelcheck.model.values import Value
 from modelcheck.report.itf import encode, encode_state
 from modelcheck.report.records import document
 

@@ -8,7 +8,7 @@ import re
 import pytest
 
 from modelcheck.report.render import Color, paint, wants_color
-from modelcheck.report.text import visible, wrap, wrap_values
+from modelcheck.text import visible, wrap, wrap_values
 
 REPORT = """\
 holds       fenced             1,080 states

@@ -5,7 +5,7 @@ from __future__ import annotations
 from attrs import evolve
 from fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 
-from modelcheck.core.model import (
+from modelcheck.model.model import (
     Action,
     Check,
     Expectation,
@@ -14,12 +14,13 @@ from modelcheck.core.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.core.outcome import Found, Outcome, Said, Stats, Verdict
-from modelcheck.core.terms import Guard, Not, Truth
+from modelcheck.model.outcome import Found, Outcome, Said, Stats, Verdict
+from modelcheck.model.statements import Guard
+from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
 from modelcheck.report.snippet import diagnostic
-from modelcheck.report.vacuity import file_warnings
 from modelcheck.report.words import expectation
+from modelcheck.why.vacuity import file_warnings
 
 SMALL = evolve(MODEL, settings=(("Node", "2"),))
 STATS = Stats(1080, 4101, 15, ())

@@ -14,9 +14,9 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.core.outcome import Outcome, Vacuity
-from modelcheck.report.vacuity import file_warnings
+from modelcheck.model.outcome import Outcome, Vacuity
 from modelcheck.source import Source
+from modelcheck.why.vacuity import file_warnings
 
 COUNTER = """\
 protocol Counter
@@ -188,7 +188,7 @@ def test_a_check_in_which_a_line_says_something_is_enough() -> None:
 
 # `a` breaks `Small` at once. `late` is enabled in a state that is found then, and not gone on from.
 EARLY = """\
-protocol Early
+protocol Hoisted
 
 param SAFE: bool = false
 

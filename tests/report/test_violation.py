@@ -15,11 +15,12 @@ from fenced_leader_by_hand import (
     span,
 )
 
-from modelcheck.core.model import Action, Liveness, Obligation
-from modelcheck.core.outcome import Failure, Found, Outcome, Stats, Verdict
-from modelcheck.core.terms import Compare, Guard, Number, Read, Truth
-from modelcheck.core.trace import Trace
-from modelcheck.core.types import INT
+from modelcheck.model.model import Action, Liveness, Obligation
+from modelcheck.model.outcome import Failure, Found, Outcome, Stats, Verdict
+from modelcheck.model.statements import Guard
+from modelcheck.model.terms import Compare, Number, Read, Truth
+from modelcheck.model.trace import Trace
+from modelcheck.model.types import INT
 from modelcheck.report.violation import report, violation
 from modelcheck.source import Span
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import modelcheck
 from modelcheck.api import File, load_source
-from modelcheck.core.model import Check, Model
-from modelcheck.core.types import Type
+from modelcheck.model.model import Check, Model
+from modelcheck.model.types import Type
 from modelcheck.source import Source
 
 ELECTION = """\

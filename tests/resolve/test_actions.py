@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
-from modelcheck.core.model import Fairness
+from modelcheck.model.model import Fairness
 
 from .files import ELECTION, check, ids, model, only_check, opened, problems, verdict
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
-from modelcheck.core.types import Range
+from modelcheck.model.types import Range
 
 from .files import ids, opened, problems
 

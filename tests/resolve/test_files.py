@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.core.model import Refinement
+from modelcheck.model.model import Refinement
 
 from .files import check, ids, model, only_check, opened, verdict
 
@@ -35,7 +35,7 @@ state
 action send
   network.sent += Pong(2)
 
-invariant Early
+invariant Hoisted
   forall m in network.sent: not is_late(m)
 """
 
@@ -55,7 +55,7 @@ def test_a_type_is_imported_with_its_forms(main: Path) -> None:
 
 
 def test_an_imported_let_sees_its_own_file(main: Path) -> None:
-    assert verdict(MAIN + check("", "Early fails in 1 step"), "Early", main) == "fails"
+    assert verdict(MAIN + check("", "Hoisted fails in 1 step"), "Hoisted", main) == "fails"
 
 
 def test_an_imported_parameter_can_be_set_where_it_is_imported_by_name(main: Path) -> None:
@@ -63,7 +63,7 @@ def test_an_imported_parameter_can_be_set_where_it_is_imported_by_name(main: Pat
     assert ids(text, main) == ["unknown-setting"]
     named = text.replace("is_late)", "is_late, DELAY)")
     assert ids(named, main) == []
-    assert verdict(named, "Early", main) == "holds"
+    assert verdict(named, "Hoisted", main) == "holds"
 
 
 def test_an_imported_effect_sees_its_own_file(main: Path) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
-from modelcheck.core.types import Map, Option, Range, Seq, Set, Sort
+from modelcheck.model.types import Map, Option, Range, Seq, Set, Sort
 from modelcheck.resolve.closing import stems
 
 from .files import ELECTION, check, ids, invariant, model, only_check, variable_type, verdict

@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from types import FrameType
 
 from modelcheck import api
-from modelcheck.core.limits import Limits
 from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
 
 PATIENCE_SECONDS = 60.0
 """Of processor time. It tells a hang from an answer, on the slowest machine too."""

@@ -9,13 +9,14 @@ from unittest.mock import patch
 
 from attrs import field, frozen
 
-from modelcheck import api, engines
-from modelcheck.compile.lower.program import lower
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.trace import Trace
-from modelcheck.explore import prepare
-from modelcheck.explore.engine import Run
+from modelcheck import api
+from modelcheck.combine import search as engines
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.trace import Trace
+from modelcheck.native.lower.program import lower
+from modelcheck.native.search import prepare
+from modelcheck.native.search.engine import Run
 from tests.compile.checked import checked
 
 from .protocol import RUNTIME, Protocol, draw

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.core.model import (
+from modelcheck.model.model import (
     Action,
     Check,
     Expectation,
@@ -14,33 +14,27 @@ from modelcheck.core.model import (
     Model,
     Property,
 )
-from modelcheck.core.referee import Limits, check
-from modelcheck.core.terms import (
+from modelcheck.model.statements import Assign, AtField, AtKey, Change, Guard, Place, Statement
+from modelcheck.model.terms import (
     And,
     Arithmetic,
-    Assign,
-    AtField,
-    AtKey,
     Binder,
-    Change,
     Compare,
     Domain,
     Equal,
-    Guard,
     Interval,
     Name,
     Not,
     Number,
-    Place,
     Read,
-    Statement,
     Term,
     Truth,
     Universe,
     Values,
 )
-from modelcheck.core.types import INT, Map, Range, Seq, Set, Sort, Type, Union
-from modelcheck.core.variables import Owner, Variable
+from modelcheck.model.types import INT, Map, Range, Seq, Set, Sort, Type, Union
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.referee.engine import Limits, check
 
 NODE = Sort("Node", 2, "n")
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.core.model import (
+from modelcheck.model.model import (
     Event,
     Invariant,
     Liveness,
@@ -11,11 +11,11 @@ from modelcheck.core.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.core.terms import (
+from modelcheck.model.statements import Choice, Lose
+from modelcheck.model.terms import (
     Absent,
     And,
     Binder,
-    Choice,
     Compare,
     Exists,
     Forall,
@@ -23,7 +23,6 @@ from modelcheck.core.terms import (
     If,
     IsForm,
     Let,
-    Lose,
     Make,
     Next,
     Not,
@@ -33,7 +32,7 @@ from modelcheck.core.terms import (
     Term,
     Values,
 )
-from modelcheck.core.types import BOOL, Field, Form, Option, Range, Set, Sort, Union
+from modelcheck.model.types import BOOL, Field, Form, Option, Range, Set, Sort, Union
 
 from .build import (
     Building,

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.core.model import ExpectCount, ExpectProperty
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.replay import replay
+from modelcheck.model.model import ExpectCount, ExpectProperty
+from modelcheck.model.outcome import Verdict
+from modelcheck.referee.replay import replay
 
 from .build import run
 from .fenced_leader import fenced_leader

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from language.small import loaded
 
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.trace import Process
+from modelcheck.model.trace import Process
+from modelcheck.referee.semantics import Semantics
 
 
 def _processes(text: str) -> list[Process]:

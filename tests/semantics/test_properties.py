@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.core.model import (
+from modelcheck.model.model import (
     AlwaysPossible,
     Event,
     ExpectHolds,
@@ -13,9 +13,10 @@ from modelcheck.core.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.terms import Compare, Forall, Implies, Next, Result, ReturnOperation
-from modelcheck.core.types import INT
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.statements import ReturnOperation
+from modelcheck.model.terms import Compare, Forall, Implies, Next, Result
+from modelcheck.model.types import INT
 
 from .build import Building, add, binder, eq, less, lit, name, plus, put, read, run, to, when
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from modelcheck.core.model import ExpectProperty, Initial, Liveness, Obligation, Refinement
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.terms import Arithmetic, If
-from modelcheck.core.types import INT, Range
+from modelcheck.model.model import ExpectProperty, Initial, Liveness, Obligation, Refinement
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.terms import Arithmetic, If
+from modelcheck.model.types import INT, Range
 
 from .build import (
     NODE,

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from modelcheck.core.model import ExpectProperty
-from modelcheck.core.replay import replay
-from modelcheck.core.trace import Trace
+from modelcheck.model.model import ExpectProperty
+from modelcheck.model.trace import Trace
+from modelcheck.referee.replay import replay
 
 from .build import run
 from .fenced_leader import fenced_leader

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.core.model import (
+from modelcheck.model.model import (
     ExpectCount,
     ExpectError,
     ExpectProperty,
@@ -12,11 +12,12 @@ from modelcheck.core.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.core.outcome import Verdict
-from modelcheck.core.replay import replay
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.terms import Arithmetic, Bind, Next, Or, SeqOf, Values
-from modelcheck.core.types import INT, Seq
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.statements import Bind
+from modelcheck.model.terms import Arithmetic, Next, Or, SeqOf, Values
+from modelcheck.model.types import INT, Seq
+from modelcheck.referee.replay import replay
+from modelcheck.referee.semantics import Semantics
 
 from .build import (
     NODE,
@@ -273,8 +274,8 @@ def test_a_limit_that_is_not_met_is_no_limit():
 
 
 def test_progress_is_told_and_an_interrupt_passes_through():
-    from modelcheck.core.model import Check, ExpectHolds
-    from modelcheck.core.referee import check
+    from modelcheck.model.model import Check, ExpectHolds
+    from modelcheck.referee.engine import check
 
     def interrupt(stats):
         raise KeyboardInterrupt

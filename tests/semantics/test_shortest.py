@@ -7,10 +7,10 @@ from itertools import pairwise
 
 import pytest
 
-from modelcheck.core.graph import NOT_TAKEN, Edge, Graph
-from modelcheck.core.shortest import shortest_path
-from modelcheck.core.targets import Target, Targets
-from modelcheck.core.trace import Process
+from modelcheck.model.graph import NOT_TAKEN, Edge, Graph
+from modelcheck.model.trace import Process
+from modelcheck.referee.shortest import shortest_path
+from modelcheck.referee.targets import Target, Targets
 
 PROCESSES = [Process("a"), Process("b"), Process("b", 1)]
 FAULTS = (0, 0, 1)

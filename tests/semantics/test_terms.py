@@ -6,9 +6,9 @@ import sys
 
 import pytest
 
-from modelcheck.core.frame import Failed, Frame
-from modelcheck.core.meaning import Meanings
-from modelcheck.core.terms import (
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.terms import (
     Absent,
     And,
     Arithmetic,
@@ -63,7 +63,7 @@ from modelcheck.core.terms import (
     Universe,
     Values,
 )
-from modelcheck.core.types import (
+from modelcheck.model.types import (
     BOOL,
     INT,
     Bag,
@@ -77,7 +77,7 @@ from modelcheck.core.types import (
     Sort,
     Union,
 )
-from modelcheck.core.variables import Owner, Variable
+from modelcheck.model.variables import Owner, Variable
 
 from .build import binder, eq, less, lit, minus, name, plus, to
 

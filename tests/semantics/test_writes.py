@@ -4,23 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.core.model import Model
-from modelcheck.core.semantics import Instance, Semantics
-from modelcheck.core.terms import (
-    BagOf,
-    Choice,
-    Effect,
-    Invoke,
-    Lose,
-    Make,
-    MapOf,
-    Number,
-    Repeat,
-    ReturnOperation,
-    SeqOf,
-    SetOf,
-)
-from modelcheck.core.types import Bag, Field, Form, Map, Range, Seq, Set, Union
+from modelcheck.model.model import Model
+from modelcheck.model.statements import Choice, Effect, Invoke, Lose, Repeat, ReturnOperation
+from modelcheck.model.terms import BagOf, Make, MapOf, Number, SeqOf, SetOf
+from modelcheck.model.types import Bag, Field, Form, Map, Range, Seq, Set, Union
+from modelcheck.referee.semantics import Instance, Semantics
 
 from .build import (
     NODE,

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from modelcheck.core.model import Invariant, Model
-from modelcheck.core.terms import Forall, In, IsForm, Make, Not, Or, SetOf, Size, Term
-from modelcheck.core.types import Field, Form, Set, Sort, Union
+from modelcheck.model.model import Invariant, Model
+from modelcheck.model.terms import Forall, In, IsForm, Make, Not, Or, SetOf, Size, Term
+from modelcheck.model.types import Field, Form, Set, Sort, Union
 
 from .build import Building, add, binder, both, eq, name, place, put, read, when
 

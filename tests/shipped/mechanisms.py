@@ -15,9 +15,9 @@ from pathlib import Path
 from attrs import frozen
 
 from modelcheck import api, shipped
-from modelcheck.commands.recording import violations
-from modelcheck.core.expectations import is_listed
-from modelcheck.core.outcome import Outcome
+from modelcheck.commands.record import violations
+from modelcheck.model.expectations import is_listed
+from modelcheck.model.outcome import Outcome
 from modelcheck.report.summary import counts
 from modelcheck.report.words import expectation, finding
 

@@ -6,8 +6,8 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck.cli import program
-from modelcheck.commands.recording import INDEX, violations
-from modelcheck.commands.replaying import follow
+from modelcheck.commands.record import INDEX, violations
+from modelcheck.commands.replay import follow
 from modelcheck.report.lanes import table
 from modelcheck.report.page import index, pages
 from modelcheck.report.recorded import read, write

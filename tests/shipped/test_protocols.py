@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.core.model import ExpectError, ExpectHolds, ExpectProperty
-from modelcheck.core.outcome import VIOLATED
+from modelcheck.model.model import ExpectError, ExpectHolds, ExpectProperty
+from modelcheck.model.outcome import VIOLATED
 
 from .mechanisms import PROTOCOLS, load, outcome
 

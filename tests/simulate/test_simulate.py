@@ -7,13 +7,13 @@ from attrs import evolve
 
 from modelcheck import load
 from modelcheck.api import simulate
-from modelcheck.core import referee
-from modelcheck.core.model import Check
-from modelcheck.core.outcome import Outcome, Verdict
-from modelcheck.core.replay import replay
-from modelcheck.core.sample import Sampled
 from modelcheck.diagnostics import Refused
-from modelcheck.explore.simulate import Settings
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.model.sample import Sampled
+from modelcheck.native.simulation.simulate import Settings
+from modelcheck.referee import engine
+from modelcheck.referee.replay import replay
 
 from . import texts
 
@@ -37,7 +37,7 @@ def same(one: Sampled, other: Sampled) -> bool:
 
 def assert_sound(check: Check, *samples: Sampled) -> None:
     """Traces are runs, and not longer than the walks; what is said agrees with the referee."""
-    whole = referee.check(check, keep_going=True)
+    whole = engine.check(check, keep_going=True)
     for sampled in samples:
         _assert_sound(check, sampled, whole)
 
@@ -172,7 +172,7 @@ def test_errors_and_deadlocks_are_met(setting: str, kind: str, where: str | None
     assert sampled.outcome.as_expected is False
     assert found.verdict is Verdict.FAILS
     assert found.reason == where
-    exact = referee.check(check, keep_going=True)[kind]
+    exact = engine.check(check, keep_going=True)[kind]
     if setting == "INIT":
         assert found.trace is not None and not found.trace.steps
     else:
@@ -184,7 +184,7 @@ def test_errors_and_deadlocks_are_met(setting: str, kind: str, where: str | None
 
 
 def test_initial_states_that_are_rare_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.explore.walker.TRIES", 3)
+    monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 3)
     check = texts.check_of(texts.RARE, Node="2")
     outcomes = [simulate(check, Settings(20, threads=n, keep_going=True)) for n in (1, 3)]
     assert same(*outcomes)
@@ -198,9 +198,9 @@ def test_a_listed_initial_state_is_as_likely_as_the_others(
 ) -> None:
     from collections import Counter
 
-    from modelcheck.explore.walker import Walker, compile_walks
+    from modelcheck.native.simulation.walker import Walker, compile_walks
 
-    monkeypatch.setattr("modelcheck.explore.walker.TRIES", 1)
+    monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 1)
     text = texts.RARE.replace("n.mark == 7", "n.mark < 2")
     walker = Walker(compile_walks(texts.check_of(text, Node="2").model, 0), 0, 0)
     starts = list(walker.list_starts())[-1]
@@ -212,8 +212,8 @@ def test_a_listed_initial_state_is_as_likely_as_the_others(
 
 
 def test_runs_without_an_initial_state_are_no_runs(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.explore.walker.TRIES", 3)
-    monkeypatch.setattr("modelcheck.explore.simulate.MOST_LISTED", 1000)
+    monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 3)
+    monkeypatch.setattr("modelcheck.native.simulation.simulate.MOST_LISTED", 1000)
     sampled = simulate(texts.check_of(texts.RARE), Settings(20))
     assert (sampled.runs, sampled.lost) == (0, 20)
     assert sampled.outcome.as_expected is None

@@ -9,9 +9,9 @@ from itertools import pairwise
 import pytest
 
 from modelcheck import load
-from modelcheck.core.semantics import Semantics
-from modelcheck.core.values import State
-from modelcheck.explore.walker import Walker, compile_walks
+from modelcheck.model.values import State
+from modelcheck.native.simulation.walker import Walker, compile_walks
+from modelcheck.referee.semantics import Semantics
 
 from . import texts
 

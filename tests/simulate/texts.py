@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.api import load_source
-from modelcheck.core.model import Check
+from modelcheck.model.model import Check
 from modelcheck.source import Source
 
 

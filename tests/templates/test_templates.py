@@ -17,8 +17,8 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck.core.expectations import is_listed
-from modelcheck.core.model import Check, ExpectHolds, ExpectProperty
+from modelcheck.model.expectations import is_listed
+from modelcheck.model.model import Check, ExpectHolds, ExpectProperty
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
 from modelcheck.source import Source

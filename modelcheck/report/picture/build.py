@@ -7,19 +7,19 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.core.frame import Failed, Frame
-from modelcheck.core.meaning import Meanings
-from modelcheck.core.model import Model
-from modelcheck.core.terms import Term
-from modelcheck.core.trace import Trace
-from modelcheck.core.types import Bag, Map, Option, Seq, Set, Type, Union
-from modelcheck.core.values import State, show
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.model import Model
+from modelcheck.model.terms import Term
+from modelcheck.model.trace import Trace
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type, Union
+from modelcheck.model.values import State, show
 from modelcheck.report.cells import Lane, chosen, lanes, step_name
 from modelcheck.report.picture.data import Column, Picture, Row
 from modelcheck.report.picture.hazards import readings_of, with_lateness, zombies_of
 from modelcheck.report.picture.messages import messages_of
 from modelcheck.report.picture.run import Run
-from modelcheck.report.text import visible
+from modelcheck.text import visible
 
 MOST_STEPS = 1000
 

@@ -9,24 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from modelcheck.core.dependence import walk
-from modelcheck.core.model import Model
-from modelcheck.core.terms import (
-    Arithmetic,
-    Assign,
-    Bind,
-    Change,
-    Compare,
-    Count,
-    Get,
-    Guard,
-    Name,
-    Read,
-    Sum,
-)
-from modelcheck.core.types import Option, Range, Type, Union
-from modelcheck.core.values import State, Value
-from modelcheck.core.variables import Variable
+from modelcheck.model.model import Model
+from modelcheck.model.statements import Assign, Bind, Change, Guard
+from modelcheck.model.terms import Arithmetic, Compare, Count, Get, Name, Read, Sum
+from modelcheck.model.types import Option, Range, Type, Union
+from modelcheck.model.values import State, Value
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import walk
 from modelcheck.report.cells import Lane
 
 

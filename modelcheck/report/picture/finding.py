@@ -7,17 +7,17 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck.core.model import Model
-from modelcheck.core.outcome import VIOLATED, Found
+from modelcheck.model.model import Model
+from modelcheck.model.outcome import VIOLATED, Found
 from modelcheck.report import timeline, words
-from modelcheck.report.blame import quoted
 from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.data import Column, Finding, Operation, Picture, SourceLine
 from modelcheck.report.snippet import Mark
-from modelcheck.report.text import prose, visible
 from modelcheck.report.violation import abstract_of, explained, timeline_of
 from modelcheck.source import Source
+from modelcheck.text import prose, visible
+from modelcheck.why.blame import quoted
 
 _AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
 """A comment, and the end of a `use`."""

@@ -10,7 +10,7 @@ from itertools import groupby
 from typing import TypeAlias
 
 from modelcheck.report.picture.data import Column, Picture, Row
-from modelcheck.report.text import clipped, plural, wrap_values
+from modelcheck.text import clipped, plural, wrap_values
 
 LETTER, LINE, PAD = 7.25, 15, 16
 LABELS = PAD + 36

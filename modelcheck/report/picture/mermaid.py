@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 from modelcheck.report.picture.data import Picture, Row
-from modelcheck.report.text import clipped, plural
+from modelcheck.text import clipped, plural
 
 LONGEST = 50_000
 """GitHub shows no diagram with more characters."""

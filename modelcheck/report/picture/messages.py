@@ -8,13 +8,13 @@ from typing import NamedTuple
 
 from attrs import define, evolve
 
-from modelcheck.core.observer import Heard, Mailbox
-from modelcheck.core.types import Bag, Bool, Map, Option, Seq, Set, Type, Union
-from modelcheck.core.values import State, Value, show, values_of
+from modelcheck.model.types import Bag, Bool, Map, Option, Seq, Set, Type, Union
+from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.report.picture.data import Fate, Message
 from modelcheck.report.picture.epochs import epoch_in
 from modelcheck.report.picture.run import Act, Run
-from modelcheck.report.text import visible
+from modelcheck.text import visible
+from modelcheck.why.reads import Heard, Mailbox
 
 
 class Content(NamedTuple):

@@ -6,15 +6,16 @@ from collections import Counter
 
 from attrs import evolve, frozen
 
-from modelcheck.core.dependence import walk
-from modelcheck.core.model import Model
-from modelcheck.core.observer import Notes, Observed, Observer
-from modelcheck.core.terms import Choice, Guard, Read
-from modelcheck.core.trace import Step, Trace
-from modelcheck.core.types import Range, Set, Type
-from modelcheck.core.values import State, Value, cardinality, key_positions
+from modelcheck.model.model import Model
+from modelcheck.model.statements import Choice, Guard
+from modelcheck.model.terms import Read
+from modelcheck.model.trace import Step, Trace
+from modelcheck.model.types import Range, Set, Type
+from modelcheck.model.values import State, Value, cardinality, key_positions
+from modelcheck.model.visit import walk
 from modelcheck.report.cells import Slot, lanes
 from modelcheck.report.picture.epochs import epochs_of, leaves
+from modelcheck.why.reads import Notes, Observed, Observer
 
 
 @frozen

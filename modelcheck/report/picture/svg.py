@@ -13,7 +13,7 @@ from rich.cells import cell_len
 
 from modelcheck.report.picture.data import Finding, Message, Picture, Row, SourceLine
 from modelcheck.report.picture.layout import LABELS, LETTER, LINE, PAD, Layout
-from modelcheck.report.text import clipped, visible, wrap
+from modelcheck.text import clipped, visible, wrap
 
 Theme: TypeAlias = Literal["auto", "light", "dark"]
 

@@ -1,0 +1,116 @@
+"""What a native search finds, put together.
+
+Invariants, step properties, `reachable`, deadlock and the four errors come from
+the native search, `always possible`, `refines` and liveness from native passes
+over the states that it has found.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.interpreter.choices import choices
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.conclude import broken_off, conclude
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refinement
+from modelcheck.model.obligations import Binding
+from modelcheck.model.outcome import Found, Outcome, Stats
+from modelcheck.model.progress import Progress, Snapshot
+from modelcheck.native.graph.properties import Judge, Late
+from modelcheck.native.layout import Unsupported
+from modelcheck.native.lower.claims import Names
+from modelcheck.native.search.engine import Answer, NotCompiled, Run, Settings
+from modelcheck.referee.refinement import map_state, mapped_misfit
+from modelcheck.referee.semantics import Semantics
+
+
+@contextmanager
+def refusing_uncompiled() -> Iterator[None]:
+    """A model that has no machine code is refused. Raises Refused."""
+    try:
+        yield
+    except Unsupported as unsupported:
+        span = unsupported.span
+        diagnostic = Diagnostic(
+            "not-native",
+            f"the native engine cannot take {unsupported.what}",
+            None if span is None else Label(span),
+            help=("`modelcheck check --engine referee` searches it, slowly",),
+        )
+        raise Refused([diagnostic]) from None
+
+
+@refusing_uncompiled()
+def native(
+    check: Check,
+    limits: Limits,
+    settings: Settings,
+    progress: Progress | None = None,
+) -> Outcome:
+    """The outcome of a search in machine code. Raises Refused."""
+    try:
+        run = Run(check, limits, settings, progress)
+    except NotCompiled as stopped:
+        return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
+    answers = run.found()
+    judge = Judge(run, _choices) if None in answers else None
+    found = tuple(_all_found(run, answers, judge))
+    explored = run.explored
+    return conclude(
+        run.check,
+        found,
+        run.stats if judge is None else _with_judging(run.stats, judge.seconds),
+        complete=explored.complete,
+        limits=explored.limits,
+        outside=explored.counts.outside,
+    )
+
+
+def _with_judging(stats: Stats, seconds: float) -> Stats:
+    assert stats.measured is not None
+    return evolve(stats, measured=evolve(stats.measured, judging=seconds))
+
+
+def _all_found(run: Run, answers: Sequence[Answer], judge: Judge | None) -> Iterator[Found]:
+    """For every property, for deadlock, and for the errors."""
+    for each, answer in zip(run.model.properties, answers, strict=True):
+        if answer is not None:
+            yield answer
+        else:
+            assert judge is not None
+            late = judge.found[each.name]
+            yield _told(run, each, late) if isinstance(each, Refinement) else late.found
+    yield run.deadlock()
+    for kind in ERROR_KINDS:
+        yield run.error(kind) if judge is None else judge.error(kind)
+
+
+def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
+    """The choices of an obligation's binders."""
+    nowhere = Frame((), {})
+    types = {b.name: b.type for b in each.binders}
+    types |= {name: term.type for b in each.binders for name, term in b.lets}
+    for _ in choices(each.binders, Semantics(model).meanings.of)(nowhere):
+        names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}
+        yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
+
+
+def _told(run: Run, each: Refinement, late: Late) -> Found:
+    """With the trace's states as mapped, and what is wrong with the last of them."""
+    found, name = late.found, each.abstract.name
+    if found.trace is None:
+        return found
+    semantics = Semantics(run.model)
+    mapped = tuple(map_state(semantics, each, state) for state in found.trace.states)
+    found = evolve(found, trace=evolve(found.trace, mapped=mapped))
+    if late.last is None:
+        return found
+    reason = f"not a step of `{name}`"
+    if late.last == "state":
+        reason = mapped_misfit(each.abstract, mapped[-1]) or f"not an initial state of `{name}`"
+    return evolve(found, reason=reason)

@@ -1,0 +1,84 @@
+"""One call of `browse`: the live page is served until the command is interrupted."""
+
+from __future__ import annotations
+
+import webbrowser
+from threading import Thread
+from urllib.parse import urlencode
+
+from attrs import define, evolve
+
+from modelcheck import api, shipped
+from modelcheck.browse.page import page
+from modelcheck.browse.server import Server
+from modelcheck.browse.site import Site
+from modelcheck.commands.console import progress
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.session import Session
+from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Outcome
+from modelcheck.report import words
+
+_SECONDS = 30.0
+"""For a search, unless the call says otherwise: no page is answered while one runs."""
+
+
+@define
+class Browsing(Session):
+    """Serves the user's files and the shipped protocols."""
+
+    def browse(
+        self,
+        file: str | None,
+        check: str | None,
+        name: str | None,
+        at: int | None,
+        port: int,
+        opens: bool,
+    ) -> None:
+        """Begin with the run of a check's property at a step, or else with the list of files."""
+        with self._guarded("browse"):
+            own = [] if file is None else shipped.files(file)
+            site = Site([*own, *shipped.protocols()], self._search)
+            server = _listening(port)
+            address = server.address
+            if len(own) == 1:
+                keys = {
+                    "file": shipped.called(own[0].as_posix()),
+                    "check": check,
+                    "property": name,
+                    "set": words.settings(self.options.settings),
+                    "faults": self.options.faults,
+                }
+                address += f"run?{urlencode({key: value for key, value in keys.items() if value})}"
+                address += "" if at is None else f"#{at}"
+            self._say(f"{address}\nCtrl-C ends the server.")
+            if opens:
+                Thread(target=webbrowser.open, args=(address,), daemon=True).start()
+            server.serve(lambda *asked: self._answer(site, *asked), lambda: interruption.came)
+
+    def _answer(self, site: Site, route: str, query: str) -> str | None:
+        with self._guarded(f"page {route}?{query}"):
+            return site.answer(route, query)
+        text = "The terminal says what went wrong."
+        return page({"kind": "refusal", "title": "No answer", "text": text, "live": {}})
+
+    def _search(self, check: Check) -> Outcome:
+        interruption.leave()
+        options, limits = self.options, self.options.limits
+        if limits.seconds is None:
+            limits = evolve(limits, seconds=_SECONDS)
+        with progress(check.name) as advance:
+            return api.check(
+                check, limits, threads=options.threads, least=options.least, progress=advance
+            )
+
+
+def _listening(port: int) -> Server:
+    try:
+        return Server(port)
+    except OSError as error:
+        headline = f"cannot listen on port {port}: {(error.strerror or str(error)).lower()}"
+        help_ = ("without `--port` a free one is chosen",)
+        raise Refused([Diagnostic("bad-option", headline, help=help_)]) from None

@@ -1,0 +1,131 @@
+"""One call of `record`: each failing check of the files gets its trace and a page about it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+from pathlib import Path, PurePath
+
+from attrs import define, field
+
+from modelcheck import api, shipped
+from modelcheck.commands.console import line_width
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.session import Session, write_file
+from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.model.expectations import is_listed
+from modelcheck.model.outcome import VIOLATED, Found, Outcome
+from modelcheck.report import page, recorded, summary
+from modelcheck.report.recorded import Recorded
+from modelcheck.text import plural
+
+INDEX = "README.md"
+
+
+@define
+class Recording(Session):
+    """Loads files, searches their checks, and writes; `code` is the exit code so far.
+
+    into  the directory, in which a file's records lie under the file's name
+    """
+
+    into: Path = field(kw_only=True)
+
+    def prepare(self) -> bool:
+        """Whether the directory can be written to without spoiling what is not ours."""
+        with self._guarded(f"looking into {self.into.as_posix()}") as failed:
+            index = self.into / INDEX
+            if index.exists() and not _read(index).startswith(page.TITLE):
+                raise Refused([_not_ours(index)])
+        return not failed
+
+    def record(self, file: api.File, names: Sequence[str] = ()) -> None:
+        """Record the failing checks of the file, or those of the given names.
+
+        If all were asked for, what was recorded of the file and fails no more is removed; what is
+        not decided, or comes out otherwise than the file expects, stays as it was recorded.
+        """
+        called = shipped.called(file.path).removesuffix(shipped.SUFFIX)
+        directory = self.into.joinpath(*(p for p in PurePath(called).parts if p not in ("..", "/")))
+        written, left = 0, set(file)
+        others: list[str] = []
+        for name in [each for each in file if not names or each in names]:
+            if interruption.came:
+                break
+            outcome = self.run(file, name)
+            if outcome is None:
+                continue
+            if not outcome.as_expected:
+                if interruption.came:
+                    self._say(summary.line(outcome, summary.Columns.of([]), line_width()))
+                why = "not decided" if outcome.as_expected is None else "not as expected"
+                others.append(f"{name} ({why})")
+                continue
+            violated = violations(outcome)
+            if not violated:
+                left.remove(name)
+                continue
+            with self._guarded(f"record of {name} of {file.path}"):
+                data = recorded.write(called, file.about, outcome, violated)
+                made = {f"{name}.json": data, **page.pages(called, file.about, outcome, violated)}
+                for each_name, text in made.items():
+                    write_file(directory / each_name, text)
+                _remove(directory, name, but=made)
+                written += 1
+        if not names and not interruption.came:
+            for path, each in known(directory):
+                if each.file == called and each.check not in left:
+                    _remove(path.parent, path.stem)
+        said = [plural(written, "counterexample")] if written or not others else []
+        if others:
+            said.append(f"not recorded: {', '.join(others)}")
+        self._say(f"{called}: {'; '.join(said)}")
+        interruption.leave()
+
+    def index(self) -> None:
+        """Write the index of everything that is recorded in the directory, if there is anything."""
+        with self._guarded(f"index of {self.into.as_posix()}"):
+            found = [each for _, each in known(self.into)]
+            if found:
+                write_file(self.into / INDEX, page.index(found))
+
+
+def violations(outcome: Outcome) -> list[Found]:
+    """What the check expects to be violated, and a run violates; the shortest trace first."""
+    found = [
+        each
+        for each in outcome.found
+        if each.verdict in VIOLATED and each.trace and is_listed(outcome.check, each.name)
+    ]
+    return sorted(found, key=lambda each: each.steps or 0)
+
+
+def known(directory: Path) -> list[tuple[Path, Recorded]]:
+    """The records below a directory, in the order of their paths; other files are passed over."""
+    found = []
+    for path in sorted(directory.rglob("*.json")):
+        try:
+            found.append((path, recorded.read(_read(path))))
+        except (recorded.Unreadable, OSError):
+            continue
+    return found
+
+
+def _read(path: Path) -> str:
+    return path.read_text(encoding="utf-8", errors="replace")
+
+
+def _remove(directory: Path, check: str, but: Collection[str] = ()) -> None:
+    """Delete what was recorded of a check."""
+    ours = re.compile(re.escape(check) + r"\.(json|md|([\w.-]+\.)?svg)")
+    for path in list(directory.iterdir()):
+        if ours.fullmatch(path.name) and path.name not in but:
+            path.unlink()
+
+
+def _not_ours(path: Path) -> Diagnostic:
+    return Diagnostic(
+        "unwritable-file",
+        f"`{path.as_posix()}` is no index of counterexamples, and would be replaced by one",
+        help=("name another directory with `--into`",),
+    )

@@ -1,0 +1,87 @@
+"""One call of `trace`: a check is run, and its trace shown as text, as a picture, or as a page."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from attrs import define
+
+from modelcheck import api, shipped
+from modelcheck.browse.documents import run_document
+from modelcheck.browse.page import page
+from modelcheck.commands.console import line_width
+from modelcheck.commands.session import Session, remarks, write_file
+from modelcheck.diagnostics import Refused
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Found, Outcome
+from modelcheck.report import summary, words
+from modelcheck.report.picture.data import Picture
+from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.picture.mermaid import mermaid
+from modelcheck.report.picture.svg import Theme, svg
+from modelcheck.report.refusals import unknown_lanes, unknown_property
+
+
+@define(kw_only=True)
+class Tracing(Session):
+    """Shows traces; `code` is the exit code so far.
+
+    full        whole states, and every step of a long picture
+    only        the lanes and variables to be shown; all if there are none
+    svg, html   where the first trace is written as a picture, and as a page
+    as_mermaid  whether diagrams are printed instead of tables
+    """
+
+    full: bool = False
+    only: Sequence[str] = ()
+    svg: Path | None = None
+    html: Path | None = None
+    theme: Theme = "auto"
+    as_mermaid: bool = False
+
+    def trace(self, file: api.File, name: str, wanted: Sequence[str]) -> None:
+        """Show the wanted properties as soon as all are violated, else the first trace there is."""
+        outcome = self.run(file, name, until=wanted)
+        if outcome is None:
+            return
+        self._results.setdefault(file.path, []).append(outcome)
+        line = summary.line(outcome, summary.Columns.of([]), line_width())
+        self._say("\n".join([line, *remarks(outcome)]))
+        with self._guarded(f"report of {name} of {file.path}"):
+            chosen = self._findings(outcome, wanted) if wanted else words.most_telling(outcome)
+            if unknown := unknown_lanes(outcome, self.only):
+                raise Refused(unknown)
+            traced = [each for each in chosen if each.trace is not None]
+            if self.as_mermaid:
+                for each in traced:
+                    self._say_apart(mermaid(self._picture(outcome.check, each)))
+            elif not (traced and (self.svg or self.html)):
+                self._show_findings(file, outcome, chosen, full=self.full, only=self.only)
+            if self.svg or self.html:
+                self._write(file, outcome.check, traced)
+            elif not chosen and not wanted:
+                self._say_apart("there is no trace to show")
+
+    def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[Found]:
+        known = {each.name: each for each in outcome.found}
+        self.tell(unknown_property(outcome, name) for name in wanted if name not in known)
+        return [known[name] for name in wanted if name in known]
+
+    def _picture(self, check: Check, found: Found) -> Picture:
+        return picture_of_finding(check.model, found, full=self.full, only=self.only)
+
+    def _write(self, file: api.File, check: Check, traced: Sequence[Found]) -> None:
+        if not traced or (trace := traced[0].trace) is None:
+            self._say("there is no trace, so nothing was written")
+            return
+        called, picture = shipped.called(file.path), self._picture(check, traced[0])
+        if self.svg:
+            subtitle = f"{called} {check.name}  {words.settings(self.options.settings)}".rstrip()
+            write_file(self.svg, svg(picture, subtitle, self.theme, fold=not self.full))
+        if self.html:
+            command = self.options.command(called, check.name, traced[0].name, "browse")
+            document = run_document(file, check, trace, picture)
+            write_file(self.html, page({**document, "command": command}))
+        paths = " and ".join(each.as_posix() for each in (self.svg, self.html) if each)
+        self._say(f"wrote {paths}: {words.finding(traced[0])}")

@@ -1,0 +1,1 @@
+"""Linearizability and sequential consistency, the same for every engine."""

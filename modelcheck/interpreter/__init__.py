@@ -1,0 +1,1 @@
+"""Evaluates terms and statements in plain Python, on one state at a time."""

@@ -1,0 +1,1 @@
+"""The data that all engines share: types, terms, models, traces and outcomes."""

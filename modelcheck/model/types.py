@@ -1,0 +1,199 @@
+"""Types of values: finite sets, with their sizes known once a check has closed the model.
+
+`Int` and `Nothing` are types of terms only: `Int` has no known bounds (a
+parameter without a setting, or a `let` that takes any number), `Nothing` has
+no value (the element of `{}`, the item of `none`, and a term that already has
+an error). No variable of a closed model has either; in an open one, which only
+a proof has, a variable may be an `Int` and a sort may have no size.
+"""
+
+from __future__ import annotations
+
+from typing import Any, TypeAlias
+
+from attrs import field, frozen
+
+Bound: TypeAlias = Any
+"""A `Term`. Terms have types, so this module cannot name them."""
+
+
+@frozen
+class Bool:
+    """`false` before `true`"""
+
+
+@frozen
+class Int:
+    """Whole numbers without known bounds.
+
+    low, high  in a proof: terms over what it generalises, for a range whose bounds depend on it
+    declared   as for a range
+    """
+
+    low: Bound | None = None
+    high: Bound | None = None
+    declared: DeclaredRange | None = field(default=None, eq=False, repr=False, kw_only=True)
+
+
+@frozen
+class Range:
+    """`low..high`, both included; empty where `low > high`.
+
+    declared  the declared type whose members the numbers are; None for what is only a number
+    """
+
+    low: int
+    high: int
+    declared: DeclaredRange | None = field(default=None, eq=False, repr=False, kw_only=True)
+
+
+@frozen
+class DeclaredRange:
+    """`type Disk = 0..4`: the name, and all the numbers."""
+
+    name: str
+    numbers: Range | Int
+
+
+@frozen
+class Sort:
+    """Interchangeable members: only equality applies.
+
+    size  how many members; None while no check has said so
+    stem  what the members' names begin with: `n` for n1, n2, n3
+    """
+
+    name: str
+    size: int | None = None
+    stem: str = field(default="", eq=False)
+
+
+@frozen
+class Field:
+    """One field of a form."""
+
+    name: str
+    type: Type
+
+
+@frozen
+class Form:
+    """One alternative of a union: a name, and fields in order."""
+
+    name: str
+    fields: tuple[Field, ...] = ()
+
+    def position(self, name: str) -> int | None:
+        """The index of the field `name`, None if this form has none."""
+        for index, each in enumerate(self.fields):
+            if each.name == name:
+                return index
+        return None
+
+
+@frozen
+class Union:
+    """Alternatives; a record is a union with one form, an enum one without fields.
+
+    Two unions agree if their forms do: the name is for people.
+    """
+
+    name: str = field(eq=False)
+    forms: tuple[Form, ...]
+
+    @property
+    def is_enum(self) -> bool:
+        return all(not form.fields for form in self.forms)
+
+    def form_index(self, name: str) -> int | None:
+        """The position of the form `name`, None if there is none."""
+        for index, form in enumerate(self.forms):
+            if form.name == name:
+                return index
+        return None
+
+
+@frozen
+class Option:
+    """`T?`: `none`, or a value of the item's type."""
+
+    item: Type
+
+
+@frozen
+class Set:
+    """Finite sets; `bound` limits the number of elements where it is given."""
+
+    element: Type
+    bound: int | None = None
+
+
+@frozen
+class Bag:
+    """Multisets, `bound` occurrences in total; None only for the type of a term."""
+
+    element: Type
+    bound: int | None = None
+
+
+@frozen
+class Seq:
+    """Sequences of at most `bound` elements; None only for the type of a term."""
+
+    element: Type
+    bound: int | None = None
+
+
+@frozen
+class Map:
+    """Total maps; the key's type is finite."""
+
+    key: Type
+    value: Type
+
+
+@frozen
+class Nothing:
+    """The type without values: part of every other."""
+
+
+Type: TypeAlias = Bool | Int | Range | Sort | Union | Option | Set | Bag | Seq | Map | Nothing
+
+
+def identity(type_: Type) -> object:
+    """What two types have in common only if they are one, as two named ranges never are."""
+    return type_, type_.declared if isinstance(type_, Int | Range) else None
+
+
+BOOL = Bool()
+INT = Int()
+NOTHING = Nothing()
+
+
+def within(inner: Type, outer: Type) -> bool:
+    """Whether each value of the one type is one of the other; numbers of open bounds are."""
+    if inner == outer or isinstance(inner, Nothing):
+        return True
+    match inner, outer:
+        case Range(), Range():
+            return outer.low <= inner.low and inner.high <= outer.high
+        case ((Int() | Range()), (Int() | Range())):
+            return True
+        case Option(a), Option(b):
+            return within(a, b)
+        case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
+            return within(a, b) and (n is None or (m is not None and m <= n))
+        case Map(key, a), Map(other, b):
+            return key == other and within(a, b)
+        case Union(), Union():
+            return len(inner.forms) == len(outer.forms) and all(
+                _form_within(a, b) for a, b in zip(inner.forms, outer.forms, strict=True)
+            )
+        case _:
+            return False
+
+
+def _form_within(inner: Form, outer: Form) -> bool:
+    return [f.name for f in inner.fields] == [f.name for f in outer.fields] and all(
+        within(a.type, b.type) for a, b in zip(inner.fields, outer.fields, strict=True)
+    )

@@ -1,0 +1,1 @@
+"""The fast engine: compiles a model to machine code, and runs it."""

@@ -1,0 +1,117 @@
+"""Machine code made by a process of its own, which can be ended and takes its memory with it.
+
+The optimising compiler leaves some 15 MB behind in the process it runs in: as much as a search
+of 700,000 small states takes. Run as a program, this is that process: a module in, its object
+file out.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from functools import lru_cache
+from threading import Thread
+
+from modelcheck.native.budget import Budget, OutOfMemory, current_budget
+from modelcheck.native.jit import BadIR, Native, link, object_code
+
+_BETWEEN_LOOKS_SECONDS = 0.05
+
+_MANY_LINES, _MANY_UNOPTIMISED_LINES = 5_000, 50_000
+"""Compiling so many takes about half a second."""
+
+_OUT_OF_MEMORY = 3
+"""The exit code of a process that has outgrown its budget."""
+
+_KEPT, _KEPT_COMMON = 4, 256
+
+
+@lru_cache(maxsize=_KEPT)
+def compile_ir(text: str, level: int = 3, common: str | None = None) -> Native:
+    """Machine code for a module; that of the last few is kept, since checks may share theirs.
+
+    level   how much is optimised, from 0 to 3
+    common  a module that goes with many others, which it calls and which call it; each is compiled
+            by itself, this one once
+
+    Raises BadIR; for a long module also OutOfTime and OutOfMemory, by the current budget.
+    """
+    if text.count("\n") < (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
+        code = object_code(text, level)
+    else:
+        code = object_code_in_subprocess(text, level, current_budget().memory)
+    return link(code) if common is None else link(code, _common_code(common, level))
+
+
+@lru_cache(maxsize=_KEPT_COMMON)
+def _common_code(text: str, level: int) -> bytes:
+    return object_code(text, level)
+
+
+def object_code_in_subprocess(text: str, level: int, memory: float) -> bytes:
+    """As `object_code`, by a process that may grow by so many bytes; here, if none can be had.
+
+    Raises BadIR, OutOfMemory, and OutOfTime by the current budget.
+    """
+    with contextlib.suppress(OSError, ValueError, MemoryError):
+        status, code = _run_compiler(text, level, memory)
+        if status == _OUT_OF_MEMORY:
+            raise OutOfMemory("the compiler needs more")
+        if status == 0 and code:
+            return code
+    return object_code(text, level)
+
+
+def _run_compiler(text: str, level: int, memory: float) -> tuple[int, bytes]:
+    """The exit code and the output of the process."""
+    with tempfile.TemporaryFile() as module:
+        module.write(text.encode())
+        module.seek(0)
+        process = subprocess.Popen(
+            [sys.executable, "-P", "-m", __name__, str(level), str(memory)],
+            stdin=module,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,  # an interruption is for this process alone
+        )
+    with process:
+        try:
+            while True:
+                current_budget().check()
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    code, _ = process.communicate(timeout=_BETWEEN_LOOKS_SECONDS)
+                    return process.returncode, code
+        finally:
+            process.kill()
+
+
+def _watch(budget: Budget, parent: int) -> None:
+    """End this process when it has grown too much, or its parent was killed."""
+    try:
+        while os.getppid() == parent:
+            budget.check()
+            time.sleep(_BETWEEN_LOOKS_SECONDS)
+    except OutOfMemory:
+        os._exit(_OUT_OF_MEMORY)
+    os._exit(1)
+
+
+def main() -> int:
+    """Compile what is on stdin; the arguments are the level and the bytes it may take."""
+    level, parent = int(sys.argv[1]), os.getppid()
+    object_code("define void @warm() { ret void }", level)  # LLVM's own pages do not count
+    Thread(target=_watch, args=(Budget(memory=float(sys.argv[2])), parent), daemon=True).start()
+    try:
+        code = object_code(sys.stdin.buffer.read().decode(), level)
+    except BadIR:
+        return 1
+    sys.stdout.buffer.write(code)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,1 @@
+"""Properties of the whole state graph: liveness, `always possible`, refinement."""

@@ -1,0 +1,80 @@
+"""The shortest way to a state in which a goal is owed, when that depends on the way."""
+
+from __future__ import annotations
+
+from attrs import evolve
+
+from modelcheck.model.limits import Limits
+from modelcheck.model.trace import Trace
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.graph.passes import Bitmap
+from modelcheck.native.lower.pending import Known, lower_pending
+from modelcheck.native.search.breadth_first import NEVER, explore
+from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
+from modelcheck.native.search.prepare import (
+    AT_ONCE,
+    FOR_LONG_SEARCHES,
+    combinations,
+    prepare_code,
+)
+from modelcheck.native.search.stepper import Stepper
+from modelcheck.native.search.trace import Backtracker, Goal, function_address
+
+_MANY_STATES = 200_000
+
+
+def shortest_pending(
+    run: Run,
+    premise: Bitmap | None,
+    open_: Bitmap,
+    targets: Bitmap,
+    deadline: Deadline,
+) -> Trace:
+    """The trace to the nearest target in which the goal is owed; there must be one.
+
+    premise  where it begins to be owed; None: it is owed from the beginning
+    open_    where it does not hold
+
+    A search of its own, of the states with a bit that says whether the goal is owed: it costs as
+    much as the one before, twice if every state is met both ways, as far as the target.
+
+    Raises OutOfTime, OutOfMemory, TooLong, Unsupported.
+    """
+    store, settings = run.store, run.settings
+    assert store.indexed and store.sound
+    known = Known(
+        function_address(store.program.native.function("find", 2)),
+        store.address,
+        0 if premise is None else premise.address,
+        open_.address,
+        targets.address,
+    )
+    prepared = prepare_code(
+        lambda level: lower_pending(run.model, known, level), settings.tuning, arrives=True
+    )
+    lowered, program = prepared.lowered, prepared.program
+    initial = combinations(lowered, program.native)
+    if premise is None:
+        owed = 1 << lowered.layout.entries[-1].offset
+        initial = evolve(initial, base=initial.base | owed)
+    limits = Limits(seconds=deadline.left, memory=max(1, store.budget - store.bytes))
+    explored = explore(
+        program,
+        initial,
+        limits,
+        decided=lambda first_hit: first_hit[0] != NEVER,
+        threads=settings.threads,
+        progress=deadline.tell,
+    )
+    if explored.first_hit[0] == NEVER:
+        deadline.check()
+        raise OutOfMemory("there is no room for the search of a lasso")
+    goal = Goal(max(0, explored.first_hit[0] + 1), judging=0)
+    if goal.steps > MOST_STEPS:
+        raise TooLong(goal.steps)
+    level = FOR_LONG_SEARCHES if explored.levels.states > _MANY_STATES else AT_ONCE
+    detailed = lower_pending(run.model, known, level, detailed=True)
+    stepper = Stepper(detailed.model, level, program.shape, detailed)
+    trace = Backtracker(stepper, explored, least=settings.least).way(goal).trace
+    return evolve(trace, states=tuple(state[:-1] for state in trace.states))

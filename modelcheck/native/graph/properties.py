@@ -1,0 +1,434 @@
+"""What can only be judged when the search has ended: `always possible`, `refines`, liveness."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from attrs import evolve, frozen
+
+from modelcheck.model.conclude import ENDED_EARLY, NO_VALUE, why_open
+from modelcheck.model.model import (
+    ERROR_KINDS,
+    AlwaysPossible,
+    ErrorKind,
+    Liveness,
+    Model,
+    Obligation,
+    Refinement,
+)
+from modelcheck.model.obligations import (
+    CONSTRAINED,
+    Broken,
+    liveness_found,
+    refined_liveness_found,
+)
+from modelcheck.model.outcome import KINDS, VIOLATED, Failure, Found, Verdict
+from modelcheck.model.progress import Reports
+from modelcheck.model.trace import Trace
+from modelcheck.native import record
+from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.graph.liveness import (
+    Answer,
+    Choices,
+    Claim,
+    FairRuns,
+    Untold,
+    claims_of,
+    order,
+)
+from modelcheck.native.graph.passes import Passes, Place
+from modelcheck.native.graph.possible import Possibility, as_invariant
+from modelcheck.native.graph.refinement import Refining
+from modelcheck.native.lower.claims import Predicate, lower_claims
+from modelcheck.native.lower.mapping import evaluated
+from modelcheck.native.search.breadth_first import memory_clause
+from modelcheck.native.search.engine import Run, too_long
+from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
+from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.native.search.store import Stopped
+from modelcheck.native.search.trace import Backtracker, Goal, Way
+
+_LEAST_SECONDS = 0.3
+"""A search that was cut by time still lets what it has found be judged for so long."""
+
+_HURRY_SECONDS = 5
+_MANY_STATES = 200_000
+"""For so many, faster code is worth the time that it takes to make; not with little time left."""
+
+NO_SHORT_LOOP = "a fair loop was found, but it is too long to be put together"
+
+
+@frozen(eq=False)
+class Asked:
+    """Obligations to be judged, under a name.
+
+    model    whose terms they are: the abstract one of `through`, if that is given
+    """
+
+    name: str
+    obligations: Sequence[Obligation]
+    model: Model
+    through: Refinement | None = None
+
+
+@frozen(eq=False)
+class Late:
+    """A finding of a property of the whole graph.
+
+    last  what the trace of a refinement ends with: "state" or "step"; None for no such trace
+    """
+
+    found: Found
+    last: str | None = None
+
+
+class Judge:
+    """The properties of the whole graph, each judged once, in the order of the file.
+
+    choices  of the binders of obligations
+    seconds  that it took
+
+    Raises Unsupported.
+    """
+
+    def __init__(self, run: Run, choices: Choices) -> None:
+        self.run, self.model, self._choices = run, run.model, choices
+        limits = run.limits
+        self.found: dict[str, Late] = {}
+        self.errors: dict[ErrorKind, int] = {}
+        """How far away an error was met here, for the kinds that were."""
+        self.cut: str | None = None
+        """Why something was not judged to its end."""
+        self._unseen: dict[str, frozenset[ErrorKind]] = {}
+        """What was not evaluated in every state, by a property's name: the errors it may meet."""
+        self._broken: set[str] = set()
+        """The liveness properties that are violated, as soon as that is known."""
+        self._judged: list[tuple[Predicate, str]] = []
+        self._whole_stepper: Stepper | None = None
+        began, end = time.monotonic(), None
+        if limits.seconds is not None:
+            spent = run.prepared.seconds + run.explored.seconds
+            end = began + max(_LEAST_SECONDS, limits.seconds - spent)
+        self._deadline = Deadline(
+            Reports(run.watch.progress), run.explored.snapshot, limits.seconds, end
+        )
+        states = run.explored.levels.states
+        hurry = end is not None and end - began < _HURRY_SECONDS
+        self._level = FOR_LONG_SEARCHES if states > _MANY_STATES and not hurry else AT_ONCE
+        self._judge_all()
+        self.seconds = time.monotonic() - began
+
+    def _judge_all(self) -> None:
+        run = self.run
+        late = [
+            p
+            for p in self.model.properties
+            if isinstance(p, AlwaysPossible | Refinement | Liveness)
+        ]
+        if run.explored.store is None:
+            assert run.why_open is not None
+            for each in late:
+                self._undecided(each, run.why_open)
+            return
+        possible = [p for p in self.model.properties if isinstance(p, AlwaysPossible)]
+        if possible and run.why_open is None:
+            self._possible(possible)
+        lively = self._lively([p for p in self.model.properties if isinstance(p, Liveness)])
+        for each in late:
+            match each:
+                case AlwaysPossible() if run.why_open is not None:
+                    self._undecided(each, run.why_open)
+                case AlwaysPossible():
+                    self._judged.append((Predicate(as_invariant(each)), f"in `{each.name}`"))
+                case Refinement() if self._is_enough():
+                    self._undecided(each, ENDED_EARLY)
+                    self._unseen[each.name] = frozenset(ERROR_KINDS)
+                    self.cut = ENDED_EARLY
+                case Refinement():
+                    where = f"in the mapping of `{each.name}`"
+                    self._judged.append((Predicate(evaluated(each)), where))
+                    self._refined(each)
+                    self._its_liveness(each)
+                case Liveness():
+                    self._judged += [(p, f"in `{each.name}`") for p in lively.get(each.name, ())]
+
+    def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: str) -> None:
+        found = Found(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
+        self.found[each.name] = Late(found)
+
+    def _is_enough(self) -> bool:
+        """Whether all that is wanted was found violated."""
+        wanted = self.run.settings.until
+        return bool(wanted) and all(map(self._is_violated, wanted))
+
+    def _is_violated(self, name: str) -> bool:
+        if name in self._broken or self.run.is_seen(name):
+            return True
+        return name in self.found and self.found[name].found.verdict in VIOLATED
+
+    def _within_limits(self, about: str, judge: Callable[[], None]) -> str | None:
+        """Judge the property, or several of which it is one; why that ended early, if it did.
+
+        While code is compiled nobody is told how far it is, and whoever has had enough may
+        interrupt it.
+        """
+        self._deadline.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
+        try:
+            self._deadline.check()
+            with Budget(self._deadline.left, self.run.store.budget).applied():
+                judge()
+            return None
+        except (OutOfTime, Stopped):
+            clause = self._deadline.clause
+        except OutOfMemory:
+            clause = memory_clause(self.run.store.budget)
+        except KeyboardInterrupt:
+            if not self._deadline.reports.ask(self._deadline.snapshot):
+                raise
+            clause = self._deadline.clause
+        self.cut = why_open(False, (clause,))
+        return self.cut
+
+    def _in_passes(self, places: list[Place], judge: Callable[[Passes], None]) -> None:
+        """Judge what goes over all states."""
+        passes = Passes(self.run.store, places, self._deadline)
+        try:
+            judge(passes)
+        finally:
+            passes.close()
+
+    # --- always possible ---
+
+    def _possible(self, properties: list[AlwaysPossible]) -> None:
+        run, name = self.run, properties[0].name
+        shape, threads = run.shape, run.settings.threads
+
+        def judge() -> None:
+            code = Possibility(self.model, properties, shape, threads, self._level)
+            self._unseen[name] = code.may_meet
+            self._in_passes(code.places, partial(judge_in, code))
+
+        def judge_in(code: Possibility, passes: Passes) -> None:
+            truths = code.truths(run.explored, passes)
+            self._met(name, truths.errors)
+            possible = code.judge(run.explored, truths, passes)
+            for number, each in enumerate(properties):
+                if number in truths.unclear:
+                    self._undecided(each, NO_VALUE)
+                    continue
+                goal = possible.goals[number]
+                if goal is None and run.explored.counts.outside:
+                    self._undecided(each, CONSTRAINED)
+                    continue
+                found = Found(each.name, "always possible", Verdict.HOLDS)
+                if goal is not None:
+                    trace = run.way(goal).trace
+                    found = evolve(found, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
+                self.found[each.name] = Late(found)
+
+        reason = self._within_limits(name, judge)
+        if reason is not None:
+            for each in properties:
+                if each.name not in self.found:
+                    self._undecided(each, reason)
+
+    def _met(self, name: str, errors: dict[ErrorKind, int]) -> None:
+        """What was evaluated for a property, in every state, came upon these errors."""
+        del self._unseen[name]
+        for kind, steps in errors.items():
+            self.errors[kind] = min(steps, self.errors.get(kind, steps))
+
+    # --- refines ---
+
+    def _refined(self, each: Refinement) -> None:
+        run = self.run
+        shape, threads = run.shape, run.settings.threads
+
+        def judge() -> None:
+            code = Refining(self.model, each, shape, threads, self._level)
+            self._unseen[each.name] = code.may_meet
+            self._in_passes(code.places, partial(judge_in, code))
+
+        def judge_in(code: Refining, passes: Passes) -> None:
+            refined = code.judge(run.explored, passes)
+            self._met(each.name, refined.errors)
+            if refined.unclear:
+                self._undecided(each, NO_VALUE)
+            elif refined.initial is not None:
+                state = run.state(refined.initial)
+                found = Found(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
+                self.found[each.name] = Late(found, "state")
+            elif refined.goal is not None:
+                way = run.way(refined.goal)
+                found = Found(each.name, "refines", Verdict.FAILS, refined.goal.steps, way.trace)
+                self.found[each.name] = Late(found, "state" if way.end is None else "step")
+            elif run.why_open is not None:
+                self._undecided(each, run.why_open)
+            else:
+                self.found[each.name] = Late(Found(each.name, "refines", Verdict.HOLDS))
+
+        reason = self._within_limits(each.name, judge)
+        if reason is not None:
+            self._undecided(each, run.why_open or reason)
+
+    # --- liveness ---
+
+    def _lively(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
+        """Judge them all; the predicates of each, by its name."""
+        open_ = self.run.why_open
+        if self.run.explored.counts.outside:
+            open_ = CONSTRAINED
+        if open_ is not None:
+            for each in properties:
+                self._undecided(each, open_)
+            return {}
+        wanted = self.run.settings.until
+        first = sorted(properties, key=lambda each: each.name not in wanted)
+        asked = [Asked(each.name, each.obligations, self.model) for each in first]
+        answers, reason, predicates = self._oblige(asked)
+        for each in properties:
+            answer = answers.get(each.name)
+            if answer is not None:
+                self.found[each.name] = Late(_liveness_found(each, answer))
+            else:
+                self._undecided(each, reason or ENDED_EARLY)
+        return predicates
+
+    def _its_liveness(self, each: Refinement) -> None:
+        """What the abstract model owes, where its steps are in order."""
+        late = self.found.get(each.name)
+        if not each.liveness or late is None or late.found.verdict is not Verdict.HOLDS:
+            return
+        if self.run.explored.counts.outside:
+            self._undecided(each, CONSTRAINED)
+            return
+        asked = [
+            Asked(f"{each.name}.{claimed.name}", claimed.obligations, each.abstract, each)
+            for claimed in each.abstract.properties
+            if isinstance(claimed, Liveness)
+        ]
+        answers, reason, predicates = self._oblige(asked)
+        for name, own in predicates.items():
+            self._judged += [(predicate, f"in `{name}`") for predicate in own]
+        if reason is not None:
+            self._undecided(each, reason)
+            return
+        if any(answer.unclear for answer in answers.values()):
+            self._undecided(each, NO_VALUE)
+            return
+        broken = [(name, a.broken) for name, a in answers.items() if a.broken is not None]
+        first = min(broken, key=lambda named: order(named[1]), default=None)
+        if first is not None and isinstance(first[1], Untold):
+            name, untold = first
+            reason = f"`{name}` {untold.verdict.value}, with a trace too long to be put together"
+            found = Found(each.name, "refines", untold.verdict, untold.steps, reason=reason)
+        else:
+            told = [(name, b) for name, b in broken if isinstance(b, Broken)]
+            found = refined_liveness_found(each, told)
+        self.found[each.name] = Late(found)
+
+    def _oblige(
+        self, asked: Sequence[Asked]
+    ) -> tuple[dict[str, Answer], str | None, dict[str, list[Predicate]]]:
+        """The answers, why there are not more of them, and what the predicates of each are."""
+        predicates, own = list[Predicate](), dict[str, list[Predicate]]()
+        claims = dict[str, tuple[Claim, ...]]()
+        for each in asked:
+            first = len(predicates)
+            choices = partial(self._choices, model=each.model)
+            claims[each.name] = claims_of(
+                each.name, each.obligations, choices, predicates, each.through
+            )
+            own[each.name] = predicates[first:]
+        answers: dict[str, Answer] = {}
+        if not asked:
+            return answers, None, own
+        name = asked[0].name
+
+        def judge() -> None:
+            runs = FairRuns(self.run, tuple(predicates), self._level, self._deadline)
+            self._unseen[name] = runs.may_meet
+            truths = runs.truths()
+            self._met(name, truths.errors)
+            for each in asked:
+                if self._is_enough():
+                    return
+                self._deadline.about, lines = each.name, len(each.obligations)
+                answer = answers[each.name] = runs.answer(lines, claims[each.name], truths)
+                if answer.broken is not None:
+                    self._broken.add(each.name)
+
+        reason = self._within_limits(name, judge)
+        return answers, reason, own
+
+    # --- errors ---
+
+    def error(self, kind: ErrorKind) -> Found:
+        """The finding of an error, whoever has come upon it."""
+        found = self.run.error(kind)
+        late, early = self.errors.get(kind), found.steps
+        if late is None or (early is not None and early < late):
+            return self.unless_cut(found)
+        if early == late and found.reason == "in `init`":
+            return found
+        stepper = self._stepper()
+        goal = self._error_goal(kind, late, stepper, met_early=early == late)
+        backtracker = Backtracker(stepper, self.run.explored, least=self.run.settings.least)
+        way = backtracker.way(goal)
+        failure, where = self._explain(kind, way, expanded=goal.expanding is not None)
+        return Found(kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where)
+
+    def unless_cut(self, found: Found) -> Found:
+        """The finding of an error; it is not known to be absent if something was not evaluated in
+        every state that may come upon it."""
+        may_be = any(found.kind in kinds for kinds in self._unseen.values())
+        if may_be and found.verdict is Verdict.HOLDS:
+            return evolve(found, verdict=Verdict.UNDECIDED, reason=self.cut)
+        return found
+
+    def _stepper(self) -> Stepper:
+        """Detailed code that also judges what is evaluated here."""
+        if self._whole_stepper is None:
+            judged = tuple(predicate for predicate, _ in self._judged)
+            shape = self.run.shape
+            program = lower_claims(self.model, judged, AT_ONCE, detailed=True)
+            self._whole_stepper = Stepper(self.model, AT_ONCE, shape, program)
+        return self._whole_stepper
+
+    def _error_goal(
+        self, kind: ErrorKind, steps: int, stepper: Stepper, *, met_early: bool
+    ) -> Goal:
+        goals, number = stepper.program.goals, ERROR_KINDS.index(kind)
+        if not met_early:
+            return Goal(steps, goals.judging + number)
+        own = self.run.error_goal(kind, steps)
+        expanding = None if own.expanding is None else goals.expanding + number
+        return Goal(steps, goals.judging + number, expanding, goals.stepping + number)
+
+    def _explain(self, kind: ErrorKind, way: Way, *, expanded: bool) -> tuple[Failure, str | None]:
+        if way.end is not None:
+            return self.run.explain_step(kind, way)
+        seen: list[tuple[Seen, str]] = list(self.run.failures_at(way.last, expanded=expanded))
+        own = len(self.model.properties)
+        seen += [
+            (each, self._judged[each.number - own][1])
+            for each in self._stepper().judge(way.last)
+            if each.what == record.JUDGED and each.number >= own
+        ]
+        for each, where in seen:
+            if each.failure is not None and each.failure.kind == kind:
+                return each.failure, where
+        raise AssertionError("the last state has the failure that was seen there")
+
+
+def _liveness_found(each: Liveness, answer: Answer) -> Found:
+    if answer.unclear:
+        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=NO_VALUE)
+    if isinstance(answer.broken, Untold):
+        verdict, steps = answer.broken.verdict, answer.broken.steps
+        reason = NO_SHORT_LOOP if steps is None else too_long(steps)
+        return Found(each.name, "liveness", verdict, steps, reason=reason)
+    return liveness_found(each, answer.broken, answer.said)

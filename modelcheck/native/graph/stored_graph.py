@@ -1,0 +1,71 @@
+"""The graph of the stored states with fairness, looked at state by state."""
+
+from __future__ import annotations
+
+from attrs import define, field
+
+from modelcheck.model.graph import Edge
+from modelcheck.model.lasso import FairInstance, Taken
+from modelcheck.model.values import Value
+from modelcheck.native import record
+from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.search.engine import Run
+from modelcheck.native.search.stepper import Seen
+
+MOST_STATES = 500_000
+"""Half a minute's work, and more than any loop that a person would read."""
+
+
+class TooFar(Exception):
+    """More states were asked for than are worth the time."""
+
+
+@define(eq=False)
+class StoredGraph:
+    """A Fair graph whose states are indices of the arena. Costs Python for each state asked for.
+
+    The table of the store must know the states' indices. Raises OutOfTime, TooFar.
+    """
+
+    run: Run
+    deadline: Deadline
+    instances: list[FairInstance] = field(factory=list)
+    _numbers: dict[FairInstance, int] = field(factory=dict, repr=False)
+    _steps: dict[int, list[Taken]] = field(factory=dict, repr=False)
+
+    def steps(self, state: int) -> list[Taken]:
+        """See Fair."""
+        found = self._steps.get(state)
+        if found is None:
+            self._check_limits()
+            code = self.run.code(state)
+            seen = [each for each in self.run.stepper.steps(code) if each.what == record.TAKEN]
+            found = [self._taken(each, code) for each in seen]
+            found.sort(key=lambda taken: (taken[0].action, taken[0].arguments))
+            self._steps[state] = found
+        return found
+
+    def _check_limits(self) -> None:
+        if len(self._steps) >= MOST_STATES:
+            raise TooFar
+        self.deadline.check()
+
+    def enabled_in(self, state: int) -> frozenset[int]:
+        """See Fair."""
+        return frozenset(number for _, number in self.steps(state) if number is not None)
+
+    def _taken(self, seen: Seen, source: int) -> Taken:
+        assert seen.code is not None
+        action = self.run.model.actions[seen.number]
+        target = self.run.index(seen.code)
+        edge = Edge(
+            seen.number, seen.arguments, int(action.fault), seen.process, target, seen.result
+        )
+        if action.fairness is None or seen.code == source:
+            return edge, None
+        asked: tuple[Value, ...] = tuple(seen.arguments[p] for p in action.fairness.per)
+        instance = FairInstance(seen.number, asked, action.fairness.strong)
+        number = self._numbers.setdefault(instance, len(self._numbers))
+        if number == len(self.instances):
+            self.instances.append(instance)
+        return edge, number

@@ -1,0 +1,288 @@
+"""The position of a value among all of its type, and the value at a position.
+
+A type has at most a million values wherever this is asked: keys, elements that have a bit each,
+and values that are gone through.
+
+The lists of a type are ascending where their first different elements are. So before a list come,
+for each of its elements, the list that ends there, and all that go on with a smaller one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import lru_cache
+from itertools import accumulate
+
+from modelcheck.model.types import Bag, Form, Map, Nothing, Option, Seq, Set, Type, Union
+from modelcheck.model.values import cardinality, values_of
+from modelcheck.native.ir import Operand, low_bits
+from modelcheck.native.layout import (
+    WORD,
+    Unsupported,
+    contains_sequence,
+    entry_offset,
+    is_bit_set,
+    is_dense,
+    is_small,
+    pack,
+    width,
+)
+from modelcheck.native.lower.bits import Memory, Value
+from modelcheck.native.lower.parts import Parts
+
+_MOST_IN_TABLE = 4096
+
+
+class Ranks(Parts):
+    """Positions among all values of a type."""
+
+    def rank_of(self, value: Value) -> Operand:
+        """The position of a value among all of its type."""
+        f, type_ = self.f, value.type
+        if is_dense(type_):
+            return self.code(value)
+        match type_:
+            case Option():
+                return f.choose(
+                    self.is_present(value),
+                    lambda: f.add(1, self.rank_of(self.item(value))),
+                    lambda: 0,
+                )
+            case Union(_, forms):
+                bases = _bases(forms)
+                return self._by_form(value, lambda form: self._rank_in(value, form, bases[form]))
+            case Map():
+                return self._rank_of_map(value, type_)
+            case Set() | Bag() | Seq():
+                return self._rank_of_list(value, type_)
+            case _:
+                return 0  # Nothing: control never comes here.
+
+    def _rank_in(self, value: Value, form: int, base: int) -> Operand:
+        assert isinstance(value.type, Union)
+        f, number = self.f, 0
+        total: Operand = number
+        for index, field in enumerate(value.type.forms[form].fields):
+            scaled = f.mul(total, cardinality(field.type))
+            total = f.add(scaled, self.rank_of(self.field(value, form, index)))
+        return f.add(total, base)
+
+    def _by_form(self, value: Value, of: Callable[[int], Operand]) -> Operand:
+        """A number that depends on the form."""
+        assert isinstance(value.type, Union)
+        f, forms = self.f, value.type.forms
+        tag = self.tag(value)
+        if isinstance(tag, int):
+            return of(tag)
+        result = of(0) if not contains_sequence(value.type) else 0
+        for form in range(len(forms)):
+            here = f.icmp("eq", tag, form)
+            if contains_sequence(value.type):
+                before = result
+                result = f.choose(here, lambda form=form: of(form), lambda before=before: before)  # type: ignore[misc]
+            elif form > 0:
+                # The fields' bits are there whatever the form: no branch is needed to read them.
+                result = f.select(here, of(form), result)
+        return result
+
+    def _rank_of_map(self, value: Value, type_: Map) -> Operand:
+        f, cell = self.f, self.f.alloca(hint="rank")
+        count = cardinality(type_.value)
+        f.store(0, cell)
+
+        def add(index: str) -> None:
+            rank = self.rank_of(self.entry(value, index))
+            f.store(f.add(f.mul(f.load(cell), count), rank), cell)
+
+        f.loop(0, cardinality(type_.key), add)
+        return f.load(cell)
+
+    def _rank_of_list(self, value: Value, type_: Set | Bag | Seq) -> Operand:
+        f, lists = self.f, _Lists(self, type_)
+        rank = f.alloca(hint="rank")
+        f.store(0, rank)
+
+        def add(element: Operand) -> None:
+            before = f.sub(lists.before(element), lists.before(f.load(lists.least)))
+            f.store(f.add(f.load(rank), f.add(before, 1)), rank)
+            lists.go_on(element)
+
+        if isinstance(type_, Set) and is_bit_set(type_):
+            self.each_rank(value, add)
+        else:
+            f.loop(0, self.length(value), lambda i: add(self.rank_of(self.element(value, i))))
+        return f.load(rank)
+
+    # --- back ---
+
+    def unrank(self, type_: Type, index: Operand) -> Value:
+        """The value at a position among all of its type; the position must be one."""
+        f = self.f
+        if isinstance(index, int) and cardinality(type_) <= _MOST_IN_TABLE:
+            return self.plain(type_, values_of(type_)[index])
+        if is_dense(type_):
+            return self.from_code(type_, index)
+        match type_:
+            case Nothing():
+                return self.nothing(type_)
+            case Option(item) if is_small(type_):
+                # With a branch: for `none` the item has no position to be looked up.
+                chosen = f.choose(
+                    f.icmp("eq", index, 0),
+                    lambda: 0,
+                    lambda: self.code(self.present(self.unrank(item, f.sub(index, 1)))),
+                )
+                return self.from_code(type_, chosen)
+            case Union(_, forms) if is_small(type_):
+                code: Operand = 0
+                for number, base in enumerate(_bases(forms)[:-1]):
+                    made = self._unrank_form(type_, number, f.sub(index, base))
+                    code = f.select(f.icmp("uge", index, base), made, code)
+                return self.from_code(type_, code)
+            case _:
+                return self.looked_up(type_, index)
+
+    def _unrank_form(self, union: Union, number: int, index: Operand) -> Operand:
+        f, fields = self.f, list[Value]()
+        for field in reversed(union.forms[number].fields):
+            count = cardinality(field.type)
+            if count == 0:
+                return 0
+            fields.append(self.unrank(field.type, f.urem(index, count)))
+            index = f.udiv(index, count)
+        return self.code(self.make(union, number, fields[::-1]))
+
+    def looked_up(self, type_: Type, index: Operand) -> Value:
+        """As `unrank`, from a table where the type has few values."""
+        if cardinality(type_) > _MOST_IN_TABLE:
+            match type_:
+                case Map():
+                    return self._unrank_map(type_, index)
+                case Set() | Bag() | Seq():
+                    return self._unrank_list(type_, index)
+                case Option() | Union() if is_small(type_):
+                    return self.unrank(type_, index)
+                case _:
+                    raise Unsupported(f"a choice among values of {width(type_):,} bits")
+        bits, codes = width(type_), [pack(type_, value) for value in values_of(type_)]
+        words = max(1, -(-bits // WORD))
+        table = self.module.table(
+            [code >> (WORD * i) & low_bits(WORD) for code in codes for i in range(words)] + [0]
+        )
+        if bits <= WORD:
+            return self.from_code(type_, self.f.fetch(table, index))
+        return Memory(type_, table, self.f.mul(index, words * WORD))
+
+    def _unrank_map(self, type_: Map, index: Operand) -> Value:
+        f, base, left = self.f, self.buffer(type_), self.f.alloca(hint="left")
+        keys, count = cardinality(type_.key), cardinality(type_.value)
+        first, step = entry_offset(type_, 0), entry_offset(type_, 1) - entry_offset(type_, 0)
+        f.store(index, left)
+
+        def put(back: str) -> None:
+            digits = f.load(left)
+            key = f.sub(keys - 1, back)
+            entry = self.unrank(type_.value, f.urem(digits, count))
+            self.write(base, f.add(f.mul(key, step), first), entry)
+            f.store(f.udiv(digits, count), left)
+
+        f.loop(0, keys, put)
+        return self.read(base, 0, type_)
+
+    def _unrank_list(self, type_: Set | Bag | Seq, index: Operand) -> Value:
+        f, lists, base = self.f, _Lists(self, type_), self.buffer(type_)
+        left = f.alloca(hint="left")
+        f.store(index, left)
+        head, longer, end = f.label("head"), f.label("longer"), f.label("listed")
+        f.begin(head)
+        f.branch(f.icmp("ne", f.load(left), 0), longer, end)
+        f.begin(longer)
+        smaller = lists.before(f.load(lists.least))
+        wanted = f.add(f.sub(f.load(left), 1), smaller)
+        element = lists.last_within(wanted)
+        if isinstance(type_, Set) and is_bit_set(type_):
+            self.set_bit(base, element)
+        else:
+            at = f.load(lists.length)
+            self.put_element(base, type_, at, self.unrank(type_.element, element))
+        f.store(f.sub(wanted, lists.before(element)), left)
+        lists.go_on(element)
+        f.jump(head)
+        f.begin(end)
+        if isinstance(type_, Set) and is_bit_set(type_):
+            return self.bits_value(base, type_)
+        return self.list_of(base, type_, f.load(lists.length))
+
+
+class _Lists:
+    """The lists that go on where one has come to.
+
+    length  a cell: how many elements it has
+    least   a cell: the rank of the least element that may follow
+    """
+
+    def __init__(self, ranks: Ranks, type_: Set | Bag | Seq) -> None:
+        f = self._f = ranks.f
+        self._type, self._elements = type_, cardinality(type_.element)
+        self._longest = self._elements if type_.bound is None else type_.bound
+        if isinstance(type_, Set):
+            self._longest = min(self._longest, self._elements)
+        self._table = ranks.module.table(_smaller(type_, self._elements, self._longest))
+        self.length, self.least = f.alloca(hint="length"), f.alloca(hint="least")
+        f.store(0, self.length)
+        f.store(0, self.least)
+
+    def before(self, element: Operand) -> Operand:
+        """How many lists go on with an element of a lower rank."""
+        f = self._f
+        row = f.mul(f.load(self.length), self._elements + 1)
+        return f.fetch(self._table, f.add(row, element))
+
+    def last_within(self, most: Operand) -> Operand:
+        """The last element before which there are at most so many lists."""
+        f, found = self._f, 0
+        result: Operand = found
+        for power in reversed(range(self._elements.bit_length())):
+            further = f.add(result, 1 << power)
+            further = f.select(f.icmp("ugt", further, self._elements), self._elements, further)
+            result = f.select(f.icmp("ule", self.before(further), most), further, result)
+        return result
+
+    def go_on(self, element: Operand) -> None:
+        f = self._f
+        f.store(f.add(f.load(self.length), 1), self.length)
+        if isinstance(self._type, Bag):
+            f.store(element, self.least)
+        elif isinstance(self._type, Set):
+            f.store(f.add(element, 1), self.least)
+
+
+@lru_cache(maxsize=256)
+def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, ...]:
+    """For each length of a list, and each element: how many go on there with one before it."""
+    rows: list[int] = []
+    # How many lists there are from an element on, of those that are one shorter.
+    tails = [1] * (elements + 1)
+    for _ in range(longest):
+        match type_:
+            case Set():
+                goes_on = tails[1:]
+            case Bag():
+                goes_on = tails[:-1]
+            case Seq():
+                goes_on = tails[:1] * elements
+        row = list(accumulate(goes_on, initial=0))
+        tails = [1 + row[-1] - smaller for smaller in row]
+        rows = row + rows
+    return tuple(rows) or (0,)
+
+
+def _bases(forms: tuple[Form, ...]) -> list[int]:
+    """The rank of the first value of each form, and how many values there are."""
+    bases = [0]
+    for form in forms:
+        count = 1
+        for field in form.fields:
+            count *= cardinality(field.type)
+        bases.append(bases[-1] + count)
+    return bases

@@ -1,0 +1,373 @@
+"""What an enabled instance does: its updates, written into the successor.
+
+The successor begins as a copy of the state. Updates that meet no other are done
+at once; the rest are gathered with what they would write, compared with each
+other at the end of the step, and then done.
+
+Which failure is a step's is decided as the meaning decides it: an evaluation
+that has no value ends the step where it stands; then, in the order of the
+updates, a place that is not there or a second write; then, in the same order, a
+value that does not fit. So the latter two are noted, and the first counts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any, Literal
+
+from attrs import evolve
+
+from modelcheck.model.statements import (
+    AbandonOperation,
+    Assign,
+    AtField,
+    AtKey,
+    Bind,
+    CallOperation,
+    Change,
+    Choice,
+    Guard,
+    Invoke,
+    Lose,
+    Place,
+    Repeat,
+    ReturnOperation,
+    Statement,
+)
+from modelcheck.model.terms import fields_of
+from modelcheck.model.types import Map, Seq, Type, Union
+from modelcheck.model.variables import Owner
+from modelcheck.native.ir import Operand
+from modelcheck.native.layout import placed
+from modelcheck.native.lower.bits import Value
+from modelcheck.native.lower.code_size import most_values
+from modelcheck.native.lower.markers import Markers
+from modelcheck.native.lower.places import MISFITS, PASSES, Step, Target
+from modelcheck.native.lower.plan import Chain
+from modelcheck.native.lower.scope import Scope
+from modelcheck.native.lower.waiting import Field, Gathered, Waiting
+from modelcheck.native.record import first_processes
+
+
+class Updates(Markers):
+    """The code of updates."""
+
+    # --- statements ---
+
+    def block(
+        self, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
+    ) -> Scope:
+        """Statements one after the other; the scope has what they bind."""
+        for index, statement in enumerate(statements):
+            with placed(statement.span):
+                scope = self._statement(statement, (*chain, index), scope, step)
+        return scope
+
+    def _statement(self, statement: Statement, here: Chain, scope: Scope, step: Step) -> Scope:
+        match statement:
+            case Bind(name, value):
+                scope = scope.bind(name, self.value(value, scope))
+            case Assign(place, value):
+                self._write(":=", place, value, statement.span, here, scope, step)
+            case Change(place, operator, value):
+                self._write(operator, place, value, statement.span, here, scope, step)
+            case Choice():
+                self._choice(statement, here, scope, step)
+            case Repeat():
+                self._repeat(statement, here, scope, step)
+            case Invoke():
+                self._invoke(statement, here, scope, step)
+            case Lose():
+                self._lose(statement, scope, step)
+            case CallOperation():
+                self.call_operation(statement, scope, step)
+            case ReturnOperation():
+                self.return_operation(statement, scope, step)
+            case AbandonOperation():
+                self.abandon_operation(statement, scope, step)
+            case Guard():
+                raise ValueError("a guard stands before every update, and in no block")
+        return scope
+
+    def _choice(self, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
+        f = self.f
+        yes, no, end = f.label("if"), f.label("else"), f.label("endif")
+        self.test(statement.condition, scope, yes, no)
+        f.begin(yes)
+        if f.reachable:
+            self.block(statement.then, (*chain, 1), scope, step)
+        f.jump(end)
+        f.begin(no)
+        if f.reachable:
+            self.block(statement.otherwise, (*chain, 0), scope, step)
+        f.begin(end)
+
+    def _repeat(self, statement: Repeat, chain: Chain, scope: Scope, step: Step) -> None:
+        passes, looping = step.passes, step.looping
+        for binder in statement.binders:
+            step.passes *= most_values(binder.domain)
+        if not looping:
+            step.looping = True
+            self.f.store(step.orders << PASSES, step.clock)
+
+        def one(inner: Scope) -> None:
+            self.block(statement.body, chain, inner, step)
+
+        self.choices(statement.binders, scope, one, self.weights.of(statement.body))
+        step.passes, step.looping = passes, looping
+
+    def _invoke(self, statement: Invoke, chain: Chain, scope: Scope, step: Step) -> None:
+        effect, names = statement.effect, dict[str, Value]()
+        for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
+            value = self.value(argument, scope)
+            what = f"`{name}` of `{effect.name}`"
+            names[name] = self.judged(value, type_, scope, what, "would be", argument.span)
+        self.block(effect.body, chain, evolve(scope, names=names), step)
+
+    # --- losing ---
+
+    def lose_all(
+        self, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
+    ) -> Scope:
+        """Only the `lose`s, before any update; where an evaluation fails, it ends."""
+        for index, statement in enumerate(statements):
+            here = (*chain, index)
+            match statement:
+                case Bind(name, value):
+                    scope = scope.bind(name, self.value(value, scope))
+                case Choice():
+                    self._lose_in_choice(statement, here, scope, step)
+                case Repeat():
+
+                    def one(inner: Scope, s: Repeat = statement, at: Chain = here) -> None:
+                        self.lose_all(s.body, at, inner, step)
+
+                    weight = self.weights.of(statement.body)
+                    self.choices(statement.binders, scope, one, weight)
+                case Invoke(effect, arguments):
+                    names = {}
+                    for (name, type_), argument in zip(effect.parameters, arguments, strict=True):
+                        given = self.value(argument, scope)
+                        names[name] = self.judged(given, type_, scope, "", "", None)
+                    self.lose_all(effect.body, here, evolve(scope, names=names), step)
+                case Lose():
+                    self._forget(statement.owner, self._lost_slot(statement, scope), step)
+                case _:
+                    pass
+        return scope
+
+    def _lose_in_choice(self, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
+        f = self.f
+        yes, no, end = f.label("if"), f.label("else"), f.label("endif")
+        self.test(statement.condition, scope, yes, no)
+        f.begin(yes)
+        self.lose_all(statement.then, (*chain, 1), scope, step)
+        f.jump(end)
+        f.begin(no)
+        self.lose_all(statement.otherwise, (*chain, 0), scope, step)
+        f.begin(end)
+
+    def _lost_slot(self, statement: Lose, scope: Scope) -> Operand | None:
+        if statement.index is None:
+            return None
+        assert statement.owner.key is not None
+        index = self.value(statement.index, scope)
+        return self.slot(statement.owner.key, index, scope, statement.span)
+
+    def _lose(self, statement: Lose, scope: Scope, step: Step) -> None:
+        slot = self._lost_slot(statement, scope)
+        if not step.loses_done:
+            self._forget(statement.owner, slot, step)
+        self._touch(statement.owner, slot, step)
+
+    def _forget(self, owner: Owner, slot: Operand | None, step: Step) -> None:
+        """The volatile variables of an owner, or one member's, back to their first values."""
+        for variable, first in zip(self.model.variables, self.model.initial, strict=True):
+            if not variable.volatile or variable.owner.name != owner.name:
+                continue
+            assert first.value is not None, "a volatile variable has one initial value"
+            entry = self.layout.entries[variable.position]
+            scope = Scope(step.out, {}, lambda site, shown: self.f.unreachable())
+            value = self.retype(self.value(first.value, scope), entry.type)
+            if entry.copies is None:
+                self.write(step.out, entry.offset, value)
+            elif slot is not None:
+                self.write(step.out, self.offset_of(entry.offset, entry.stride, slot), value)
+            else:
+                for copy in range(entry.copies):
+                    self.write(step.out, entry.offset + copy * entry.stride, value)
+
+    def _touch(self, owner: Owner, slot: Operand | None, step: Step) -> None:
+        """Note who is written first: the process of a step without one."""
+        f = self.f
+        if step.process is None or step.channel is None:
+            return
+        cell = step.channel if owner.kind == "channel" else step.process
+        owners = first_processes(self.model)[owner.name]
+        code = owners if slot is None else f.add(slot, owners + 1)
+        known = f.load(cell)
+        f.store(f.select(f.icmp("slt", known, 0), code, known), cell)
+
+    # --- writes ---
+
+    def _write(
+        self,
+        operator: Literal[":=", "+=", "-="],
+        place: Place,
+        term: Any,
+        span: Any,
+        chain: Chain,
+        scope: Scope,
+        step: Step,
+    ) -> None:
+        repeated = place.variable.position in step.plan.repeated
+        if self.seen is not None and not repeated:
+            return
+        member = slot = None
+        owner = place.variable.owner
+        if place.index is not None:
+            assert owner.key is not None
+            member = self.value(place.index, scope)
+            slot = self.slot(owner.key, member, scope, place.span)
+        keys = [self.value(each.key, scope) for each in place.path if isinstance(each, AtKey)]
+        value = self.value(term, scope)
+        if not self.f.reachable:
+            return
+        self._touch(owner, slot, step)
+        order = self._next_order(step)
+        for number, path in enumerate(_paths(place.variable.type, place.path, keys)):
+            write = Gathered(order, operator, place, span, True, member, slot, path, value)
+            if chain not in step.plan.together:
+                self.do(write, [write], step)
+            elif repeated:
+                self.enter(write, (*chain, number), step)
+            else:
+                waiting = Waiting.put(self, write)
+                step.cleared.append(self.clearing(waiting.executed, 1))
+                step.waiting.append(waiting)
+
+    def _next_order(self, step: Step) -> Operand:
+        f = self.f
+        step.orders += 1
+        if not step.looping:
+            return step.orders << PASSES
+        order = f.add(f.load(step.clock), 1)
+        f.store(order, step.clock)
+        return order
+
+    def finish(self, step: Step) -> None:
+        """Do the updates that were put off.
+
+        None if a place was missing or written twice: then there is no successor, and a place need
+        not be where it was.
+        """
+        f = self.f
+        if not step.tables and not step.waiting:
+            return
+        writes = [waiting.taken_up(self) for waiting in step.waiting]
+        targets: list[Target | None] = []
+        for index, write in enumerate(writes):
+            writes[index], target = self._placed(write, step)
+            targets.append(target)
+            for earlier, other in zip(writes[:index], targets[:index], strict=True):
+                self._judge_meeting(earlier, other, writes[index], target, step)
+        go_on, end = f.label("do"), f.label("done")
+        f.branch(f.icmp("slt", f.load(step.noted), MISFITS), end, go_on)
+        f.begin(go_on)
+        self.write_tables(step)
+        # The outer place first: then a place inside it is that of the form which it has now.
+        for index, write in sorted(enumerate(writes), key=lambda each: len(each[1].keys)):
+            if write.operator == ":=":
+                f.when(write.executed, lambda w=write: self.do(w, [w], step))  # type: ignore[misc]
+            else:
+                self._do_together(index, writes, targets, step)
+        f.jump(end)
+        f.begin(end)
+
+    def _placed(self, write: Gathered, step: Step) -> tuple[Gathered, Target | None]:
+        """The update, executed only if its place is there; and its place."""
+        f = self.f
+        yes, no, end = f.label("placed"), f.label("not"), f.label("end")
+        f.branch(write.executed, yes, no)
+        f.begin(yes)
+        missing = f.label("missing")
+        target = self._resolve(write, step, missing)
+        there = f.block if f.reachable else None
+        f.jump(end)
+        f.begin(missing)
+        gone = f.block if f.reachable else None
+        f.jump(end)
+        f.begin(no)
+        skipped = f.block if f.reachable else None
+        f.jump(end)
+        f.begin(end)
+        flags = [(flag, b) for flag, b in ((True, there), (False, gone), (False, skipped)) if b]
+        others = [b for b in (gone, skipped) if b]
+
+        def met(value: Operand | Field) -> Any:
+            if not isinstance(value, str):
+                return value  # a constant, or a field
+            assert there is not None
+            return f.phi([(value, there), *((0, b) for b in others)])
+
+        executed = f.phi_flag(flags)
+        if target is None or there is None:
+            return evolve(write, executed=executed), None
+        positions = tuple(met(p) for p in target.positions)
+        moved = Target(met(target.offset), target.type, positions)
+        return evolve(write, executed=executed), moved
+
+    # --- doing ---
+
+    def _do_together(
+        self, index: int, writes: list[Gathered], targets: list[Target | None], step: Step
+    ) -> None:
+        """All changes to the place of update `index`, if it is the first that changes it."""
+        f = self.f
+        write, target = writes[index], targets[index]
+        if target is None:
+            return
+        first = write.executed
+        group, taking_part = [write], [write.executed]
+        for other, at in zip(writes, targets, strict=True):
+            if other is write or at is None or other.operator == ":=":
+                continue
+            if other.place.variable.position != write.place.variable.position:
+                continue
+            same, covers, covered = self._same(write, target, other, at)
+            if same is False or not (covers and covered):
+                continue
+            meet = f.both(other.executed, same)
+            earlier = f.icmp("slt", other.order, write.order)
+            first = f.both(first, f.not_(f.both(meet, earlier)))
+            if earlier is not True:
+                group.append(other)
+                taking_part.append(meet)
+        end = f.label("together")
+        yes = f.label("first")
+        f.branch(first, yes, end)
+        f.begin(yes)
+        if f.reachable:
+            taking_part[0] = True
+            self.put(write, target, group, taking_part, step, end)
+        f.begin(end)
+
+
+def _paths(
+    type_: Type, path: Sequence[AtKey | AtField], keys: Sequence[Value]
+) -> Iterator[tuple[Value | Field, ...]]:
+    """The path with its keys; once for each type that a field on it may have."""
+    if not path:
+        yield ()
+    elif isinstance(path[0], AtField):
+        assert isinstance(type_, Union)
+        name, places = path[0].name, fields_of(type_, path[0].name, path[0].type)
+        fields = [f.fields[i] for f, i in zip(type_.forms, places, strict=True) if i is not None]
+        for inside in dict.fromkeys(field.type for field in fields):
+            for rest in _paths(inside, path[1:], keys):
+                yield (Field(name, inside), *rest)
+    else:
+        assert isinstance(type_, Map | Seq)
+        inside = type_.value if isinstance(type_, Map) else type_.element
+        for rest in _paths(inside, path[1:], keys[1:]):
+            yield (keys[0], *rest)

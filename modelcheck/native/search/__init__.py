@@ -1,0 +1,1 @@
+"""The breadth-first search: its memory, its levels, and its traces."""

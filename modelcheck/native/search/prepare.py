@@ -1,0 +1,136 @@
+"""A model made ready for a search: machine code, and where it begins."""
+
+from __future__ import annotations
+
+import ctypes
+import time
+from collections.abc import Callable, Sequence
+from functools import lru_cache
+
+from attrs import frozen
+
+from modelcheck.model.model import Model
+from modelcheck.model.terms import Values
+from modelcheck.model.types import Seq
+from modelcheck.native import record
+from modelcheck.native.background_compile import compile_ir, object_code_in_subprocess
+from modelcheck.native.ir import Module
+from modelcheck.native.jit import Native, link
+from modelcheck.native.kernel import OF_KERNEL, Shape, Tuning, add_search, of_model
+from modelcheck.native.layout import WORD, unpack
+from modelcheck.native.lower.program import Program as Lowered
+from modelcheck.native.lower.program import lower
+from modelcheck.native.search.initial import Choice, Combinations
+from modelcheck.native.search.store import Program
+
+AT_ONCE = 0
+FOR_LONG_SEARCHES = 2
+"""How much is optimised. Where it was measured, code made at 3 was not faster, and took longer."""
+
+_KEPT = 4
+
+
+@frozen(eq=False)
+class Prepared:
+    """
+    lowered  the model's code, and what is needed to read what it says
+    program  the same as machine code, with the search
+    seconds  that it took
+    """
+
+    lowered: Lowered
+    program: Program
+    seconds: float
+
+
+def text_of(model: Model) -> str:
+    """The module of a long search of the model. Raises Unsupported."""
+    lowered = lower(model, FOR_LONG_SEARCHES)
+    return _whole(lowered, shape_of(lowered))
+
+
+def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False) -> Shape:
+    """What a kernel for the code is made for."""
+    layout, model = lowered.layout, lowered.model
+    return Shape(
+        layout.words,
+        layout.bits if layout.words == 1 else layout.words * WORD,
+        lowered.goals.count,
+        max(1, len(model.actions)),
+        model.constraint is not None,
+        arrives,
+        tuning or Tuning(),
+    )
+
+
+def prepare(model: Model, tuning: Tuning | None = None) -> Prepared:
+    """Compile the search. Raises Unsupported."""
+    return prepare_code(lambda level: lower(model, level), tuning)
+
+
+def prepare_code(
+    write: Callable[[int], Lowered], tuning: Tuning | None = None, *, arrives: bool = False
+) -> Prepared:
+    """Compile the search of code that is written for a level. Raises Unsupported.
+
+    What is wanted at once is short. It is not optimised, and calls across modules as it does within
+    one: the kernel, which is half of the code of a small model, is compiled once for its shape.
+    """
+    began = time.perf_counter()
+    lowered = write(AT_ONCE)
+    shape = shape_of(lowered, tuning, arrives=arrives)
+    own, kernel = lowered.module.open_text(OF_KERNEL), _kernel(shape).open_text(of_model(shape))
+
+    def better(memory: int) -> Native:
+        text = _whole(write(FOR_LONG_SEARCHES), shape)
+        return link(object_code_in_subprocess(text, FOR_LONG_SEARCHES, memory))
+
+    program = Program(compile_ir(own, AT_ONCE, common=kernel), shape, better)
+    return Prepared(lowered, program, time.perf_counter() - began)
+
+
+def _whole(lowered: Lowered, shape: Shape) -> str:
+    """The model and the kernel in one, so that one is inlined into the other."""
+    return lowered.module.joined(_kernel(shape)).text()
+
+
+@lru_cache(maxsize=_KEPT)
+def _kernel(shape: Shape) -> Module:
+    module = Module()
+    add_search(module, shape)
+    return module
+
+
+def combinations(lowered: Lowered, native: Native) -> Combinations:
+    """The combinations of first values, of which `init` lets some pass."""
+    layout = lowered.layout
+    base = (ctypes.c_uint64 * (layout.words + 1))()
+    native.function("first", 1)(ctypes.addressof(base))
+    code = int.from_bytes(bytes(base)[: layout.words * 8], "little")
+    choices: list[Choice] = []
+    for position in lowered.choices:
+        entry = layout.entries[position]
+        values = _values(lowered, native, position)
+        for copy in range(1 if entry.copies is None else entry.copies):
+            offset = entry.offset + copy * entry.stride
+            if entry.stride or not values:
+                choices.append(Choice(offset, max(1, entry.stride), values))
+    return Combinations(code, tuple(choices))
+
+
+def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
+    """The values with which a variable may begin, packed, ascending as values."""
+    type_ = lowered.layout.entries[position].type
+    function, words = native.function(f"choice.{position}", 1), record.words_of(type_)
+    count = function(0)
+    room = (ctypes.c_uint64 * (count * words + 1))()
+    function(ctypes.addressof(room))
+    if words == 1:
+        codes = list(room[:count])
+    else:
+        raw, size = bytes(room), 8 * words
+        codes = [int.from_bytes(raw[i * size : (i + 1) * size], "little") for i in range(count)]
+    domain = lowered.model.initial[position].choice
+    if isinstance(domain, Values) and isinstance(domain.term.type, Seq):
+        codes.sort(key=lambda code: unpack(type_, code))  # a sequence has its own order
+    return codes

@@ -1,0 +1,68 @@
+"""Better machine code while a search runs.
+
+Code that is not optimised is there at once, and most searches are over before
+optimised code would be. A search that goes on for a while has the same module
+compiled again beside it, and changes over between two kernel calls: what both
+know lies in memory, so nothing else changes.
+"""
+
+from __future__ import annotations
+
+import atexit
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+
+from modelcheck.native.budget import Budget
+from modelcheck.native.jit import Native
+from modelcheck.native.search.store import Program
+
+_AFTER_SECONDS = 0.15
+
+_pool: ThreadPoolExecutor | None = None
+
+
+class TierUp:
+    """The change to a program's better code, whose compiler may take `memory` bytes."""
+
+    def __init__(self, program: Program, memory: int) -> None:
+        self._program, self._memory = program, memory
+        self._budget = Budget()
+        self._coming: Future[Native] | None = None
+
+    def is_ready(self, elapsed: float) -> bool:
+        """Whether the program has just changed to better code.
+
+        elapsed  seconds for which the search has run; after a while the better code is ordered
+        """
+        program = self._program
+        if self._coming is None:
+            if program.better is not None and elapsed > _AFTER_SECONDS:
+                self._order(program.better)
+            return False
+        if program.better is None or not self._coming.done():
+            return False
+        program.better = None
+        if self._coming.exception() is not None:  # no memory for it: what there is will do
+            return False
+        program.native = self._coming.result()
+        return True
+
+    def close(self) -> None:
+        """The search has ended: what has not come is not wanted."""
+        self._budget.cancel()
+
+    def _order(self, better: Callable[[int], Native]) -> None:
+        try:
+            self._coming = _in_background().submit(self._budget.applied()(better), self._memory)
+        except (RuntimeError, MemoryError):  # no room for a thread: what there is will do
+            self._program.better = None
+
+
+def _in_background() -> ThreadPoolExecutor:
+    """One thread, which waits."""
+    global _pool
+    if _pool is None:
+        _pool = ThreadPoolExecutor(max_workers=1, thread_name_prefix="compile")
+        # The process must not end in the middle of it.
+        atexit.register(_pool.shutdown, wait=True, cancel_futures=True)
+    return _pool

@@ -1,0 +1,1 @@
+"""The slow engine: a plain search in Python, against which the others are tested."""

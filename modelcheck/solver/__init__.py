@@ -1,0 +1,1 @@
+"""The symbolic engine: induction and bounded model checking with Z3."""

@@ -1,0 +1,1 @@
+"""Translates a model into formulas."""

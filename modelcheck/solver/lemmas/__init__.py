@@ -1,0 +1,1 @@
+"""Finds lemmas: `by pdr`, and suggestions for a failed induction."""

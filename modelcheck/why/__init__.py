@@ -1,0 +1,1 @@
+"""Works out reasons: why a predicate is false, an action disabled, a property vacuous."""

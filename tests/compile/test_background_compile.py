@@ -1,0 +1,52 @@
+"""Code that is compiled by a process of its own: the same, and given up with an interruption."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+import time
+from pathlib import Path
+
+import psutil
+import pytest
+
+from modelcheck.native import background_compile
+from modelcheck.native.background_compile import compile_ir
+
+ADD = "define i64 @add(i64 %a, i64 %b) {{\n  %c = add i64 %a, {}\n  ret i64 %c\n}}\n"
+
+
+@pytest.fixture(autouse=True)
+def always(monkeypatch: pytest.MonkeyPatch) -> None:
+    """However short the code is."""
+    monkeypatch.setattr(background_compile, "_MANY_LINES", 0)
+
+
+def test_what_is_compiled_apart_runs_here(monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuse(*_: object) -> None:
+        raise AssertionError("it was compiled in this process")
+
+    monkeypatch.setattr(background_compile, "object_code", refuse)
+    assert compile_ir(ADD.format("%b"), 2).function("add", 2)(2, 3) == 5
+
+
+@pytest.mark.skipif(os.name == "nt", reason="a script as a program")
+def test_an_interruption_does_not_wait_for_the_compiler(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, interruptible: None
+) -> None:
+    compiler = tmp_path / "compiler"
+    compiler.write_text(f"#!/bin/sh\ntouch {tmp_path}/begun\nexec sleep 100\n", "utf-8")
+    compiler.chmod(0o755)
+    monkeypatch.setattr(background_compile.sys, "executable", str(compiler))
+
+    def interrupt() -> None:
+        while not (tmp_path / "begun").exists():
+            time.sleep(0.01)
+        os.kill(os.getpid(), signal.SIGINT)
+
+    threading.Thread(target=interrupt).start()
+    with pytest.raises(KeyboardInterrupt):
+        compile_ir(ADD.format("7"), 2)
+    _, alive = psutil.wait_procs(psutil.Process().children(), timeout=30)
+    assert not alive
