@@ -13,7 +13,8 @@ import subprocess
 import sys
 import tempfile
 import time
-from functools import lru_cache
+from collections.abc import Sequence
+from functools import cache, lru_cache
 from threading import Thread
 
 from modelcheck.native.budget import Budget, OutOfMemory, current_budget
@@ -27,52 +28,54 @@ _MANY_LINES, _MANY_UNOPTIMISED_LINES = 5_000, 50_000
 _OUT_OF_MEMORY = 3
 """The exit code of a process that has outgrown its budget."""
 
-_KEPT, _KEPT_COMMON = 4, 256
+_KEPT = 4
 
 
 @lru_cache(maxsize=_KEPT)
-def compile_ir(text: str, level: int = 3, common: str | None = None) -> Native:
-    """Machine code for a module; that of the last few is kept, since checks may share theirs.
+def compile_ir(text: str, level: int = 3, parts: tuple[str, ...] = ()) -> Native:
+    """Machine code for a module. The last few are cached, since checks may share theirs.
 
-    level   how much is optimised, from 0 to 3
-    common  a module that goes with many others, which it calls and which call it; each is compiled
-            by itself, this one once
+    level  how much is optimised, from 0 to 3
+    parts  of the kernel. At level 0 nothing is inlined, so each is compiled once for all models
 
     Raises BadIR; for a long module also OutOfTime and OutOfMemory, by the current budget.
     """
+    inlined, shared = (parts, ()) if level else ((), parts)
     if text.count("\n") < (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
-        code = object_code(text, level)
+        code = object_code(text, level, inlined)
     else:
-        code = object_code_in_subprocess(text, level, current_budget().memory)
-    return link(code) if common is None else link(code, _common_code(common, level))
+        code = object_code_in_subprocess(text, level, current_budget().memory, inlined)
+    return link(code, *map(_kernel_code, shared))
 
 
-@lru_cache(maxsize=_KEPT_COMMON)
-def _common_code(text: str, level: int) -> bytes:
-    return object_code(text, level)
+@cache
+def _kernel_code(part: str) -> bytes:
+    return object_code("", 0, (part,))
 
 
-def object_code_in_subprocess(text: str, level: int, memory: float) -> bytes:
+def object_code_in_subprocess(
+    text: str, level: int, memory: float, parts: Sequence[str] = ()
+) -> bytes:
     """As `object_code`, by a process that may grow by so many bytes; here, if none can be had.
 
     Raises BadIR, OutOfMemory, and OutOfTime by the current budget.
     """
     with contextlib.suppress(OSError, ValueError, MemoryError):
-        status, code = _run_compiler(text, level, memory)
+        status, code = _run_compiler(text, str(level), str(memory), *parts)
         if status == _OUT_OF_MEMORY:
             raise OutOfMemory("the compiler needs more")
         if status == 0 and code:
             return code
-    return object_code(text, level)
+    return object_code(text, level, parts)
 
 
-def _run_compiler(text: str, level: int, memory: float) -> tuple[int, bytes]:
+def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
     """The exit code and the output of the process."""
     with tempfile.TemporaryFile() as module:
         module.write(text.encode())
         module.seek(0)
         process = subprocess.Popen(
-            [sys.executable, "-P", "-m", __name__, str(level), str(memory)],
+            [sys.executable, "-P", "-m", __name__, *arguments],
             stdin=module,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
@@ -101,12 +104,12 @@ def _watch(budget: Budget, parent: int) -> None:
 
 
 def main() -> int:
-    """Compile what is on stdin; the arguments are the level and the bytes it may take."""
+    """Compile what is on stdin; the arguments are the level, its bytes, and the parts."""
     level, parent = int(sys.argv[1]), os.getppid()
     object_code("define void @warm() { ret void }", level)  # LLVM's own pages do not count
     Thread(target=_watch, args=(Budget(memory=float(sys.argv[2])), parent), daemon=True).start()
     try:
-        code = object_code(sys.stdin.buffer.read().decode(), level)
+        code = object_code(sys.stdin.buffer.read().decode(), level, sys.argv[3:])
     except BadIR:
         return 1
     sys.stdout.buffer.write(code)

@@ -1,7 +1,7 @@
 """The time and the memory that compiling may take.
 
 Writing code looks at the budget now and then. LLVM cannot be asked to stop, so it gets long code in
-a process of its own (see `apart`). Short code is always compiled to its end.
+a process of its own (see `background_compile`). Short code is always compiled to its end.
 """
 
 from __future__ import annotations

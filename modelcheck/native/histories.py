@@ -17,7 +17,6 @@ from __future__ import annotations
 
 import _thread
 import ctypes
-import mmap
 import threading
 from collections.abc import Callable, Sequence
 from weakref import WeakKeyDictionary
@@ -28,28 +27,14 @@ from modelcheck.histories.numbering import BITS, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.model import ERROR_KINDS, History
 from modelcheck.model.outcome import Failure
-from modelcheck.model.types import Int, Range, Type
+from modelcheck.model.types import Type
 from modelcheck.model.values import Value
 from modelcheck.native.ir import Module
-from modelcheck.native.kernel.code import MIX, Code
-from modelcheck.native.layout import WORD, unpack
-from modelcheck.native.record import words_of
+from modelcheck.native.kernel.abi import C, struct
+from modelcheck.native.memory import allocate
+from modelcheck.native.record import value_at, words_of
 
 NAME = "@history"
-
-ENTRY_WORDS = 8
-"""A cache line: the answer, the history and marker, the event's words."""
-
-MOST_WORDS = ENTRY_WORDS - 2
-"""An event with more words is asked of Python every time."""
-
-_ENTRY_BITS = 17
-_TABLE_BYTES = 8 * ENTRY_WORDS << _ENTRY_BITS
-_MOST_PROBES = 16
-
-# The lowest bits of an answer in the table.
-_BUSY = 1
-_READY = 2
 
 _KINDS = len(ERROR_KINDS)
 _BROKEN = Failure("undefined", "the history could not be followed")
@@ -88,8 +73,7 @@ class Histories:
         self._failures: list[Failure] = []
         self._lock = threading.Lock()
         # Pages of it that nobody writes take no memory.
-        self._memory = mmap.mmap(-1, _TABLE_BYTES)
-        self._table = ctypes.addressof(ctypes.c_char.from_buffer(self._memory))
+        self._table = allocate(C.HISTORY_ENTRIES * struct("Transition").bytes // 8)
         kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * 3)
         self._function = kind(self._answer)
 
@@ -154,12 +138,11 @@ class Histories:
         return answer
 
     def _ask(self, number: int, marker: Marker, address: int) -> int:
-        words = (ctypes.c_int64 * marker.words).from_address(address)
+        words = (ctypes.c_int64 * marker.words).from_address(address)[:]
         values, at = [], 0
         for type_ in marker.types:
-            size = words_of(type_)
-            values.append(_value(type_, words[at : at + size]))
-            at += size
+            values.append(value_at(type_, words, at))
+            at += words_of(type_)
         who = Caller(marker.caller_kind, values[0])
         event = marker.make(who, tuple(values[1:]))
         known = self.tracker.answer(number, event)
@@ -179,7 +162,7 @@ class Histories:
         """Raise what went wrong in the tracker, where code was running that could not."""
         broken, self.broken = self.broken, None
         if broken is not None:
-            ctypes.memset(self._table, 0, _TABLE_BYTES)  # what code was told is remembered there
+            ctypes.memset(self._table, 0, ctypes.sizeof(self._table))  # it has cached the failure
             raise broken
 
     def reason(self, answer: int) -> str:
@@ -189,79 +172,13 @@ class Histories:
     # --- code ---
 
     def add_code(self, module: Module) -> None:
-        """`@history`"""
-        f = Code(module, f"internal i64 {NAME}(i64 %number, i64 %marker, ptr %words, i64 %count)")
-        f.line(f"%table = inttoptr i64 {self._table} to ptr")
-        address = ctypes.cast(self._function, ctypes.c_void_p).value
-        f.line(f"%ask = inttoptr i64 {address} to ptr")
-        ask, look, missing = f.label("ask"), f.label("look"), f.label("missing")
-        key = f.or_(f.shl("%number", BITS), "%marker")
-        at, left = f.cell(0, "at"), f.cell(_MOST_PROBES, "left")
-        f.branch(f.icmp("sgt", "%count", MOST_WORDS), ask, look)
-
-        f.begin(look)
-        mixed = f.cell(key, "mixed")
-
-        def mix(index: str) -> None:
-            folded = f.mul(f.load(mixed), MIX)
-            f.store(f.xor(f.xor(folded, f.lshr(folded, 29)), f.fetch("%words", index)), mixed)
-
-        f.loop(0, "%count", mix)
-        f.store(f.lshr(f.mul(f.load(mixed), MIX), WORD - _ENTRY_BITS), at)
-        probe, full, known, other = (f.label(n) for n in ("probe", "full", "known", "other"))
-        f.jump(probe)
-        f.begin(probe)
-        entry = f.scaled("%table", f.load(at), 8 * ENTRY_WORDS)
-        mark = f.load_shared(entry, "acquire")
-        f.branch(f.icmp("eq", mark, 0), missing, full)
-        f.begin(full)
-        there = f.both(f.icmp("eq", f.and_(mark, _BUSY), 0), f.icmp("eq", f.fetch(entry, 1), key))
-        differing = f.cell(f.widen(f.not_(there)), "differing")
-
-        def compare(index: str) -> None:
-            wrong = f.xor(f.fetch("%words", index), f.fetch(f.word(entry, 2), index))
-            f.store(f.or_(f.load(differing), wrong), differing)
-
-        f.loop(0, "%count", compare)
-        f.branch(f.icmp("eq", f.load(differing), 0), known, other)
-        f.begin(known)
-        f.ret(f"i64 {f.value(f'ashr i64 {mark}, 2')}")
-        f.begin(other)
-        f.store(f.mask(f.add(f.load(at), 1), _ENTRY_BITS), at)
-        f.store(f.sub(f.load(left), 1), left)
-        f.branch(f.icmp("eq", f.load(left), 0), ask, probe)
-
-        f.begin(missing)
-        new = self._asked(f)
-        free, end = f.label("free"), f.label("end")
-        f.branch(f.swap_in(entry, 0, _BUSY, "monotonic"), free, end)
-        f.begin(free)
-        f.store(key, f.word(entry, 1))
-        f.loop(
-            0,
-            "%count",
-            lambda index: f.store(f.fetch("%words", index), f.word(f.word(entry, 2), index)),
-        )
-        published = f.or_(f.shl(new, 2), _READY)
-        f.line(f"store atomic i64 {published}, ptr {entry} release, align 8")
-        f.jump(end)
-        f.begin(end)
-        f.ret(f"i64 {new}")
-
-        f.begin(ask)
-        f.ret(f"i64 {self._asked(f)}")
-        module.add(f)
-
-    def _asked(self, f: Code) -> str:
-        address = f.value("ptrtoint ptr %words to i64")
-        return f.value(f"call i64 %ask(i64 %number, i64 %marker, i64 {address})")
-
-
-def _value(type_: Type, words: Sequence[int]) -> Value:
-    if isinstance(type_, Int | Range):
-        return words[0]
-    mask = (1 << WORD) - 1
-    return unpack(type_, sum((word & mask) << WORD * i for i, word in enumerate(words)))
+        """Let the module call `history` of `kernel/history.c`."""
+        module.parts.append("history")
+        for name, address in (
+            ("HISTORY_CACHE", ctypes.addressof(self._table)),
+            ("HISTORY_CALLBACK", ctypes.cast(self._function, ctypes.c_void_p).value),
+        ):
+            module.declare(name, f"@{name} = constant i64 {address}")
 
 
 _HISTORIES: WeakKeyDictionary[History, Histories] = WeakKeyDictionary()

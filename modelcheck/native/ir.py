@@ -51,6 +51,8 @@ class Module:
         self._tables: dict[tuple[int, ...], str] = {}
         self._functions: list[str] = []
         self._room = 0
+        self.parts: list[str] = []
+        """The parts of the kernel that it calls by itself."""
         self.budget = current_budget()
 
     def declare(self, name: str, text: str) -> str:
@@ -77,28 +79,9 @@ class Module:
             raise Unsupported(f"terms whose values take {self._room * 8:,} bytes at a time")
         self._functions.append(function.text())
 
-    def add_text(self, text: str) -> None:
-        """Functions that are at hand as text."""
-        self._functions.append(text)
-
     def text(self) -> str:
         """The whole module."""
         return "\n".join([*self._declarations.values(), "", *self._functions, ""])
-
-    def open_text(self, foreign: str) -> str:
-        """The module as one of two that call each other.
-
-        foreign  declarations of the functions of the other one
-        """
-        return f"{foreign}\n{self.text().replace('define internal ', 'define ')}"
-
-    def joined(self, other: Module) -> Module:
-        """One module of two that call each other."""
-        assert not (self._tables and other._tables), "their names would be the same"
-        both = Module()
-        both._declarations = self._declarations | other._declarations
-        both._functions = self._functions + other._functions
-        return both
 
 
 class Function:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cache
+from pathlib import Path
 from typing import TypeAlias
 
 import llvmlite.binding as llvm
@@ -13,6 +14,12 @@ from attrs import define, field
 
 NativeFunction: TypeAlias = Callable[..., int]
 """Takes addresses and integers; gives an i64. It runs without Python's lock."""
+
+
+_BITCODE = Path(__file__).parent / "kernel" / "bitcode"
+
+_INTERFACE = ("step", "judge", "inside", "accept", "map", "arrive", "emit", "fair", "history")
+"""What model and kernel call of each other. Nobody else does, so LLVM may inline and drop them."""
 
 
 class BadIR(Exception):
@@ -50,6 +57,7 @@ def _initialize() -> None:
 
 def _machine(level: int) -> llvm.TargetMachine:
     """Code for the processor this runs on."""
+    _initialize()
     target = llvm.Target.from_default_triple()
     return target.create_target_machine(
         cpu=llvm.get_host_cpu_name(),
@@ -59,17 +67,33 @@ def _machine(level: int) -> llvm.TargetMachine:
     )
 
 
-def object_code(text: str, level: int) -> bytes:
-    """A module as an object file for this processor. Raises BadIR, with LLVM's message."""
-    _initialize()
+def _linked(text: str, parts: Sequence[str], machine: llvm.TargetMachine) -> llvm.ModuleRef:
+    context = llvm.create_context()
     try:
-        module = llvm.parse_assembly(text)
+        module = llvm.parse_assembly(text, context)
         module.verify()
     except RuntimeError as error:
         raise BadIR(str(error)) from error
+    others = [llvm.parse_bitcode((_BITCODE / f"{part}.bc").read_bytes(), context) for part in parts]
+    for each in (module, *others):
+        each.triple, each.data_layout = machine.triple, str(machine.target_data)
+    for each in others:
+        module.link_in(each)
+    for function in module.functions if text and parts else ():
+        if function.name in _INTERFACE and not function.is_declaration:
+            function.linkage = "internal"
+    return module
+
+
+def linked_text(text: str, parts: Sequence[str]) -> str:
+    """A module with parts of the kernel, as the optimiser gets it. Raises BadIR."""
+    return str(_linked(text, parts, _machine(0)))
+
+
+def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
+    """A module with parts of the kernel, as an object file for this processor. Raises BadIR."""
     machine = _machine(level)
-    module.triple = machine.triple
-    module.data_layout = str(machine.target_data)
+    module = _linked(text, parts, machine)
     options = llvm.create_pipeline_tuning_options(speed_level=level)
     builder = llvm.create_pass_builder(machine, options)
     builder.getModulePassManager().run(module, builder)
@@ -81,7 +105,6 @@ def object_code(text: str, level: int) -> bytes:
 
 def link(*codes: bytes) -> Native:
     """Object files as functions of this process."""
-    _initialize()
     engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
     for code in codes:
         engine.add_object_file(llvm.ObjectFileRef.from_data(code))

@@ -7,6 +7,7 @@ import ctypes
 import mmap
 import sys
 from pathlib import Path
+from typing import Any, TypeAlias
 
 import psutil
 from attrs import define, field
@@ -23,6 +24,8 @@ SHARE = 0.8
 
 _M_ARENA_MAX = -8
 _PAGE = mmap.PAGESIZE
+_LINE_PAIR = 128
+_MAPPED_FROM = 1 << 16
 _HUGE_PAGE = 1 << 21
 # Not in `mmap` before Python 3.13.
 _NO_RESERVE = 0x4000 if sys.platform == "linux" else 0
@@ -143,9 +146,28 @@ class Region:
             with contextlib.suppress(OSError):
                 self._map.madvise(mmap.MADV_HUGEPAGE, start, self.size - start)
 
-    def words(self) -> memoryview:
-        """The memory as signed 64-bit words. It must be released before the region is closed."""
-        return memoryview(self._map).cast("q")
-
     def close(self) -> None:
         self._map.close()
+
+
+Words: TypeAlias = "ctypes.Array[Any]"
+"""Of signed 64-bit words."""
+
+
+def allocate(words: int) -> Words:
+    """Zeroed words in cache lines of their own, freed with the array. Raises OutOfMemory."""
+    kind, size = ctypes.c_int64 * words, 8 * words
+    if size >= _MAPPED_FROM:
+        return kind.from_buffer(Region.of(size)._map)
+    room = bytearray(size + 2 * _LINE_PAIR)
+    return kind.from_buffer(room, -ctypes.addressof(kind.from_buffer(room)) % _LINE_PAIR)
+
+
+def as_bytes(words: Words) -> memoryview:
+    """The same memory, byte by byte."""
+    return memoryview(words).cast("B")
+
+
+def state_words(code: int, words: int) -> Words:
+    """A packed state as machine code reads it, with the spare word."""
+    return (ctypes.c_int64 * (words + 1)).from_buffer_copy(code.to_bytes(8 * words + 8, "little"))

@@ -10,19 +10,25 @@ RESULT    0 the step returned nothing, 1 it returned without a value, 2 with one
 PROPERTY  of a step property that has no value for a step
 ARGUMENTS the arguments, each in a whole number of words; then the result, then the values
           that the failure shows
+
+`kernel/stepper.c` reads it as `struct record`.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from modelcheck.model.model import Model
 from modelcheck.model.trace import Process
 from modelcheck.model.types import Int, Range, Type
-from modelcheck.model.values import cardinality, values_of
-from modelcheck.native.layout import WORD, width
+from modelcheck.model.values import Value, cardinality, values_of
+from modelcheck.native import record
+from modelcheck.native.ir import MASK
+from modelcheck.native.layout import WORD, unpack, width
 
 WHAT, INDEX, KIND, SITE, PROCESS, BOUND, RESULT, PROPERTY, ARGUMENTS = range(9)
 
-TAKEN, NOT_TAKEN, GUARD, JUDGED, STOPS, CONSTRAINT, STEP_PROPERTY, INIT = range(8)
+TAKEN, NOT_TAKEN, STEP_PROPERTY, GUARD, JUDGED, STOPS, CONSTRAINT, INIT = range(8)
 
 
 def words_of(type_: Type) -> int:
@@ -49,3 +55,15 @@ def first_processes(model: Model) -> dict[str, int]:
         first[owner.name] = at
         at += 1 + (0 if owner.key is None else cardinality(owner.key))
     return first
+
+
+def value_at(type_: Type, words: Sequence[int], at: int) -> Value:
+    """The value whose words begin at `at`."""
+    if isinstance(type_, Int | Range):
+        return words[at]
+    return unpack(type_, joined(words[at : at + record.words_of(type_)]))
+
+
+def joined(words: Sequence[int]) -> int:
+    """One integer, the first word lowest."""
+    return sum((word & MASK) << (WORD * i) for i, word in enumerate(words))

@@ -6,7 +6,7 @@ import threading
 from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
-from modelcheck.native.kernel.slots import Status
+from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import share_one_heap
 
 _TICK_SECONDS = 0.05

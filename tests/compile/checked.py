@@ -98,8 +98,8 @@ class Checks:
         return pointer
 
     def line(self, f: Any, text: str) -> None:
-        # Without a name it is thrown away; the other functions are the search's own.
-        if f.reachable and f._heading and type(f) is Function:
+        # Without a name it is thrown away.
+        if f.reachable and f._heading:
             self.judge(f, text)
         self.old["line"](f, text)
 

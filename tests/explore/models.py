@@ -11,10 +11,9 @@ from typing import TypeAlias
 
 from attrs import field, frozen
 
-from modelcheck.native.background_compile import compile_ir
-from modelcheck.native.ir import Module
-from modelcheck.native.kernel import Shape, Tuning, add_search
-from modelcheck.native.kernel.code import Code
+from modelcheck.native.ir import Function, Module
+from modelcheck.native.kernel.link import with_kernel
+from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Levels
 from modelcheck.native.search.store import Program
@@ -22,13 +21,12 @@ from modelcheck.native.search.store import Program
 Successors: TypeAlias = Iterable[tuple[int, int]]
 """Action and packed state."""
 
-JUDGE = "internal void @judge(ptr noalias readonly %s, ptr noalias %hits)"
-INSIDE = "internal i1 @inside(ptr noalias readonly %s)"
+JUDGE = "void @judge(ptr noalias readonly %s, ptr noalias %hits)"
+INSIDE = "zeroext i1 @inside(ptr noalias readonly %s)"
 STEP = (
-    "internal ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, ptr noalias %hits,"
-    " ptr noalias %counts)"
+    "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, ptr noalias %hits, ptr noalias %counts)"
 )
-ACCEPT = "internal i1 @accept(ptr noalias readonly %s, ptr noalias %hits)"
+ACCEPT = "zeroext i1 @accept(ptr noalias readonly %s, ptr noalias %hits)"
 
 
 @frozen(eq=False)
@@ -47,11 +45,11 @@ class Hand:
     steps: Callable[[int], Successors] = field(repr=False)
     initial: Combinations = field(factory=lambda: Combinations(0))
     hits: int = 1
-    write_judge: Callable[[Code], None] | None = None
+    write_judge: Callable[[Function], None] | None = None
     judged: Callable[[int], Iterable[int]] = lambda state: ()
-    write_inside: Callable[[Code], str] | None = None
+    write_inside: Callable[[Function], str] | None = None
     inside: Callable[[int], bool] | None = None
-    write_accept: Callable[[Code], str] | None = None
+    write_accept: Callable[[Function], str] | None = None
     accept: Callable[[int], bool] = lambda state: True
     step_events: Callable[[int, int], Iterable[int]] = lambda before, after: ()
 
@@ -62,22 +60,18 @@ class Hand:
 
     def program(self, tuning: Tuning | None = None, level: int = 1) -> Program:
         shape = self.shape(tuning or Tuning())
-        return Program(compile_ir(self.text(shape), level), shape)
-
-    def text(self, shape: Shape) -> str:
         module = Module()
-        add_search(module, shape)
         self._add_model(module)
-        return module.text()
+        return Program(with_kernel("search", module, shape, level), shape)
 
     def _add_model(self, module: Module) -> None:
-        f = Code(module, JUDGE)
+        f = Function(module, JUDGE)
         if self.write_judge is not None:
             self.write_judge(f)
         f.ret()
         module.add(f)
         for heading, writer in ((INSIDE, self.write_inside), (ACCEPT, self.write_accept)):
-            f = Code(module, heading)
+            f = Function(module, heading)
             f.ret(f"i1 {'true' if writer is None else writer(f)}")
             module.add(f)
         step = StepWriter(module, self.words)
@@ -85,27 +79,28 @@ class Hand:
         step.end()
 
 
-class StepWriter(Code):
+class StepWriter(Function):
     """`@step` in the making."""
 
     def __init__(self, module: Module, words: int) -> None:
         super().__init__(module, STEP)
         self.words = words
-        self.current = self.pointer_cell("%cur", "cur")
+        self.current = self.alloca()
+        self.store_pointer("%cur", self.current)
 
     def successor(self, action: int, values: Sequence[str | int]) -> None:
         """A step of this action to the state of these words."""
-        current = self.get_pointer(self.current)
+        current = self.load_pointer(self.current)
         for number, value in enumerate(values):
             self.store(value, self.word(current, number))
-        self.set_pointer(self.current, self.value(f"call ptr @emit(ptr %ctx, ptr {current})"))
-        self.bump(self.word("%counts", action))
+        self.store_pointer(self.value(f"call ptr @emit(ptr %ctx, ptr {current})"), self.current)
+        self.store(self.add(self.fetch("%counts", action), 1), self.word("%counts", action))
 
     def hit(self, event: int) -> None:
         self.line(f"store i8 1, ptr {self.byte('%hits', event)}")
 
     def end(self) -> None:
-        self.ret(f"ptr {self.get_pointer(self.current)}")
+        self.ret(f"ptr {self.load_pointer(self.current)}")
         self.module.add(self)
 
 
@@ -172,7 +167,7 @@ def two_phase(managers: int) -> Hand:
         if state >> commit & 1:
             yield 1
 
-    def write_judge(f: Code) -> None:
+    def write_judge(f: Function) -> None:
         s = f.load("%s")
         high_bits, low_bits = f.and_(f.lshr(s, 1), low), f.and_(s, low)
         committed = f.icmp("ne", f.and_(high_bits, f.xor(low_bits, -1)), 0)
@@ -264,7 +259,7 @@ def grid(side: int, words: int, *, bits: int | None = None) -> Hand:
             f.when(f.icmp("ult", f.lshr(value, shift), side - 1), rise)
             f.when(f.icmp("ne", value, 0), partial(go, 0, 2))
 
-    def write_judge(f: Code) -> None:
+    def write_judge(f: Function) -> None:
         first = f.icmp("eq", f.lshr(f.fetch("%s", 0), shift), 2)
         if words > 1:
             first = f.both(first, f.icmp("eq", f.lshr(f.fetch("%s", 1), shift), 1))
@@ -275,7 +270,7 @@ def grid(side: int, words: int, *, bits: int | None = None) -> Hand:
         if values[0] == 2 and (words == 1 or values[1] == 1):
             yield 0
 
-    def write_inside(f: Code) -> str:
+    def write_inside(f: Function) -> str:
         total = f.lshr(f.fetch("%s", 0), shift)
         for w in range(1, words):
             total = f.add(total, f.lshr(f.fetch("%s", w), shift))
@@ -305,7 +300,7 @@ def grid(side: int, words: int, *, bits: int | None = None) -> Hand:
 def still(combinations: Combinations, words: int, bits: int, least: int = 0) -> Hand:
     """No steps; initial are the combinations whose first word is at least `least` (unsigned)."""
 
-    def write_accept(f: Code) -> str:
+    def write_accept(f: Function) -> str:
         return str(f.icmp("uge", f.load("%s"), least)).lower()
 
     return Hand(

@@ -258,7 +258,7 @@ def test_an_interruption_of_the_compiler_leaves_liveness_open(
         raise KeyboardInterrupt
 
     came: list[bool] = []
-    monkeypatch.setattr("modelcheck.native.graph.liveness.compile_ir", interrupt)
+    monkeypatch.setattr("modelcheck.native.graph.liveness.with_kernel", interrupt)
     outcome = api.check(lively("it.at == 6"), progress=lambda so_far: bool(came))
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["Low"].verdict is Verdict.HOLDS

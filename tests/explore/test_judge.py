@@ -19,7 +19,7 @@ from modelcheck.model.outcome import Found, Outcome, Verdict
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.graph import passes, predicates
 from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.kernel import SANITY, Tuning
+from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.engine import Settings
 from modelcheck.referee import engine
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import subprocess
 import sys
 from pathlib import Path
@@ -82,7 +83,7 @@ def test_memory_that_nobody_has_is_refused() -> None:
     with pytest.raises(OutOfMemory):
         Region.of(1 << 62)
     region = Region.of(100)
-    assert not any(region.words())
+    assert not any(ctypes.string_at(region.address, 100))
 
 
 def test_a_limit_of_memory_is_written_as_people_do() -> None:

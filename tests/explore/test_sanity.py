@@ -13,7 +13,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.limits import Limits
-from modelcheck.native.kernel import SANITY, Tuning
+from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.breadth_first import Explored, explore
 from modelcheck.native.search.prepare import Prepared, combinations, prepare
 

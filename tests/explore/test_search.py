@@ -14,7 +14,7 @@ from attrs import evolve
 from modelcheck.model.limits import Limits
 from modelcheck.model.progress import Snapshot
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.kernel import SANITY, Tuning
+from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import Program, Store

@@ -15,8 +15,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.native.graph import components, pending, properties, stored_graph
-from modelcheck.native.kernel import SANITY
-from modelcheck.native.kernel.descent import Descent
+from modelcheck.native.kernel.shape import SANITY
 from modelcheck.native.search.engine import Settings
 
 from .brute_force import BruteForce
@@ -97,7 +96,7 @@ def test_without_room_for_pending_successors_they_are_looked_up_again(
     whole = components.Finder.components
 
     def cramped(self: components.Finder, *arguments: object) -> components.Components:
-        self._ctx[Descent.PENDING_ROOM] = 1
+        self.c.pending_room = 1
         return whole(self, *arguments)  # type: ignore[arg-type]
 
     cases = [random_case(seed, FORMULAS)[2] for seed in range(300, 306)]

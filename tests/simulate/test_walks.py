@@ -63,7 +63,7 @@ def walk(walker: Walker, run: int, steps: int) -> list[tuple[int, State]]:
 
 def longest(walker: Walker, run: int) -> int:
     """How many steps a run has."""
-    walker.ignore(range(walker.shape.hit_bytes))
+    walker.ignore(range(walker.shape.hits))
     walker.begin(run, run + 1)
     walker.walk()
     return walker.tally().steps
@@ -145,7 +145,7 @@ def test_a_walk_that_is_stopped_anywhere_goes_on_as_if_it_had_not_been(
     check = texts.check_of(texts.COUNTER)
     walks = compile_walks(check.model, 0)
     whole, pieces = Walker(walks, seed, steps), Walker(walks, seed, steps)
-    whole.ignore(range(whole.shape.hit_bytes))
+    whole.ignore(range(whole.shape.hits))
     whole.begin(0, 50)
     assert whole.walk().name == "DONE"
     # Every event stops this one, and is then forgotten.

@@ -11,16 +11,20 @@ from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap
 from modelcheck.native.jit import Native
-from modelcheck.native.kernel.descent import LAST_LABEL, MOST_STATES, TOGETHER, Descent, Phase
-from modelcheck.native.kernel.slots import Shared, Status
-from modelcheck.native.kernel.starving import entry_words
+from modelcheck.native.kernel.abi import C, Status, struct
 from modelcheck.native.lower.claims import key_words
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import Region
+from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool
 
 _FIRST_INSTANCES = 64
+_MOST_PENDING = 1 << 28
+MOST_STATES = 1 << 30
+
+_LAST_LABEL = (1 << 32) - 1
+"""Labels of components count down from here; the numbers of states count up from 1."""
 
 
 @frozen(eq=False)
@@ -64,34 +68,21 @@ class Finder:
 
     def __init__(self, native: Native, program: Program, store: Store) -> None:
         self.native, self.program, self.store = native, program, store
-        self.size = store.words[Shared.NEXT]
+        self.size = store.c.next
         if self.size > MOST_STATES:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
-        actions = program.model.actions
         self._key_words = key_words(program.model)
-        self._rooms: list[object] = []
         self._taken = 0
-        self._ctx = ctx = (ctypes.c_int64 * Descent.SIZE)()
-        ctx[Descent.SHARED] = store.address
-        ctx[Descent.CUR] = self._room(TOGETHER * program.layout.words + 1)
-        ctx[Descent.HITS] = self._room(program.goals.count // 8 + 1)
-        ctx[Descent.COUNTS] = self._room(len(actions) + 1)
-        ctx[Descent.FOUND], ctx[Descent.TAKES] = self._room(TOGETHER), self._room(TOGETHER)
-        fair = [action.fairness for action in actions if action.fairness is not None]
-        ctx[Descent.HAS_STRONG] = int(any(fairness.strong for fairness in fair))
         self._marks = self._region(4 * self.size)
-        self._path = self._region(8 * self.size + 64)
-        self._pending = self._region(4 * self.size + 64)
-        ctx[Descent.MARKS] = self._marks.address
-        ctx[Descent.FRAMES] = self._path.address
-        ctx[Descent.STACK] = self._path.address + self._path.size
-        ctx[Descent.PENDING], ctx[Descent.PENDING_ROOM] = self._pending.address, self.size
+        self._path = self._region(8 * self.size)
+        self._pending = self._region(4 * self.size)
+        self.c = c = struct("Components", store=store.c.address, marks=self._marks.address)
+        c.frames, c.stack = self._path.address, self._path.address + self._path.size
+        c.pending, c.pending_room = self._pending.address, min(self.size, _MOST_PENDING)
+        c.allocate("out", C.TOGETHER * program.layout.words + 1)
+        c.allocate("takers", C.TOGETHER)
+        shape_of(program).allocate_reports(c)
         self._make_instances(_FIRST_INSTANCES)
-
-    def _room(self, words: int) -> int:
-        room = (ctypes.c_int64 * words)()
-        self._rooms.append(room)
-        return ctypes.addressof(room)
 
     def _region(self, size: int) -> Region:
         self.store.reserve(size)
@@ -106,22 +97,11 @@ class Finder:
 
     def _make_instances(self, room: int) -> None:
         """Empty sets and an empty table of so many instances."""
-        ctx, words = self._ctx, room // 64
-        entries = 2 * room
-        ctx[Descent.TABLE] = self._room(entries * entry_words(self._key_words))
-        ctx[Descent.MASK], ctx[Descent.INSTANCE_ROOM] = entries - 1, room
-        ctx[Descent.INSTANCES] = ctx[Descent.CROWDED] = 0
-        ctx[Descent.SET_WORDS] = words
-        for each in (
-            Descent.SOMETIMES,
-            Descent.TAKEN,
-            Descent.ENABLED,
-            Descent.STRONG,
-            Descent.ALWAYS,
-        ):
-            ctx[each] = self._room(words)
-        ctypes.memset(ctx[Descent.ALWAYS], 0xFF, 8 * words)
-        ctx[Descent.AT] = 0
+        c = self.c
+        c.instance_room, c.instances, c.crowded, c.at = room, 0, False, 0
+        c.allocate("table", 2 * room * (2 + self._key_words))
+        for each in ("strong", "enabled", "always", "sometimes", "taken"):
+            c.allocate(each, room // 64)
 
     # --- walking ---
 
@@ -134,45 +114,46 @@ class Finder:
 
         Raises OutOfTime, OutOfMemory. An interruption stops the walk and goes on.
         """
-        ctx, store = self._ctx, self.store
+        c, store = self.c, self.store
         fair, visited = Bitmap(store, self.size), Bitmap(store, self.size)
         ctypes.memset(self._marks.address, 0, self._marks.size)
-        ctx[Descent.LABEL], ctx[Descent.VISITED] = LAST_LABEL, visited.address
-        ctx[Descent.FAIR] = fair.address
-        ctx[Descent.MUST] = 0 if must is None else must.address
-        ctx[Descent.SIZE_WORDS] = fair.words
+        c.label, c.visited = _LAST_LABEL, visited.address
+        c.fair = fair.address
+        c.must = 0 if must is None else must.address
+        c.words = fair.words
+        c.depth = c.stacked = c.pending_count = 0  # the walk before may have been stopped
+        c.phase = C.VISIT
         before: Bitmap | None = None
         while True:
             left = Bitmap(store, self.size)
-            ctx[Descent.ALLOWED], ctx[Descent.ROOTS] = allowed.address, roots.address
-            ctx[Descent.NEXT], ctx[Descent.NEXT_COUNT] = left.address, 0
-            ctx[Descent.ROOT_AT], ctx[Descent.ORDER] = 0, 1
-            if ctx[Descent.LABEL] < 2 * MOST_STATES:
+            c.allowed, c.roots = allowed.address, roots.address
+            c.left = left.address
+            c.root_word, c.order = 0, 1
+            if c.label < 2 * MOST_STATES:
                 raise OutOfMemory("there are too many components")
             self._walk(deadline)
-            if ctx[Descent.NEXT_COUNT] == 0:
+            if not left:
                 for each in (left, before):
                     if each is not None:
                         each.close()
                 return Components(fair, visited, self._marks)
-            self.native.function("forget", 1)(ctypes.addressof(ctx))
-            ctx[Descent.VISITED] = 0  # they have all been visited before
+            self.native.function("forget", 1)(c.address)
             if before is not None:
                 before.close()
             allowed = roots = before = left
 
     def _walk(self, deadline: Deadline) -> None:
         """Until it is done."""
-        ctx = self._ctx
-        ctx[Descent.STOP] = 0
+        c = self.c
+        self.store.c.stop = 0
         deadline.total = self.store.inserted
-        function, address = self.native.function("components", 1), ctypes.addressof(ctx)
+        function, address = self.native.function("components", 1), c.address
 
         def stop() -> None:
-            ctx[Descent.STOP] = 1
+            self.store.c.stop = 1
 
         def tick() -> None:
-            deadline.done = ctx[Descent.ORDER]
+            deadline.done = c.order
             if deadline.is_over():
                 stop()
 
@@ -184,15 +165,6 @@ class Finder:
                     return
                 if status is Status.STOPPED:
                     raise OutOfTime
-                self._make_instances(2 * ctx[Descent.INSTANCE_ROOM])
-        except BaseException:
-            self._abandon()
-            raise
+                self._make_instances(2 * c.instance_room)
         finally:
             pool.close()
-
-    def _abandon(self) -> None:
-        """The walk is not gone on with: the next one begins anew."""
-        ctx = self._ctx
-        ctx[Descent.DEPTH] = ctx[Descent.STACKED] = ctx[Descent.PENDING_COUNT] = 0
-        ctx[Descent.PHASE] = Phase.WALK

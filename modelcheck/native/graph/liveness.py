@@ -20,7 +20,6 @@ from modelcheck.model.obligations import Binding, Broken
 from modelcheck.model.outcome import Said, Verdict
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Step, Trace
-from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.graph.components import Components, Finder
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap, Passes
@@ -28,9 +27,7 @@ from modelcheck.native.graph.pending import shortest_pending
 from modelcheck.native.graph.possible import Back, make_indexed, places_of
 from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.graph.stored_graph import StoredGraph, TooFar
-from modelcheck.native.kernel.components import add_components
-from modelcheck.native.kernel.store import add_accessors
-from modelcheck.native.kernel.whole import add_bits, add_goals
+from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.lower.claims import (
     Names,
     Predicate,
@@ -141,12 +138,9 @@ class FairRuns:
         run, shape = self.run, self.run.shape
         model = evolve(run.model, properties=(), stops=None)
         program = lower_claims(model, self.predicates, self.level, fair=True)
-        module = program.module
-        add_accessors(module, shape)
-        add_bits(module)
-        add_components(module, shape, key_words(model))
-        add_goals(module, shape, len(self.predicates), program.goals.unclear)
-        native = compile_ir(module.text(), self.level)
+        strong = any(each.fairness and each.fairness.strong for each in model.actions)
+        constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
+        native = with_kernel("components", program.module, shape, self.level, **constants)
         return Predicates(native, program, places_of(program, run.settings.threads))
 
     @property
@@ -309,7 +303,7 @@ class _Judge:
                 steps = next(
                     depth
                     for depth in range(len(levels))
-                    if any(targets.any_set(*piece) for piece in levels.ranges(depth))
+                    if any(targets.count(*piece) for piece in levels.ranges(depth))
                 )
                 if steps > MOST_STEPS:
                     raise TooLong(steps)

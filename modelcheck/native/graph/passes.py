@@ -6,13 +6,12 @@ import ctypes
 import itertools
 import threading
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any
 
 from modelcheck.native.budget import OutOfTime
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.jit import Native
-from modelcheck.native.kernel.slots import Shared, Status
-from modelcheck.native.kernel.whole import TOGETHER, Whole
+from modelcheck.native.kernel.abi import C, Status, struct
+from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.memory import Region
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store
@@ -23,30 +22,13 @@ _FEW = 1 << 12
 _WORD_BYTES = 8
 
 
-class Place:
-    """What one thread needs to step states: its words, and where it builds and counts."""
+class Pass:
+    """The kernel's `Pass`: what one thread needs to step states."""
 
-    def __init__(self, words: int, hits: int, actions: int) -> None:
-        self.ctx = (ctypes.c_int64 * (2 * Whole.SIZE))()
-        self.hits = (ctypes.c_uint8 * (hits + 1))()
-        self._rooms: list[Any] = []
-        self.ctx[Whole.CUR] = self.room(TOGETHER * words + 1)
-        self.ctx[Whole.COUNTS] = self.room(actions + 1)
-        self.ctx[Whole.HITS] = ctypes.addressof(self.hits)
-
-    @property
-    def address(self) -> int:
-        return ctypes.addressof(self.ctx)
-
-    def room(self, words: int) -> int:
-        """The address of so many words, zero, that live as long as this."""
-        room = (ctypes.c_int64 * words)()
-        self._rooms.append(room)
-        return ctypes.addressof(room)
-
-    def keep(self, thing: object) -> None:
-        """Let it live as long as this."""
-        self._rooms.append(thing)
+    def __init__(self, shape: Shape) -> None:
+        self.c = struct("Pass")
+        self.c.allocate("out", C.TOGETHER * shape.words + 1)
+        self.hits, _ = shape.allocate_reports(self.c)
 
 
 class Passes:
@@ -55,12 +37,12 @@ class Passes:
     An interruption stops the threads and goes on.
     """
 
-    def __init__(self, store: Store, places: Sequence[Place], deadline: Deadline) -> None:
+    def __init__(self, store: Store, places: Sequence[Pass], deadline: Deadline) -> None:
         self.store, self.places, self.deadline = store, places, deadline
         self.pool = ThreadPool(len(places), self._stop, self._tick)
-        store.words[Shared.STOP] = 0
+        store.c.stop = 0
         for place in places:
-            place.ctx[Whole.SHARED] = store.address
+            place.c.store = store.c.address
 
     def close(self) -> None:
         self.pool.close()
@@ -71,17 +53,18 @@ class Passes:
         Raises OutOfTime.
         """
         self.deadline.check()
-        function = native.function(name, 4)
+        function = native.function(name, 3)
         chunks = list(_chunks(ranges))
         if down:
             chunks.reverse()
+        self.store.c.stop = 0
         for place in self.places:
-            place.ctx[Whole.STOP], place.ctx[Whole.DOWN] = 0, int(down)
+            place.c.down = down
         self.deadline.total = sum(stop - first for first, stop in chunks)
         self.deadline.done = 0
         if self.deadline.total <= _FEW:
             for first, stop in chunks:
-                function(self.places[0].address, self.store.address, first, stop)
+                function(self.places[0].c.address, first, stop)
             self.deadline.check()
             return
         numbers, lock = itertools.count(), threading.Lock()
@@ -90,11 +73,11 @@ class Passes:
             with lock:
                 return next(numbers)
 
-        def work(place: Place) -> Callable[[], int]:
+        def work(place: Pass) -> Callable[[], int]:
             def run() -> int:
                 while (number := take()) < len(chunks):
                     first, stop = chunks[number]
-                    if function(place.address, self.store.address, first, stop):
+                    if function(place.c.address, first, stop):
                         return Status.STOPPED
                     self.deadline.done += stop - first
                 return Status.DONE
@@ -110,9 +93,7 @@ class Passes:
             self._stop()
 
     def _stop(self) -> None:
-        self.store.words[Shared.STOP] = 1
-        for place in self.places:
-            place.ctx[Whole.STOP] = 1
+        self.store.c.stop = 1
 
 
 def _chunks(ranges: Iterable[Range]) -> Iterable[Range]:
@@ -155,25 +136,8 @@ class Bitmap:
         """Whether any bit is set."""
         return any(ctypes.string_at(self.address, 8 * self.words).lstrip(b"\0")[:1])
 
-    def any_set(self, first: int, stop: int) -> bool:
-        """Whether any bit from `first` to below `stop` is set."""
+    def count(self, first: int, stop: int) -> int:
+        """How many bits from `first` to below `stop` are set."""
         begin, end = first >> 3, -(-stop // 8)
         bits = int.from_bytes(ctypes.string_at(self.address + begin, end - begin), "little")
-        return bool(bits >> (first & 7) & ((1 << (stop - first)) - 1))
-
-    def all_set(self, first: int, stop: int) -> bool:
-        """Whether all bits from `first` to below `stop` are set."""
-        with self._region.words() as words, words.cast("B") as view:
-            begin, end = -(-first // 8), stop // 8
-            if begin >= end:
-                return all(view[i >> 3] >> (i & 7) & 1 for i in range(first, stop))
-            edges = [*range(first, 8 * begin), *range(8 * end, stop)]
-            if not all(view[i >> 3] >> (i & 7) & 1 for i in edges):
-                return False
-            return all(
-                view[at : min(end, at + CHUNK)] == _ONES[: min(end, at + CHUNK) - at]
-                for at in range(begin, end, CHUNK)
-            )
-
-
-_ONES = bytes([0xFF]) * CHUNK
+        return (bits >> (first & 7) & ((1 << (stop - first)) - 1)).bit_count()

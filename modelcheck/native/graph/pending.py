@@ -45,7 +45,7 @@ def shortest_pending(
     assert store.indexed and store.sound
     known = Known(
         function_address(store.program.native.function("find", 2)),
-        store.address,
+        store.c.address,
         0 if premise is None else premise.address,
         open_.address,
         targets.address,

@@ -7,16 +7,15 @@ from collections.abc import Sequence
 from attrs import evolve, field, frozen
 
 from modelcheck.model.model import AlwaysPossible, ErrorKind, Invariant, Model
-from modelcheck.native.background_compile import compile_ir
-from modelcheck.native.graph.passes import Bitmap, Passes, Place
+from modelcheck.native.graph.passes import Bitmap, Pass, Passes
 from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.jit import Native
+from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.kernel.shape import Shape
-from modelcheck.native.kernel.store import add_accessors
-from modelcheck.native.kernel.whole import Whole, add_bits, add_possibility, add_spread
 from modelcheck.native.lower.claims import without_faults
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.search.breadth_first import Explored
+from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.search.trace import Goal, Test
 
 
@@ -55,8 +54,7 @@ class Possibility:
         self.count = len(properties)
         judged = tuple(as_invariant(each) for each in properties)
         program = lower(evolve(without_faults(model), properties=judged, stops=None), level)
-        add_possibility(program.module, shape, self.count, program.goals.unclear)
-        self.native: Native = compile_ir(program.module.text(), level)
+        self.native = with_kernel("possible", program.module, shape, level)
         self.places = places_of(program, threads)
         self._predicates = Predicates(self.native, program, self.places)
 
@@ -84,7 +82,7 @@ class Possibility:
         """The nearest states from which it is not possible."""
         levels = explored.levels
         for depth in range(len(levels)):
-            if not all(bits.all_set(first, stop) for first, stop in levels.ranges(depth)):
+            if any(bits.count(first, stop) < stop - first for first, stop in levels.ranges(depth)):
                 return Goal(depth, state=Test(self.native.function("is_clear", 3), bits.address))
         return None
 
@@ -94,10 +92,7 @@ class Back:
 
     def __init__(self, model: Model, shape: Shape, threads: int, level: int) -> None:
         program = lower(evolve(without_faults(model), properties=(), stops=None), level)
-        add_accessors(program.module, shape)
-        add_bits(program.module)
-        add_spread(program.module, shape)
-        self.native: Native = compile_ir(program.module.text(), level)
+        self.native = with_kernel("possible", program.module, shape, level)
         self.places = places_of(program, threads)
 
     def spread(self, bits: Bitmap, passes: Passes) -> None:
@@ -108,10 +103,9 @@ class Back:
         spread_back(self.native, bits, passes)
 
 
-def places_of(program: Program, threads: int) -> list[Place]:
+def places_of(program: Program, threads: int) -> list[Pass]:
     """A place for each thread to run the code in."""
-    counts = max(1, len(program.model.actions))
-    return [Place(program.layout.words, program.goals.count, counts) for _ in range(threads)]
+    return [Pass(shape_of(program)) for _ in range(threads)]
 
 
 def make_indexed(passes: Passes) -> None:
@@ -127,8 +121,8 @@ def spread_back(native: Native, bits: Bitmap, passes: Passes) -> None:
     down = True
     while True:
         for place in passes.places:
-            place.ctx[Whole.BITS], place.ctx[Whole.NEWS] = bits.address, 0
+            place.c.reaches, place.c.changed = bits.address, 0
         passes.go(native, "spread_back", passes.store.used(), down=down)
-        if not any(place.ctx[Whole.NEWS] for place in passes.places):
+        if not any(place.c.changed for place in passes.places):
             return
         down = not down

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-import ctypes
 from collections.abc import Sequence
 
 from attrs import frozen
 
 from modelcheck.model.model import ERROR_KINDS, ErrorKind
-from modelcheck.native.graph.passes import Bitmap, Passes, Place
+from modelcheck.native.graph.passes import Bitmap, Pass, Passes
 from modelcheck.native.jit import Native
-from modelcheck.native.kernel.slots import Shared
-from modelcheck.native.kernel.whole import Whole
 from modelcheck.native.lower.program import Program
 from modelcheck.native.search.breadth_first import Explored
 
@@ -32,24 +29,24 @@ class Truths:
 
 @frozen(eq=False)
 class Predicates:
-    """Code with `@goals`; its model's properties are the predicates, as invariants.
+    """Code with the kernel's `evaluate`; its model's properties are the predicates, as invariants.
 
     Costs a bit for every state and predicate, and a judging of every state.
     """
 
     native: Native
     program: Program
-    places: Sequence[Place]
+    places: Sequence[Pass]
 
     def judge(self, explored: Explored, passes: Passes) -> Truths:
         """Raises OutOfTime, OutOfMemory. The search is complete."""
         store, count = explored.store, len(self.program.model.properties)
         assert store is not None
-        maps = tuple(Bitmap(store, store.words[Shared.NEXT]) for _ in range(count))
-        pointers = (ctypes.c_int64 * (count + 1))(*(each.address for each in maps))
+        maps = tuple(Bitmap(store, store.c.next) for _ in range(count))
         for place in self.places:
-            place.ctx[Whole.BITS] = ctypes.addressof(pointers)
-        passes.go(self.native, "goals", store.used())
+            place.c.predicates = count
+            place.c.allocate("truths", count)[:] = [each.address for each in maps]
+        passes.go(self.native, "evaluate", store.used())
         unclear = self.program.goals.unclear
         without = frozenset(n for n in range(count) if self._hit(unclear + n))
         return Truths(maps, without, self._errors(explored, passes))
@@ -64,10 +61,10 @@ class Predicates:
         if not wanted:
             return {}
         for place in self.places:
-            ctypes.memset(place.hits, 0, ctypes.sizeof(place.hits))
+            place.hits[:] = bytes(len(place.hits))
         found: dict[ErrorKind, int] = {}
         for depth in range(len(explored.levels)):
-            passes.go(self.native, "goals", explored.levels.ranges(depth))
+            passes.go(self.native, "evaluate", explored.levels.ranges(depth))
             for kind in wanted - found.keys():
                 if self._hit(events[kind]):
                     found[kind] = depth

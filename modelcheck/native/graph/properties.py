@@ -39,7 +39,7 @@ from modelcheck.native.graph.liveness import (
     claims_of,
     order,
 )
-from modelcheck.native.graph.passes import Passes, Place
+from modelcheck.native.graph.passes import Pass, Passes
 from modelcheck.native.graph.possible import Possibility, as_invariant
 from modelcheck.native.graph.refinement import Refining
 from modelcheck.native.lower.claims import Predicate, lower_claims
@@ -192,7 +192,7 @@ class Judge:
         self.cut = why_open(False, (clause,))
         return self.cut
 
-    def _in_passes(self, places: list[Place], judge: Callable[[Passes], None]) -> None:
+    def _in_passes(self, places: list[Pass], judge: Callable[[Passes], None]) -> None:
         """Judge what goes over all states."""
         passes = Passes(self.run.store, places, self._deadline)
         try:

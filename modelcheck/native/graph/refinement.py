@@ -3,33 +3,27 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from attrs import field, frozen
 
 from modelcheck.model.model import ERROR_KINDS, ErrorKind, Model, Refinement
-from modelcheck.native.background_compile import compile_ir
-from modelcheck.native.graph.passes import Passes, Place
-from modelcheck.native.ir import WORD
-from modelcheck.native.jit import Native
+from modelcheck.native.graph.passes import Passes
+from modelcheck.native.graph.possible import places_of
+from modelcheck.native.kernel.abi import Struct, struct
+from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.kernel.shape import Shape
-from modelcheck.native.kernel.whole import (
-    Abstract,
-    Whole,
-    add_abstract,
-    add_refinement,
-    pair_bits,
-    pair_words,
-)
 from modelcheck.native.lower.mapping import abstract_of, lower_mapped
 from modelcheck.native.lower.program import lower
-from modelcheck.native.memory import Region
+from modelcheck.native.memory import state_words
+from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.initial import Combinations
-from modelcheck.native.search.prepare import combinations
+from modelcheck.native.search.prepare import combinations, shape_of
 from modelcheck.native.search.store import Store
-from modelcheck.native.search.trace import Goal, Test, words_of
+from modelcheck.native.search.trace import Goal, Test, function_address
 
+_CACHE_WORDS = 1 << 16
 _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
 
 
@@ -62,37 +56,20 @@ class Refining:
     ) -> None:
         program, layout = lower_mapped(model, each, level)
         self.words, self.may_meet = layout.words, program.may_meet
-        add_refinement(program.module, shape, self.words)
-        self.native: Native = compile_ir(program.module.text(), level)
+        self.native = with_kernel(
+            "refinement", program.module, shape, level, ABSTRACT_WORDS=self.words
+        )
         abstract = lower(abstract_of(each), level)
         assert abstract.layout == layout
-        add_abstract(abstract.module, self.words)
-        self.abstract: Native = compile_ir(abstract.module.text(), level)
+        self.abstract = with_kernel("abstract", abstract.module, shape_of(abstract), level)
         self.first = _First(combinations(abstract, self.abstract))
-        leads = Test(self.abstract.function("leads", 1), 0).address
-        self.places = list[Place]()
-        for _ in range(threads):
-            place = Place(shape.words, program.goals.count, len(model.actions))
-            ctx = place.ctx
-            ctx[Whole.MAPPED], ctx[Whole.AFTER] = (place.room(self.words + 1) for _ in range(2))
-            ctx[Whole.LEADS] = leads
-            ctx[Whole.ABSTRACT] = self._abstract_place(
-                place, abstract.goals.count, len(abstract.model.actions)
-            )
-            self.places.append(place)
-
-    def _abstract_place(self, place: Place, hits: int, actions: int) -> int:
-        address = place.room(Abstract.SIZE)
-        ctx = (ctypes.c_int64 * Abstract.SIZE).from_address(address)
-        ctx[Abstract.CUR] = place.room(self.words + 1)
-        ctx[Abstract.HITS] = place.room(hits // 8 + 1)
-        ctx[Abstract.COUNTS] = place.room(actions + 1)
-        ctx[Abstract.FROM] = place.ctx[Whole.MAPPED]
-        ctx[Abstract.TO] = place.ctx[Whole.AFTER]
-        pairs = Region.of(8 * (pair_words(self.words) << pair_bits(self.words)))
-        ctx[Abstract.PAIRS] = pairs.address
-        place.keep(pairs)
-        return address
+        self.places = places_of(program, threads)
+        self._contexts = [_abstract_context(shape_of(abstract)) for _ in self.places]
+        for place, context in zip(self.places, self._contexts, strict=True):
+            place.c.allocate("mapped", self.words + 1)
+            place.c.allocate("after", self.words + 1)
+            place.c.leads = function_address(self.abstract.function("leads", 3))
+            place.c.abstract = context.address
 
     def judge(self, explored: Explored, passes: Passes) -> Refined:
         """Level by level. Raises OutOfTime."""
@@ -103,22 +80,21 @@ class Refining:
         initial: int | None = None
         expanded = len(levels) - (0 if explored.complete else 1)
         for depth in range(len(levels)):
-            wanted = nearest is None
-            self._set(Whole.STEPS, int(wanted and depth < expanded))
-            self._set(Whole.MISFIT, 0)
+            for place in self.places:
+                place.c.steps, place.c.misfit = nearest is None and depth < expanded, False
             passes.go(self.native, "refine", levels.ranges(depth))
             if depth == 0:
                 initial = self._not_initial(store, levels.ranges(0), passes)
             for number, kind in enumerate(ERROR_KINDS):
-                if self._any(Whole.FAILED) >> number & 1:
+                if any(p.c.failed >> number & 1 for p in self.places):
                     errors.setdefault(kind, depth)
             if initial is not None:
                 nearest = 0
-            elif (nearest is None or nearest > depth) and self._any(Whole.MISFIT):
+            elif (nearest is None or nearest > depth) and any(p.c.misfit for p in self.places):
                 nearest = depth
-            elif nearest is None and self._any(Whole.NO_STEP):
+            elif nearest is None and any(p.c.no_step for p in self.places):
                 nearest = depth + 1
-        data = self.places[0].address
+        data = self.places[0].c.address
         goal = None
         if nearest is not None:
             goal = Goal(
@@ -127,16 +103,6 @@ class Refining:
                 step=Test(self.native.function("is_no_step", 3), data),
             )
         return Refined(goal, initial, bool(errors), errors, self)
-
-    def _set(self, word: Whole, value: int) -> None:
-        for place in self.places:
-            place.ctx[word] = value
-
-    def _any(self, word: Whole) -> int:
-        found = 0
-        for place in self.places:
-            found |= place.ctx[word]
-        return found
 
     def _not_initial(
         self, store: Store, ranges: Sequence[tuple[int, int]], passes: Passes
@@ -147,23 +113,23 @@ class Refining:
             self.native.function("map_state", 2),
             self.abstract.function("accepts", 2),
         )
-        mapped = (ctypes.c_uint64 * self.words).from_address(place.ctx[Whole.MAPPED])
-        abstract = place.ctx[Whole.ABSTRACT]
+        mapped = (ctypes.c_uint64 * self.words).from_address(place.c.mapped)
+        abstract = place.c.abstract
         for first, stop in ranges:
             for index in range(first, stop):
                 if (index - first) % _BETWEEN_LOOKS_AT_THE_CLOCK == 0:
                     passes.deadline.check()
-                code = _joined(store.state(index))
-                state = words_of(code, len(store.state(index)))
-                answer = map_state(place.address, ctypes.addressof(state))
+                code = joined(store.state(index))
+                state = state_words(code, len(store.state(index)))
+                answer = map_state(place.c.address, ctypes.addressof(state))
                 if answer == 1:
                     return index
                 if answer:
                     continue
-                seen = _joined(mapped)
+                seen = joined(mapped[:])
                 if seen not in known:
                     known[seen] = self.first.may_be(seen) and bool(
-                        accepts(abstract, place.ctx[Whole.MAPPED])
+                        accepts(abstract, place.c.mapped)
                     )
                 if not known[seen]:
                     return index
@@ -190,5 +156,10 @@ class _First:
         )
 
 
-def _joined(words: Iterable[int]) -> int:
-    return sum(word << (WORD * i) for i, word in enumerate(words))
+def _abstract_context(shape: Shape) -> Struct:
+    entry = 1 + 2 * shape.words
+    context = struct("Abstract", entries=max(16, _CACHE_WORDS // entry))
+    context.allocate("cache", context.entries * entry)
+    context.allocate("out", shape.words + 1)
+    shape.allocate_reports(context)
+    return context

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from attrs import field, frozen
 
+from modelcheck.native.kernel.abi import Struct
+from modelcheck.native.memory import Words, as_bytes
+
 _WORD_BYTES = 8
 _PAGE_BYTES = 1 << 12
 _BUFFER_BYTES = 1 << 17
@@ -85,11 +88,6 @@ class Shape:
         return min(1024, max(64, _BUFFER_BYTES // self.stride))
 
     @property
-    def enough(self) -> int:
-        """Entries of a batch after which no other state is stepped."""
-        return max(1, self.buffer * 3 // 4)
-
-    @property
     def block(self) -> int:
         return min(self.tuning.block, self.segment)
 
@@ -122,6 +120,29 @@ class Shape:
         return _WORD_BYTES if self.direct else self.stride + _WORD_BYTES
 
     @property
-    def hit_bytes(self) -> int:
-        """Bytes of an array of hits, padded to whole words."""
-        return (self.hits + _WORD_BYTES) // _WORD_BYTES * _WORD_BYTES
+    def hit_words(self) -> int:
+        """The length of an array with a byte for each event."""
+        return self.hits // _WORD_BYTES + 1
+
+    @property
+    def constants(self) -> dict[str, int]:
+        """The values of the kernel's `extern const`s."""
+        return {
+            "WORDS": self.words,
+            "HIT_WORDS": self.hit_words,
+            "ACTIONS": self.actions,
+            "HAS_CONSTRAINT": self.constraint,
+            "ARRIVES": self.arrives,
+            "SAME_HASH": self.tuning.same_hash,
+            "TAG_BITS": self.tuning.tag_bits,
+            "SEGMENT_BITS": self.segment_bits,
+            "DIRECT": self.direct,
+            "BATCH": self.buffer,
+            "BLOCK": self.block,
+            "RECENT": self.recent,
+        }
+
+    def allocate_reports(self, context: Struct) -> tuple[memoryview, Words]:
+        """Give a struct the `hits` and `counts` into which the model reports."""
+        hits = as_bytes(context.allocate("hits", self.hit_words))
+        return hits[: self.hits], context.allocate("counts", self.actions)

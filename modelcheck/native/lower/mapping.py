@@ -60,7 +60,7 @@ class Mapped(Lowering):
 
     def map_function(self, each: Refinement, abstract: Layout, function: str = "@map") -> None:
         """Write the function that maps a state."""
-        heading = f"internal i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
+        heading = f"i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
         f = self.f = Function(self.module, heading)
 
         # A state without a value is an error even where some other value does not fit.

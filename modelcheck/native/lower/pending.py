@@ -90,7 +90,7 @@ class _Owing(Lowering):
         return f.value(f"and i64 1, {f.lshr(word, f.and_(index, 63))}", "bit")
 
     def _arrive(self) -> None:
-        f = Function(self.module, "internal void @arrive(ptr %s)")
+        f = Function(self.module, "void @arrive(ptr %s)")
         index = f.value("call i64 @base_index(ptr %s)", "index")
         place = f.word("%s", self._word)
         word = f.load(place)

@@ -150,7 +150,7 @@ class Lowering(Steps):
 
     def _judge_function(self) -> None:
         extra = ", ptr noalias %rec, ptr %ctx" if self.detailed else ""
-        heading = f"internal void @judge(ptr noalias readonly %s, {self.hits_operand}{extra})"
+        heading = f"void @judge(ptr noalias readonly %s, {self.hits_operand}{extra})"
         f = self.f = Function(self.module, heading)
         if self.detailed:
             f.line("%at = alloca ptr, align 8")
@@ -215,7 +215,7 @@ class Lowering(Steps):
         f.when(f.truth(f.lshr(bits, claim)), lambda: self.hit(number))
 
     def _inside_function(self) -> None:
-        f = self.f = Function(self.module, "internal i1 @inside(ptr noalias readonly %s)")
+        f = self.f = Function(self.module, "zeroext i1 @inside(ptr noalias readonly %s)")
         yes, no = f.label("yes"), f.label("no")
         if self.model.constraint is None:
             f.jump(yes)
@@ -231,7 +231,7 @@ class Lowering(Steps):
     def _accept_function(self) -> None:
         extra = ", ptr noalias %rec, ptr %ctx" if self.detailed else ""
         f = self.f = Function(
-            self.module, f"internal i1 @accept(ptr noalias readonly %s, {self.hits_operand}{extra})"
+            self.module, f"zeroext i1 @accept(ptr noalias readonly %s, {self.hits_operand}{extra})"
         )
         if self.detailed:
             f.line("%at = alloca ptr, align 8")

@@ -51,7 +51,7 @@ class Steps(Judging):
         """`@step`, and the functions of the step properties."""
         extra = ", ptr noalias %rec" if self.detailed else ""
         heading = (
-            "internal ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, "
+            "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, "
             f"{self.hits_operand}, ptr noalias %counts{extra})"
         )
         f = self.f = Function(self.module, heading)

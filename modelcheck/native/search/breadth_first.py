@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import TypeAlias
 
 from attrs import field, frozen
@@ -17,11 +18,11 @@ from attrs import field, frozen
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.progress import Progress, Reports, Snapshot
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.kernel.slots import Job, Shared, Status, Thread
-from modelcheck.native.memory import SHARE, available_memory
+from modelcheck.native.kernel.abi import Status, struct
+from modelcheck.native.memory import SHARE, as_bytes, available_memory
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.search.store import Program, Stopped, Store
+from modelcheck.native.search.store import Program, Stopped, Store, job_of
 from modelcheck.native.search.tier_up import TierUp
 from modelcheck.native.threads import ThreadPool
 
@@ -32,6 +33,7 @@ NEVER = -2
 """The number of an expansion that has not been."""
 
 _LARGE_LEVEL = 1 << 12
+_LOG_ROOM = 1 << 16
 _NO_LIMIT = (1 << 63) - 1
 
 
@@ -161,6 +163,7 @@ class _Search:
         self.budget = memory_allowed(limits)
         self.tier_up = TierUp(program, self.budget)
         self.store: Store | None = None
+        self.job, self.small = job_of([], 1), struct("SmallLevels")
         self.depth = 0
         self.level_inside = 0
         self.exact = Counts(0, 0, 0, (0,) * program.shape.actions, 0)
@@ -191,10 +194,14 @@ class _Search:
             self._out_of_memory()
 
     def _prepare(self) -> None:
-        words = self._store.words
+        small, shape = self.small, self.program.shape
+        self.known = as_bytes(small.allocate("known", shape.hit_words))
+        self.log = small.allocate("log", _LOG_ROOM)
+        self.begun_counts = small.allocate("begun_counts", shape.actions)
+        self._store.reserve(small.bytes)
         most = self.limits.states
-        words[Shared.MOST_INSIDE] = _NO_LIMIT if most is None else min(most, _NO_LIMIT)
-        words[Shared.LARGE] = _LARGE_LEVEL if self.pool.size > 1 else _NO_LIMIT
+        small.most_inside = _NO_LIMIT if most is None else min(most, _NO_LIMIT)
+        small.large = _LARGE_LEVEL if self.pool.size > 1 else _NO_LIMIT
 
     @property
     def _store(self) -> Store:
@@ -203,17 +210,17 @@ class _Search:
 
     def _begin(self, initial: Combinations) -> bool:
         """Whether there was room and time for all initial states: there may be too many."""
-        store, most = self._store, self._store.words[Shared.MOST_INSIDE]
+        store, most = self._store, self.small.most_inside
         tables = InitialTables(initial, self.program.shape, most)
-        store.reserve(tables.size)
-        first = store.contexts[0].address
+        store.reserve(tables.bytes)
+        first = store.workers[0].c.address
         self.levels.add_piece(0, 0)
         self.between_levels = False
-        finished = self._call("initial", [(first, tables.address)])
+        finished = self._call("initial", [(first, tables.c.address)])
         if not finished:
             self._note_hits(INITIAL)
             return False
-        if tables.limited:
+        if tables.c.limited:
             self._note_hits(INITIAL)
             self.cut += (f"states: {most}",)
             return False
@@ -243,13 +250,13 @@ class _Search:
     def _expand_together(self, size: int) -> bool:
         store = self._store
         self._begin_level(min(4096, max(32, size // (16 * self.pool.size))))
-        places = [(c.words[Thread.NEXT], c.words[Thread.BLOCK_END]) for c in store.contexts]
-        begun = store.words[Shared.NEXT]
-        job = store.level.address
-        finished = self._call("expand", [(c.address, job) for c in store.contexts])
+        places = [(w.c.next, w.c.block_end) for w in store.workers]
+        begun = store.c.next
+        job = self.job.address
+        finished = self._call("expand", [(w.c.address, job) for w in store.workers])
         rests, found = [], []
-        for (next_, end), context in zip(places, store.contexts, strict=True):
-            now, now_end = context.words[Thread.NEXT], context.words[Thread.BLOCK_END]
+        for (next_, end), worker in zip(places, store.workers, strict=True):
+            now, now_end = worker.c.next, worker.c.block_end
             if now_end == end:
                 found.append((next_, now))
             else:
@@ -258,7 +265,7 @@ class _Search:
         for first, end in sorted(rests):
             found.append((begun, first))
             begun = end
-        found.append((begun, store.words[Shared.NEXT]))
+        found.append((begun, store.c.next))
         count = self.levels.states
         for first, end in sorted(found):
             if first < end:
@@ -271,30 +278,30 @@ class _Search:
 
     def _expand_alone(self) -> bool:
         """Levels in one thread, as many as the kernel does without asking."""
-        store, words = self._store, self._store.words
-        context = store.contexts[0].words
+        store, small = self._store, self.small
+        worker = store.workers[0].c
         self._begin_level(4096)
-        room = len(store.log)
+        room = len(self.log)
         if self.limits.depth is not None:
             room = min(room, self.limits.depth - len(self.levels) + 1)
-        next_, end = context[Thread.NEXT], context[Thread.BLOCK_END]
-        begun = words[Shared.NEXT]
-        words[Shared.BEGUN_NEXT], words[Shared.BEGUN_BLOCK_END] = next_, end
-        words[Shared.BEGUN_SHARED] = begun
-        words[Shared.BEGUN_INSIDE] = context[Thread.INSIDE]
-        words[Shared.OTHERS] = store.inserted - context[Thread.INSERTED]
-        words[Shared.OTHERS_INSIDE] = store.inside - context[Thread.INSIDE]
-        words[Shared.LOGGED], words[Shared.LOG_ROOM] = 0, room
+        next_, end = worker.next, worker.block_end
+        begun = store.c.next
+        small.begun_next, small.begun_block_end = next_, end
+        small.begun_shared = begun
+        small.begun_inside = worker.inside
+        small.others = store.inserted - worker.inserted
+        small.others_inside = store.inside - worker.inside
+        small.logged, small.log_room = 0, room
         before = self.levels.states
-        finished = self._call("levels", [(store.contexts[0].address,)])
+        finished = self._call("levels", [(worker.address, small.address)])
         if next_ < end:
             self.levels.add_piece(before, next_)
         self.levels.add_piece(before + end - next_, begun)
-        logged = words[Shared.LOGGED]
-        self.levels.end_many(store.log[:logged])
+        logged = small.logged
+        self.levels.end_many(memoryview(self.log)[:logged])
         self.depth += logged
         if finished:
-            self._count_level(words[Shared.LEVEL_INSIDE], logged_already=True)
+            self._count_level(small.level_inside, logged_already=True)
         elif logged:
             self._count_logged()
         return finished
@@ -302,8 +309,8 @@ class _Search:
     # --- levels ---
 
     def _begin_level(self, chunk: int) -> None:
-        store = self._store
-        store.level.set(self.levels.ranges(len(self.levels) - 1), chunk)
+        self.job = job_of(self.levels.ranges(len(self.levels) - 1), chunk)
+        self.small.job = self.job.address
 
     def _end_level(self) -> None:
         inside = self._store.inside
@@ -323,34 +330,34 @@ class _Search:
     def _count_logged(self) -> None:
         """The last of several levels was not finished: the counts of those before."""
         store = self._store
-        first = store.contexts[0]
+        first = store.workers[0]
         enabled = [
             logged + total - own
             for logged, total, own in zip(
-                store.level_counts, self._enabled(), first.counts, strict=False
+                self.begun_counts, self._enabled(), first.counts, strict=False
             )
         ]
         states = self.levels.states
-        inside = store.words[Shared.BEGUN_INSIDE] + store.words[Shared.OTHERS_INSIDE]
-        generated = first.words[Thread.GENERATED] + sum(enabled)
+        inside = self.small.begun_inside + self.small.others_inside
+        generated = first.c.generated + sum(enabled)
         self.exact = Counts(inside, states - inside, generated, tuple(enabled), self.depth)
 
     def _enabled(self) -> list[int]:
-        counts = (context.counts for context in self._store.contexts)
+        counts = (worker.counts for worker in self._store.workers)
         return [sum(each) for each in zip(*counts, strict=True)]
 
     def _counts(self, depth: int) -> Counts:
         store, enabled = self._store, self._enabled()
-        generated = store.contexts[0].words[Thread.GENERATED] + sum(enabled)
+        generated = store.workers[0].c.generated + sum(enabled)
         inside = store.inside
         return Counts(inside, store.inserted - inside, generated, tuple(enabled), depth)
 
     def _note_hits(self, expansion: int) -> bool:
         """Whether there are events that no expansion before has seen."""
         store, news = self._store, False
-        for number, seen in enumerate(zip(*(c.hits for c in store.contexts), strict=True)):
-            if any(seen) and not store.known[number]:
-                store.known[number] = 1
+        for number, seen in enumerate(zip(*(w.hits for w in store.workers), strict=True)):
+            if any(seen) and not self.known[number]:
+                self.known[number] = 1
                 self.first_hit[number] = expansion
                 news = True
         return news
@@ -366,15 +373,15 @@ class _Search:
         left = list(arguments)
         while left:
             function = self.program.native.function(name, len(arguments[0]))
-            store.words[Shared.STOP] = 0
-            store.words[Shared.ALONE] = int(len(arguments) == 1)
+            store.c.stop = 0
+            store.c.alone = int(len(arguments) == 1)
             if self._must_end():
                 return False
             if self._is_full():
                 self._out_of_memory()
                 return False
             assert store.sound, "the table lacks states: to go on would count some twice"
-            calls = [_bind(function, each) for each in left]
+            calls = [partial(function, *each) for each in left]
             statuses = self.pool.run(calls)
             left = [
                 each
@@ -382,7 +389,7 @@ class _Search:
                 if status is not Status.DONE
             ]
             if Status.NEED_ROOM in statuses:
-                store.words[Shared.STOP] = 0
+                store.c.stop = 0
                 self.growing = True
                 try:
                     store.make_room(self.pool)
@@ -396,7 +403,7 @@ class _Search:
 
     def _stop(self) -> None:
         if self.store is not None:
-            self.store.words[Shared.STOP] = 1
+            self.store.c.stop = 1
 
     def _tick(self) -> None:
         now = time.monotonic()
@@ -432,13 +439,13 @@ class _Search:
     def _snapshot(self) -> Snapshot:
         store = self._store
         counts = self._counts(0)
-        job = store.level.words
+        job = self.job
         return Snapshot(
             counts.distinct,
             counts.generated,
-            self.depth + store.words[Shared.LOGGED],
-            job[Job.TOTAL],
-            min(job[Job.CURSOR], job[Job.TOTAL]),
+            self.depth + self.small.logged,
+            job.total,
+            min(job.cursor, job.total),
             store.bytes,
             time.monotonic() - self.started,
         )
@@ -448,8 +455,8 @@ class _Search:
     def explored(self) -> Explored:
         store, counts = self.store, self.exact
         if store is not None and not self.between_levels:
-            job = store.level.words
-            self.levels.cut(store.inserted, min(job[Job.CURSOR], job[Job.TOTAL]))
+            job = self.job
+            self.levels.cut(store.inserted, min(job.cursor, job.total))
             counts = self._counts(self.depth)
             if counts.distinct > self.exact.distinct:
                 counts = self._counts(self.depth + 1)
@@ -466,7 +473,3 @@ class _Search:
             0.0 if store is None else store.load,
             store,
         )
-
-
-def _bind(function: Callable[..., int], arguments: tuple[int, ...]) -> Callable[[], int]:
-    return lambda: function(*arguments)

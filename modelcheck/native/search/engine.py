@@ -47,8 +47,9 @@ from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
 from modelcheck.native.ir import MASK, WORD
-from modelcheck.native.kernel import Shape, Tuning
+from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.lower.properties import Goals
+from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import (
     NEVER,
     Explored,
@@ -57,7 +58,7 @@ from modelcheck.native.search.breadth_first import (
     memory_clause,
 )
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
-from modelcheck.native.search.stepper import Seen, Stepper, joined
+from modelcheck.native.search.stepper import Seen, Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, Goal, Way, step_failures
 

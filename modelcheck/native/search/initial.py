@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+import ctypes
 from collections.abc import Sequence
 
 from attrs import frozen
 
+from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.kernel.shape import Shape
-from modelcheck.native.kernel.slots import Choice as ChoiceWords
-from modelcheck.native.kernel.slots import Initial as InitialWords
-from modelcheck.native.memory import Region
+from modelcheck.native.memory import state_words
 
 _WORD = 64
 
@@ -40,62 +40,26 @@ class Combinations:
 
 
 class InitialTables:
-    """Words for the kernel's `@initial`. Costs time and memory in proportion to the values.
+    """The kernel's `Initial`. Costs time and memory in proportion to the values.
 
     Raises OutOfMemory.
     """
 
     def __init__(self, combinations: Combinations, shape: Shape, most_inside: int) -> None:
-        choices = combinations.choices
-        widths = [-(-choice.width // _WORD) for choice in choices]
-        values = sum(
-            width * len(choice.values) for width, choice in zip(widths, choices, strict=True)
-        )
-        words = InitialWords.SIZE + len(choices) * (ChoiceWords.SIZE + 2)
-        words += 2 * (shape.words + 1) + values
-        self._region = Region.of(8 * words)
-        self.address = self._region.address
-        self._words = self._region.words()
-        self._used = 0
-        header = self._take(InitialWords.SIZE)[1]
-        header[InitialWords.SLOTS] = len(choices)
-        header[InitialWords.CHOICES], described = self._take(len(choices) * ChoiceWords.SIZE)
-        header[InitialWords.DIGITS], _ = self._take(len(choices))
-        header[InitialWords.SAVED_DIGITS], _ = self._take(len(choices))
-        header[InitialWords.BASE], base = self._take(shape.words + 1)
-        header[InitialWords.STATE], _ = self._take(shape.words + 1)
-        header[InitialWords.MOST_INSIDE] = most_inside
-        header[InitialWords.DONE] = int(any(not choice.values for choice in choices))
-        self._header = header
-        _write(base, [combinations.base], shape.words)
-        for number, (choice, width) in enumerate(zip(choices, widths, strict=True)):
-            address, room = self._take(width * len(choice.values))
-            _write(room, choice.values, width)
-            at = number * ChoiceWords.SIZE
-            described[at + ChoiceWords.OFFSET] = choice.offset
-            described[at + ChoiceWords.WIDTH] = choice.width
-            described[at + ChoiceWords.COUNT] = len(choice.values)
-            described[at + ChoiceWords.VALUES] = address
-
-    @property
-    def size(self) -> int:
-        """In bytes."""
-        return self._region.size
-
-    @property
-    def limited(self) -> bool:
-        """There was an initial state beyond those that were wanted."""
-        return bool(self._header[InitialWords.LIMITED])
-
-    def _take(self, words: int) -> tuple[int, memoryview]:
-        first = self._used
-        self._used += words
-        return self.address + 8 * first, self._words[first : first + words]
+        self._choices = choices = [_choice(each) for each in combinations.choices]
+        self.c = struct("Initial", count=len(choices), most_inside=most_inside)
+        self.c.done = any(not each.count for each in choices)
+        self.c.allocate("choices", len(choices))[:] = [each.address for each in choices]
+        self.c.allocate("digits", len(choices))
+        self.c.allocate("saved_digits", len(choices))
+        self.c.allocate("base", shape.words + 1)[:] = state_words(combinations.base, shape.words)[:]
+        self.c.allocate("state", shape.words + 1)
+        self.bytes = sum(each.bytes for each in (self.c, *choices))
 
 
-def _write(target: memoryview, values: Sequence[int], width: int) -> None:
-    """Each value as `width` words, the lowest first."""
-    size = 8 * width
-    target.cast("B")[: size * len(values)] = b"".join(
-        value.to_bytes(size, "little") for value in values
-    )
+def _choice(choice: Choice) -> Struct:
+    made = struct("Choice", offset=choice.offset, width=choice.width, count=len(choice.values))
+    size = 8 * -(-choice.width // _WORD)
+    data = b"".join(value.to_bytes(size, "little") for value in choice.values)
+    ctypes.memmove(made.allocate("values", len(data) // 8), data, len(data))
+    return made

@@ -5,7 +5,6 @@ from __future__ import annotations
 import ctypes
 import time
 from collections.abc import Callable, Sequence
-from functools import lru_cache
 
 from attrs import frozen
 
@@ -13,10 +12,10 @@ from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
 from modelcheck.native import record
-from modelcheck.native.background_compile import compile_ir, object_code_in_subprocess
-from modelcheck.native.ir import Module
-from modelcheck.native.jit import Native, link
-from modelcheck.native.kernel import OF_KERNEL, Shape, Tuning, add_search, of_model
+from modelcheck.native.background_compile import object_code_in_subprocess
+from modelcheck.native.jit import Native, link, linked_text
+from modelcheck.native.kernel.link import text_for_kernel, with_kernel
+from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.layout import WORD, unpack
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
@@ -26,8 +25,6 @@ from modelcheck.native.search.store import Program
 AT_ONCE = 0
 FOR_LONG_SEARCHES = 2
 """How much is optimised. Where it was measured, code made at 3 was not faster, and took longer."""
-
-_KEPT = 4
 
 
 @frozen(eq=False)
@@ -46,7 +43,8 @@ class Prepared:
 def text_of(model: Model) -> str:
     """The module of a long search of the model. Raises Unsupported."""
     lowered = lower(model, FOR_LONG_SEARCHES)
-    return _whole(lowered, shape_of(lowered))
+    text = text_for_kernel(lowered.module, shape_of(lowered))
+    return linked_text(text, ("search", *lowered.module.parts))
 
 
 def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False) -> Shape:
@@ -71,34 +69,18 @@ def prepare(model: Model, tuning: Tuning | None = None) -> Prepared:
 def prepare_code(
     write: Callable[[int], Lowered], tuning: Tuning | None = None, *, arrives: bool = False
 ) -> Prepared:
-    """Compile the search of code that is written for a level. Raises Unsupported.
-
-    What is wanted at once is short. It is not optimised, and calls across modules as it does within
-    one: the kernel, which is half of the code of a small model, is compiled once for its shape.
-    """
+    """Compile the search of code that is written for a level. Raises Unsupported."""
     began = time.perf_counter()
     lowered = write(AT_ONCE)
     shape = shape_of(lowered, tuning, arrives=arrives)
-    own, kernel = lowered.module.open_text(OF_KERNEL), _kernel(shape).open_text(of_model(shape))
 
     def better(memory: int) -> Native:
-        text = _whole(write(FOR_LONG_SEARCHES), shape)
-        return link(object_code_in_subprocess(text, FOR_LONG_SEARCHES, memory))
+        module = write(FOR_LONG_SEARCHES).module
+        text, parts = text_for_kernel(module, shape), ("search", *module.parts)
+        return link(object_code_in_subprocess(text, FOR_LONG_SEARCHES, memory, parts))
 
-    program = Program(compile_ir(own, AT_ONCE, common=kernel), shape, better)
+    program = Program(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
     return Prepared(lowered, program, time.perf_counter() - began)
-
-
-def _whole(lowered: Lowered, shape: Shape) -> str:
-    """The model and the kernel in one, so that one is inlined into the other."""
-    return lowered.module.joined(_kernel(shape)).text()
-
-
-@lru_cache(maxsize=_KEPT)
-def _kernel(shape: Shape) -> Module:
-    module = Module()
-    add_search(module, shape)
-    return module
 
 
 def combinations(lowered: Lowered, native: Native) -> Combinations:

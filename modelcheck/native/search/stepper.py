@@ -10,24 +10,24 @@ from __future__ import annotations
 import builtins
 import ctypes
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from attrs import evolve, field, frozen
 
 from modelcheck.model.model import Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.trace import Process
-from modelcheck.model.types import Int, Range, Type
 from modelcheck.model.values import State, Value
 from modelcheck.native import record
-from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.histories import histories_of
-from modelcheck.native.ir import MASK, WORD, Function
-from modelcheck.native.kernel import Shape, add_accessors
-from modelcheck.native.kernel.backward import Back, add_backward, add_nothing
-from modelcheck.native.layout import Layout, unpack
+from modelcheck.native.kernel.abi import struct
+from modelcheck.native.kernel.link import with_kernel
+from modelcheck.native.kernel.shape import Shape
+from modelcheck.native.layout import Layout
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.lower.scope import OneOf
+from modelcheck.native.memory import as_bytes
+from modelcheck.native.record import joined, value_at
+from modelcheck.native.search.prepare import shape_of
 
 _WORD_BYTES = 8
 _MOST_KNOWN = 1 << 14
@@ -70,79 +70,6 @@ class Seen:
         object.__setattr__(self, "violated", frozenset(self.lines))
 
 
-def note_function(program: Program, *, arrives: bool = False) -> None:
-    """`@note`: the record, and the state built at `cur`, to the end of the list in `ctx`; then a
-    byte for each property that has been hit since the entry before.
-
-    ctx  the list, how many entries it has, for how many there is room; the hits
-    """
-    words, state = program.record_words, program.layout.words
-    properties = len(program.model.properties)
-    f = Function(program.module, "internal ptr @note(ptr %ctx, ptr %rec, ptr %cur, ptr %s)")
-    if arrives:
-        is_taken = f.icmp("eq", f.fetch("%rec", record.WHAT), record.TAKEN)
-        f.when(is_taken, lambda: f.line("call void @arrive(ptr %cur)"))
-    marks, lists = f.label("marks"), f.label("lists")
-    f.branch(f.icmp("ne", f.fetch("%ctx", Back.MODE), 0), marks, lists)
-    f.begin(marks)
-    f.ret(f"ptr {f.value('call ptr @mark(ptr %ctx, ptr %rec, ptr %cur, ptr %s)')}")
-    f.begin(lists)
-    number, room = f.fetch("%ctx", 1), f.fetch("%ctx", 2)
-    f.store(f.add(number, 1), f.word("%ctx", 1))
-    fits, end = f.label("fits"), f.label("end")
-    f.branch(f.icmp("slt", number, room), fits, end)
-    f.begin(fits)
-    base = f.load_pointer("%ctx")
-    entry = f.word(base, f.mul(number, _entry_words(program)))
-    copy = program.module.declare(
-        "llvm.memcpy.p0.p0.i64", "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)"
-    )
-    f.line(f"call void {copy}(ptr {entry}, ptr %rec, i64 {words * 8}, i1 false)")
-    clear = program.module.declare(
-        "llvm.memset.p0.i64", "declare void @llvm.memset.p0.i64(ptr, i8, i64, i1)"
-    )
-    hits, hit = f.load_pointer(f.word("%ctx", 3)), f.word(entry, words + state)
-    f.line(f"call void {copy}(ptr {hit}, ptr {hits}, i64 {properties}, i1 false)")
-    f.line(f"call void {clear}(ptr {hits}, i8 0, i64 {properties}, i1 false)")
-    there = f.label("there")
-    f.branch(f.value("icmp ne ptr %cur, null", "c"), there, end)
-    f.begin(there)
-    to = f.word(entry, words)
-    f.line(f"call void {copy}(ptr {to}, ptr %cur, i64 {state * 8}, i1 false)")
-    f.jump(end)
-    f.begin(end)
-    f.ret("ptr %cur")
-    program.module.add(f)
-
-
-def _entry_words(program: Program) -> int:
-    """The length of an entry: a record, a state, a byte for each property."""
-    bytes_ = len(program.model.properties)
-    return program.record_words + program.layout.words + -(-bytes_ // _WORD_BYTES)
-
-
-_ENTRIES = """
-define void @stepper.steps(ptr %s, ptr %ctx, ptr %cur, ptr %hits, ptr %counts, ptr %rec) {
-  %end = call ptr @step(ptr %s, ptr %ctx, ptr %cur, ptr %hits, ptr %counts, ptr %rec)
-  ret void
-}
-define void @stepper.judge(ptr %s, ptr %hits, ptr %rec, ptr %ctx) {
-  call void @judge(ptr %s, ptr %hits, ptr %rec, ptr %ctx)
-  ret void
-}
-define i64 @stepper.inside(ptr %s) {
-  %in = call i1 @inside(ptr %s)
-  %wide = zext i1 %in to i64
-  ret i64 %wide
-}
-define i64 @stepper.accept(ptr %s, ptr %hits, ptr %rec, ptr %ctx) {
-  %in = call i1 @accept(ptr %s, ptr %hits, ptr %rec, ptr %ctx)
-  %wide = zext i1 %in to i64
-  ret i64 %wide
-}
-"""
-
-
 class Stepper:
     """Detailed code of a model, compiled. Raises Unsupported.
 
@@ -160,102 +87,75 @@ class Stepper:
         program = self.program = program or lower(model, level, detailed=True)
         self.model = program.model
         self._histories = None if model.history is None else histories_of(model.history)
-        note_function(program, arrives=shape is not None and shape.arrives)
         self.processes = record.processes(model)
-        if shape is None:
-            add_nothing(program.module)
-        else:
-            add_accessors(program.module, shape)
-            columns = len(self.processes) + 1
-            add_backward(program.module, shape, columns, program.goals.count + 1)
-        program.module.add_text(_ENTRIES)
-        self.native = compile_ir(program.module.text(), level)
-        words = program.layout.words
-        self._state = (ctypes.c_uint64 * (words + 1))()
-        self._cur = (ctypes.c_uint64 * (words + 1))()
-        self._rec = (ctypes.c_int64 * (program.record_words + 1))()
-        # A byte more: an event that never is.
-        self.hits = (ctypes.c_uint8 * (program.goals.count + 1))()
-        self.counts = (ctypes.c_int64 * max(1, len(model.actions)))()
-        self._ctx = (ctypes.c_int64 * Back.SIZE)()
-        self._ctx[3] = ctypes.addressof(self.hits)
-        self._entry = _entry_words(program)
+        own = shape_of(program)
+        shape = evolve(shape or own, hits=own.hits)
+        properties = len(self.model.properties)
+        self.entry_words = program.record_words + shape.words + -(-properties // _WORD_BYTES)
+        constants = {"RECORD_WORDS": program.record_words, "ENTRY_WORDS": self.entry_words}
+        constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes)}
+        self.native = with_kernel("stepper", program.module, shape, level, **constants)
+        self.c = struct("Stepper")
+        self.hits, self.counts = own.allocate_reports(self.c)
+        self._state = as_bytes(self.c.allocate("state", shape.words + 1))[: shape.stride]
+        self.c.allocate("out", shape.words + 1)
+        self.c.allocate("record", program.record_words + 1)
         # An action takes few arguments, each in many states.
         self._known_arguments: list[dict[tuple[int, ...], tuple[Value, ...]]] = [
             {} for _ in model.actions
         ]
-        self._make_room(64)
+        self.make_room(64)
 
-    @property
-    def context(self) -> ctypes.Array[ctypes.c_int64]:
-        """The words of `ctx`."""
-        return self._ctx
+    def make_room(self, entries: int) -> None:
+        """An empty list for so many records."""
+        self.entries, self.c.room = self.c.allocate("list", entries * self.entry_words + 1), entries
 
-    @property
-    def context_address(self) -> int:
-        return ctypes.addressof(self._ctx)
-
-    @property
-    def scratch(self) -> tuple[int, int, int]:
-        """Where a step may build states, count, and record."""
-        places = (self._cur, self.counts, self._rec)
-        cur, counts, rec = (ctypes.addressof(place) for place in places)
-        return cur, counts, rec
-
-    def _make_room(self, entries: int) -> None:
-        self._list = (ctypes.c_int64 * (entries * self._entry))()
-        self._ctx[0] = ctypes.addressof(self._list)
-        self._ctx[2] = entries
-
-    def _load(self, state: State | int) -> None:
-        code = state if isinstance(state, int) else self.program.layout.pack(state)
-        size = self.program.layout.words * _WORD_BYTES
-        ctypes.memmove(self._state, code.to_bytes(size, "little"), size)
+    def call(self, name: str, state: State | int | bytes, *arguments: int) -> int:
+        """Run a function of `kernel/stepper.c` on a state, with nothing listed or reported yet."""
+        if isinstance(state, tuple):
+            state = self.program.layout.pack(state)
+        if isinstance(state, int):
+            state = state.to_bytes(len(self._state), "little")
+        self._state[:], self.hits[:], self.c.count = state, bytes(len(self.hits)), 0
+        ctypes.memset(self.counts, 0, ctypes.sizeof(self.counts))
+        return self.native.function(name, 1 + len(arguments))(self.c.address, *arguments)
 
     def steps(self, state: State | int) -> list[Seen]:
         """All records of the steps from a state, in the order of the model.
 
         Afterwards `hits` has what was seen, and `counts` how many instances were enabled.
         """
-        self._load(state)
-        places = (self._state, self._ctx, self._cur, self.hits, self.counts, self._rec)
-        return self._collect("stepper.steps", *places)[1]
+        return self._collect("list_steps", state)[1]
 
     def judge(self, state: State | int) -> list[Seen]:
         """The failures of judging a state; `hits` has what holds and what does not."""
-        self._load(state)
-        return self._collect("stepper.judge", self._state, self.hits, self._rec, self._ctx)[1]
+        return self._collect("list_judged", state)[1]
 
     def accept(self, state: State | int) -> tuple[bool, list[Seen]]:
         """Whether `init` lets the state pass, and its failure."""
-        self._load(state)
-        answer, seen = self._collect("stepper.accept", self._state, self.hits, self._rec, self._ctx)
-        return bool(answer), seen
+        return self._collect("list_init", state)
 
     def inside(self, state: State | int) -> bool:
-        """Whether the state satisfies the constraint."""
-        self._load(state)
-        return bool(self.native.function("stepper.inside", 1)(ctypes.addressof(self._state)))
+        """Whether the state satisfies the constraint. `hits` stays as it is."""
+        hits = bytes(self.hits)
+        inside, self.hits[:] = self.call("is_inside", state), hits
+        return bool(inside)
 
-    def _collect(self, name: str, *places: Any) -> tuple[int, list[Seen]]:
-        """What the function returns, and what it writes down."""
-        function = self.native.function(name, len(places))
+    def _collect(self, name: str, state: State | int) -> tuple[bool, list[Seen]]:
+        """What the function returns, and what it lists."""
         while True:
-            self._ctx[1] = 0
-            ctypes.memset(self.hits, 0, ctypes.sizeof(self.hits))
-            ctypes.memset(self.counts, 0, ctypes.sizeof(self.counts))
-            answer = function(*map(ctypes.addressof, places))
+            answer = self.call(name, state)
             if self._histories is not None:
                 self._histories.raise_if_broken()
-            if self._ctx[1] <= self._ctx[2]:
-                return answer, list(self._read(self._ctx[1]))
-            self._make_room(2 * self._ctx[1])
+            if self.c.count <= self.c.room:
+                return bool(answer), list(self._read(self.c.count))
+            self.make_room(2 * self.c.count)
 
     def _read(self, count: int) -> Iterator[Seen]:
         before: Mapping[int, int] = {}
         for number in range(count):
-            start = number * self._entry
-            words = self._list[start : start + self._entry]
+            start = number * self.entry_words
+            words = self.entries[start : start + self.entry_words]
             seen = self.decode(words)
             if before:
                 seen = evolve(seen, lines={**before, **seen.lines})
@@ -306,7 +206,7 @@ class Stepper:
         at = record.ARGUMENTS + program.argument_words + program.result_words
         values = []
         for type_ in site.shown:
-            values.append(_value(type_, words, at))
+            values.append(value_at(type_, words, at))
             at += record.words_of(type_)
         assert not isinstance(site.span, OneOf), "each place has a site of its own"
         return Failure(site.kind, site.describe(values), site.span, site.other)
@@ -321,7 +221,7 @@ class Stepper:
         if arguments is None:
             values = []
             for binder in self.model.actions[number].binders[:bound]:
-                values.append(_value(binder.type, words, at))
+                values.append(value_at(binder.type, words, at))
                 at += record.words_of(binder.type)
             arguments = tuple(values)
             if len(known) < _MOST_KNOWN:
@@ -332,15 +232,4 @@ class Stepper:
         if words[record.RESULT] != 2:
             return ()
         at = record.ARGUMENTS + self.program.argument_words
-        return (_value(self.program.result_types[number], words, at),)
-
-
-def _value(type_: Type, words: Sequence[int], at: int) -> Value:
-    if isinstance(type_, Int | Range):
-        return words[at]
-    return unpack(type_, joined(words[at : at + record.words_of(type_)]))
-
-
-def joined(words: Sequence[int]) -> int:
-    """One integer, the first word lowest."""
-    return sum((word & MASK) << (WORD * i) for i, word in enumerate(words))
+        return (value_at(self.program.result_types[number], words, at),)

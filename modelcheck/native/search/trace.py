@@ -19,30 +19,25 @@ from __future__ import annotations
 
 import ctypes
 from array import array
-from collections.abc import Iterable
 
-from attrs import define, frozen
+from attrs import define, evolve, frozen
 
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.jit import NativeFunction
-from modelcheck.native.kernel.backward import (
-    CHANGE,
-    EXPAND,
-    FINAL,
-    JUDGE,
-    NO_WAY,
-    RELAX,
-    TEST,
-    Back,
-)
+from modelcheck.native.kernel.abi import C, struct
+from modelcheck.native.memory import as_bytes, state_words
+from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.stepper import Seen, Stepper
 
-_ROOM = 1 << 10
-_CHUNK = 1 << 14
+_CHUNK_WORDS = 1 << 16
+"""Room for the rows that one call of the kernel may mark."""
+
+CHANGE: int = 1 << C.CHANGE_BIT
+NO_WAY: int = 1 << C.NO_WAY_BIT
 
 
 @frozen(eq=False)
@@ -102,10 +97,9 @@ class Way:
 
 @define(eq=False)
 class _Marked:
-    """The marked states of one level: their indices, addresses and rows, in arena order."""
+    """The marked states of one level: their indices and rows, in arena order."""
 
     indices: array[int]
-    states: array[int]
     rows: array[int]
 
     def __len__(self) -> int:
@@ -121,18 +115,15 @@ class Backtracker:
     def __init__(self, stepper: Stepper, explored: Explored, *, least: bool = False) -> None:
         assert explored.store is not None
         self.stepper, self.levels, self.least = stepper, explored.levels, least
-        self.shared = explored.store.address
+        self.store = explored.store
         self.columns = len(stepper.processes) + 1
-        self._back = stepper.native.function("back", 4)
-        self._table_function = stepper.native.function("mark_table", 1)
-        self._find = stepper.native.function("find_mark", 2)
         self._number = {process: i for i, process in enumerate(stepper.processes)}
-        faults = [int(action.fault and not least) for action in stepper.model.actions]
-        self._faults = array("q", faults or [0])
-        self._row = array("q", [0] * (self.columns + 1))
-        self._room = 0
-        self._make_room(_ROOM)
-        self._never = stepper.program.goals.count
+        self._faults = [int(action.fault and not least) for action in stepper.model.actions]
+        self._marks = marks = struct("Marks", store=self.store.c.address, same=least)
+        marks.allocate("faults", len(self._faults))[:] = self._faults
+        self._chunk = _CHUNK_WORDS // (self.columns + 1) + 1
+        self._indices = as_bytes(marks.allocate("indices", self._chunk))
+        self._rows = as_bytes(marks.allocate("rows", self._chunk * (self.columns + 1)))
 
     def way(self, goal: Goal) -> Way:
         """The trace. There must be a way."""
@@ -143,87 +134,46 @@ class Backtracker:
 
     def _mark(self, goal: Goal) -> list[_Marked]:
         """For each level, the states on a shortest way; the first level first."""
-        ctx = self.stepper.context
-        ctx[Back.FAULTS] = self._faults.buffer_info()[0]
-        ctx[Back.ROW] = self._row.buffer_info()[0]
-        ctx[Back.SAME] = int(self.least)
-        ctx[Back.CUR], ctx[Back.COUNTS], ctx[Back.RECORD] = self.stepper.scratch
-        ctx[Back.JUDGING] = self._event(goal.judging)
-        ctx[Back.EXPANDING] = self._event(goal.expanding)
-        ctx[Back.STEPPING] = self._event(goal.stepping)
-        for test, function, data in (
-            (goal.state, Back.STATE_TEST, Back.STATE_DATA),
-            (goal.step, Back.STEP_TEST, Back.STEP_DATA),
-        ):
-            ctx[function], ctx[data] = (0, 0) if test is None else (test.address, test.data)
-        ctx[Back.MODE] = 1
-        found: list[_Marked] = []
+        # A goal that is a state lies in the last level, one that is a step leaves the one before.
+        states = evolve(goal, stepping=None, step=None)
+        steps = Goal(goal.steps - 1, stepping=goal.stepping, step=goal.step)
+        found = [_Marked(array("q"), array("q"))]
+        self.stepper.c.marks = self._marks.address
         try:
-            for depth in range(goal.steps, -1, -1):
-                wanted = RELAX if found and len(found[-1]) else 0
-                if depth == goal.steps:
-                    wanted |= 0 if goal.judging is None else JUDGE
-                    wanted |= 0 if goal.expanding is None else EXPAND
-                    wanted |= 0 if goal.state is None else TEST
-                elif depth == goal.steps - 1:
-                    wanted |= 0 if goal.stepping is None and goal.step is None else FINAL
-                if wanted & RELAX:
-                    self._make_table(found[-1])
-                # Where nothing is asked of the states themselves, only those that have taken steps
-                # may lead on: of a level that was cut short, perhaps few.
-                whole = wanted & (JUDGE | TEST)
-                ranges = self.levels.ranges if whole else self.levels.expanded
-                found.append(self._pass(ranges(depth), wanted))
+            for each in [states, steps, *map(Goal, range(goal.steps - 2, -1, -1))][
+                : goal.steps + 1
+            ]:
+                self._make_table(found[-1])
+                found.append(self._mark_level(each))
         finally:
-            ctx[Back.MODE] = 0
-        found.reverse()
-        return found
+            self.stepper.c.marks = 0
+        return found[:0:-1]
 
-    def _event(self, event: int | None) -> int:
-        return self._never if event is None else event
-
-    def _pass(self, ranges: Iterable[tuple[int, int]], wanted: int) -> _Marked:
-        ctx = self.stepper.context
-        ctx[Back.WANTED], ctx[Back.OUT_COUNT] = wanted, 0
-        if wanted:
-            for first, stop in ranges:
-                while first < stop:
-                    chunk = min(stop, first + _CHUNK)
-                    first = self._back(self.stepper.context_address, self.shared, first, chunk)
-                    if ctx[Back.OUT_COUNT] == self._room:
-                        self._make_room(2 * self._room)
-        count = ctx[Back.OUT_COUNT]
-        return _Marked(
-            self._out_indices[:count],
-            self._out_states[:count],
-            self._out_rows[: count * (self.columns + 1)],
-        )
-
-    def _make_room(self, room: int) -> None:
-        more = room - self._room
-        nothing = bytes(8 * more)
-        if self._room == 0:
-            self._out_indices, self._out_states = array("q"), array("q")
-            self._out_rows = array("q")
-        self._out_indices.frombytes(nothing)
-        self._out_states.frombytes(nothing)
-        self._out_rows.frombytes(bytes(8 * more * (self.columns + 1)))
-        self._room = room
-        ctx = self.stepper.context
-        ctx[Back.OUT_ROOM] = room
-        ctx[Back.OUT_INDICES] = self._out_indices.buffer_info()[0]
-        ctx[Back.OUT_STATES] = self._out_states.buffer_info()[0]
-        ctx[Back.OUT_ROWS] = self._out_rows.buffer_info()[0]
+    def _mark_level(self, goal: Goal) -> _Marked:
+        """The states `goal.steps` away that show the goal, or have a step to one in the table."""
+        c, marked = self._marks, _Marked(array("q"), array("q"))
+        if goal == Goal(goal.steps) and not c.next_count:
+            return marked
+        events = goal.judging, goal.expanding, goal.stepping
+        c.judging, c.expanding, c.stepping = (-1 if each is None else each for each in events)
+        c.state_test, c.state_data = (goal.state.address, goal.state.data) if goal.state else (0, 0)
+        c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
+        # Of a level that was cut short, only the expanded states have steps.
+        whole = goal.judging is not None or goal.state is not None
+        mark = self.stepper.native.function("mark", 3)
+        for first, stop in (self.levels.ranges if whole else self.levels.expanded)(goal.steps):
+            for at in range(first, stop, self._chunk):
+                mark(self.stepper.c.address, at, min(stop, at + self._chunk))
+                marked.indices.frombytes(self._indices[: 8 * c.count])
+                marked.rows.frombytes(self._rows[: 8 * c.count * (self.columns + 1)])
+        return marked
 
     def _make_table(self, marked: _Marked) -> None:
-        ctx = self.stepper.context
-        size = 1 << (2 * len(marked)).bit_length()
-        self._table = array("q", bytes(8 * size))
-        ctx[Back.TABLE], ctx[Back.MASK] = self._table.buffer_info()[0], size - 1
-        ctx[Back.STATES] = marked.states.buffer_info()[0]
-        ctx[Back.ROWS] = marked.rows.buffer_info()[0]
-        ctx[Back.ROW_COUNT] = len(marked)
-        self._table_function(self.stepper.context_address)
+        c = self._marks
+        c.next_count, c.mask = len(marked), (1 << (2 * len(marked)).bit_length()) - 1
+        c.next_indices, c.next_rows = marked.indices.buffer_info()[0], marked.rows.buffer_info()[0]
+        c.allocate("table", c.mask + 1)
+        self.stepper.native.function("index_marks", 1)(c.address)
 
     # --- forwards ---
 
@@ -233,7 +183,7 @@ class Backtracker:
         costs = [self._rest(self._costs(first, row), None) for row in range(len(first))]
         least = min(costs)
         row = costs.index(least)
-        here = _code_at(first.states[row], self.stepper.program.layout.words)
+        here = joined(self.store.state(first.indices[row]))
         states, steps = [self.stepper.program.layout.unpack(here)], list[Step]()
         acted: Process | None = None
         while True:
@@ -304,15 +254,17 @@ class Backtracker:
         if goal.step is None or seen.code is None:
             return False
         words = self.stepper.program.layout.words
-        before = words_of(self.stepper.program.layout.pack(state), words)
-        after = words_of(seen.code, words)
+        before = state_words(self.stepper.program.layout.pack(state), words)
+        after = state_words(seen.code, words)
         places = ctypes.addressof(before), ctypes.addressof(after)
         return bool(goal.step.function(goal.step.data, *places))
 
     def _row_of(self, code: int) -> int:
         """The row of a state in the table of marked ones, or -1."""
-        room = words_of(code, self.stepper.program.layout.words)
-        return self._find(self.stepper.context_address, ctypes.addressof(room))
+        room = state_words(code, self.stepper.program.layout.words)
+        return self.stepper.native.function("find_mark", 2)(
+            self._marks.address, ctypes.addressof(room)
+        )
 
     def _costs(self, marked: _Marked, row: int) -> list[int]:
         """The least cost, then the columns."""
@@ -340,14 +292,3 @@ def step_failures(events: list[Seen], number: int) -> list[Seen]:
         number -= 1
         found.append(events[number])
     return found[::-1]
-
-
-def words_of(code: int, words: int) -> ctypes.Array[ctypes.c_uint64]:
-    """A state's bits as native code reads them, with a spare word behind."""
-    room = (ctypes.c_uint64 * (words + 1))()
-    ctypes.memmove(room, code.to_bytes(8 * words, "little"), 8 * words)
-    return room
-
-
-def _code_at(address: int, words: int) -> int:
-    return int.from_bytes(ctypes.string_at(address, 8 * words), "little")

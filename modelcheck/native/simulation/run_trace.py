@@ -21,7 +21,7 @@ from modelcheck.native.simulation.shorten import Path, Shortener
 class Met:
     """Where an event was met.
 
-    stage  a `Stage`
+    stage  BEFORE, JUDGED or STEPPED, as in `kernel/walk.c`
     state  if the run had not begun: the combination of which `init` does not say whether it is
            an initial state
     """
@@ -57,7 +57,7 @@ class Teller:
     def tell_initial(self, event: int, state: int) -> Told:
         """Of a combination for which `init` has no value."""
         packed = state.to_bytes(8 * self.replayer.program.layout.words, "little")
-        seen = self.replayer.uninitial(packed, event - self.goals.initial)
+        seen = self.replayer.culprit(packed, (record.INIT,), kind=event - self.goals.initial)
         return Told(Trace((self.replayer.unpack(packed),), ()), seen.failure, "in `init`")
 
     def path(self, walk: Sequence[tuple[int, bytes]]) -> Path:
@@ -82,7 +82,7 @@ class Teller:
         """The path as a trace, and what shows at its end."""
         states = [self.replayer.unpack(state) for state in path.states]
         steps = [
-            self._step(self.replayer.taken(state, label)[0])
+            self._step(self.replayer.taken(state, label))
             for state, label in zip(path.states, path.labels, strict=False)
         ]
         last, failure, reason = self._end(event, path.states[-1])
@@ -99,7 +99,9 @@ class Teller:
         """The step that a trace ends with, if it is not a state; what failed, and where."""
         goals, replayer = self.goals, self.replayer
         if goals.judging <= event < goals.judging + len(ERROR_KINDS):
-            seen = replayer.misjudged(state, event - goals.judging)
+            seen = replayer.culprit(
+                state, (record.JUDGED, record.CONSTRAINT), kind=event - goals.judging
+            )
             where = "constraint"
             if seen.what == record.JUDGED:
                 where = self.model.properties[seen.number].name

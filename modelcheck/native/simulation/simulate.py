@@ -35,7 +35,7 @@ from modelcheck.model.model import (
 from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
 from modelcheck.model.sample import Origin, Sampled
 from modelcheck.native.histories import histories_of
-from modelcheck.native.kernel.walk import Answer, Stage
+from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.properties import Goals
 from modelcheck.native.simulation.run_trace import Met, Teller, Told
 from modelcheck.native.simulation.walker import (
@@ -164,7 +164,7 @@ class _Simulation:
         self._count(walkers)
 
     def _run(self, walkers: Sequence[Walker], pool: ThreadPoolExecutor) -> None:
-        working: dict[Future[Answer], tuple[Walker, float]] = {}
+        working: dict[Future[Status], tuple[Walker, float]] = {}
 
         def go_on(walker: Walker) -> None:
             walker.stop(False)
@@ -179,7 +179,7 @@ class _Simulation:
             for future in done:
                 walker, since = working.pop(future)
                 answer = future.result()
-                if answer is Answer.DONE:
+                if answer is Status.DONE:
                     self._adapt(time.monotonic() - since)
                     self._blocks.append(_Block(walker.first, walker.last, walker.tally()))
                     more = self._assign(walker)
@@ -209,16 +209,16 @@ class _Simulation:
         elif seconds > _LONG_SECONDS:
             self._size = max(self._size // 2, 1)
 
-    def _answer(self, walker: Walker, answer: Answer) -> bool:
+    def _answer(self, walker: Walker, answer: Status) -> bool:
         """Whether the walker is to go on in its block."""
-        if answer is Answer.EVENT:
+        if answer is Status.EVENT:
             run, step, stage = walker.place
             for event in walker.news():
-                met = Met(run, step, stage, walker.state if stage == Stage.BEFORE else None)
+                met = Met(run, step, stage, walker.state if stage == C.BEFORE else None)
                 if event not in self.met or met.place < self.met[event].place:
                     self.met[event] = met
             self.end = self._decided()
-        elif answer is Answer.NEED_STARTS:
+        elif answer is Status.NEED_STARTS:
             self._list_starts(walker)
         return not self.empty and (self.end is None or walker.run < self.end.run)
 
@@ -317,11 +317,11 @@ class _Simulation:
     def _walk_again(self, first: int, end: Met) -> Tally:
         """The runs from `first` to the end, without what came after it."""
         walker = self._watcher()
-        if end.stage == Stage.BEFORE:
+        if end.stage == C.BEFORE:
             walker.begin(first, end.run)
         else:
             walker.begin(first, end.run + 1, end.step)
-        while walker.walk() is not Answer.DONE:
+        while walker.walk() is not Status.DONE:
             pass
         return walker.tally()
 
@@ -338,7 +338,7 @@ class _Simulation:
     def _watcher(self) -> Walker:
         """A walker that goes the ways of others once more."""
         walker = self.walker()
-        walker.ignore(range(walker.shape.hit_bytes))
+        walker.ignore(range(walker.shape.hits))
         walker.use_starts(array("q") if self._starts is None else self._starts)
         return walker
 

@@ -1,0 +1,37 @@
+/* The abstract side of a refinement: whether a step leads from one state to another.
+
+   Many concrete steps map to the same abstract one, so abstract steps are cached. */
+#include "kernel.h"
+
+typedef struct {
+  u64 *out, *counts;
+  u8 *hits;
+  u64 entries, *cache; /* an entry: whether it is in use, a state, a successor */
+  const u64 *source, *target;
+  u64 found;
+} Abstract;
+
+static u64 *entry_of(const Abstract *a, const u64 *target) {
+  u64 h = hash_words(hash(a->source), target, WORDS);
+  return a->cache + scale(h, a->entries) * (1 + 2 * WORDS);
+}
+
+u64 *emit(Abstract *a, u64 *out) {
+  u64 *entry = entry_of(a, out);
+  entry[0] = true;
+  copy(entry + 1, a->source, WORDS);
+  copy(entry + 1 + WORDS, out, WORDS);
+  a->found |= equal(out, a->target, WORDS);
+  return out;
+}
+
+u64 leads(Abstract *a, const u64 *source, const u64 *target) {
+  a->source = source;
+  a->target = target;
+  const u64 *entry = entry_of(a, target);
+  a->found = entry[0] && equal(entry + 1, source, WORDS) && equal(entry + 1 + WORDS, target, WORDS);
+  if (!a->found) step(source, a, a->out, a->hits, a->counts);
+  return a->found;
+}
+
+u64 accepts(Abstract *a, const u64 *state) { return accept(state, a->hits); }

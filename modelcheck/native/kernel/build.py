@@ -1,0 +1,45 @@
+"""Compiles the kernel to bitcode: `python -m modelcheck.native.kernel.build`.
+
+It takes clang 14. LLVM reads older bitcode, but not newer, and one version gives the same bytes
+everywhere.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+import sys
+
+from modelcheck.native.kernel.abi import FOLDER
+
+CLANG = "clang-14"
+PARTS = sorted(path.stem for path in FOLDER.glob("*.c"))
+
+WARNINGS = "-Wall -Wextra -Werror -Wno-unused-parameter -Wno-static-in-inline"
+# Loops wait for the optimiser that knows their lengths and the processor.
+_OPTIONS = (
+    "-O2 -DBITCODE -mavx512f -nostdlibinc -fno-pic -fno-strict-aliasing -fno-builtin-bcmp"
+    " -fno-unroll-loops -fno-vectorize -fno-slp-vectorize -fno-asynchronous-unwind-tables"
+)
+_UNPORTABLE = re.compile(r' "[\w-]+"(="[^"]*")?(?=.* }$)|, !llvm\.loop !\d+|^!llvm\..*', re.M)
+"""Attributes that name the processor, hints for loops, and the compiler's version."""
+
+
+def bitcode(part: str) -> bytes:
+    """A part, for any 64-bit little-endian processor. Raises CalledProcessError."""
+    text = _UNPORTABLE.sub("", _clang(f"-S {_OPTIONS} {WARNINGS} {part}.c").decode())
+    text = text.replace("= { }", "= { nounwind }")
+    return _clang("-c -Xclang -disable-llvm-passes -x ir -", text.encode())
+
+
+def _clang(options: str, text: bytes = b"") -> bytes:
+    command = f"{CLANG} --target=x86_64-linux-gnu -emit-llvm -o - {options}"
+    return subprocess.check_output(command.split(), input=text, cwd=FOLDER)
+
+
+if __name__ == "__main__":
+    if shutil.which(CLANG) is None:
+        sys.exit(f"error: building the kernel needs {CLANG}")
+    for each in PARTS:
+        (FOLDER / "bitcode" / f"{each}.bc").write_bytes(bitcode(each))

@@ -1,0 +1,56 @@
+/* Passes over the states of a finished search.  A set of states is a bitmap over their indices.
+
+   A pass is `u64 pass(Pass *, u64 first, u64 end)`.  Threads run it on different ranges, each with
+   its own Pass. */
+#include "kernel.h"
+
+enum { TOGETHER = 32 }; /* successors whose table lines are prefetched together */
+
+typedef u64 (*Leads)(void *abstract, const u64 *from, const u64 *to);
+
+typedef struct {
+  Store *store;
+  u64 *out; /* room for TOGETHER successors */
+  u8 *hits;
+  u64 *counts;
+  u64 predicates, **truths; /* for `evaluate` */
+  /* For possible.c. */
+  u64 *reaches;        /* the states from which a goal is known to be reachable */
+  u64 down;            /* go from the last state to the first */
+  u64 found, changed;  /* a successor of this state is in `reaches`; a state was added to it */
+  /* For refinement.c. */
+  u64 steps;           /* check the steps, and not only the states */
+  u64 *mapped, *after; /* the state and a successor, as the abstract model sees them */
+  Leads leads;         /* from abstract.c, with its context */
+  void *abstract;
+  u64 failed;          /* bit k: the mapping had an error of kind k */
+  u64 misfit, no_step; /* a mapped state is outside its types; a step is not allowed */
+} Pass;
+
+static INLINE bool has(const u64 *set, u64 index) {
+  return LOAD(set + index / 64, RELAXED) >> index % 64 & 1;
+}
+
+static INLINE void add_shared(u64 *set, u64 index) {
+  __atomic_fetch_or(set + index / 64, 1ull << index % 64, __ATOMIC_RELAXED);
+}
+
+/* Goals for stepper.c. */
+u64 is_set(const u64 *set, const u64 *state, u64 index) { return has(set, index); }
+u64 is_clear(const u64 *set, const u64 *state, u64 index) { return !has(set, index); }
+
+/* Finds the states in which each predicate (an invariant of the model) holds.  Beyond the
+   constraint nothing is known, so there it counts as true. */
+u64 evaluate(Pass *pass, u64 first, u64 end) {
+  for (u64 index = first; index < end; index++) {
+    if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
+    const u64 *state = state_at(pass->store, index);
+    judge(state, pass->hits);
+    bool outside = !inside(state);
+    for (u64 i = 0; i < pass->predicates; i++) {
+      if (outside || !pass->hits[i]) add_shared(pass->truths[i], index);
+      pass->hits[i] = 0;
+    }
+  }
+  return DONE;
+}

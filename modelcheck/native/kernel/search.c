@@ -1,0 +1,386 @@
+/* Breadth-first search, in one thread or many.
+
+   The arena is the queue: a level is a few ranges of it.  Threads claim chunks of the level, and
+   reserve blocks of the arena for the states that they discover.
+
+   Nearly all the time goes into waiting for memory, and nearly all successors are old.  So
+   successors are collected into a batch, and the batch is passed over several times:
+
+   1. Hash.  Drop the states that a small cache of this thread has seen lately (three in four on
+      two-phase commit).  Prefetch the table lines of the others.
+   2. Prefetch the stored states whose tags match.
+   3. Compare, and insert.
+
+   If a state is shorter than a word (DIRECT), a slot holds the state plus 1, and 2 is not needed.
+
+   Invariants:
+   (1) A state is in the arena before its index is in the table.
+   (2) A state in the cache has been looked up: whoever abandons a batch clears the cache.
+   (3) The thread that inserts a state judges it before it returns.
+   (4) The counts of an abandoned batch are taken back, and the next call steps its states again. */
+#include "kernel.h"
+
+extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see Shape in shape.py */
+
+enum { LOOK_AHEAD = 12, ASIDE_ROOM = 4096 };
+
+typedef struct {
+  Store *store;
+  u64 *batch, *batch_end;
+  u64 *hashes, **fetched; /* for each state of the batch; what has been prefetched for it */
+  u64 *recent;            /* the cache */
+  u64 judged, next, block_end; /* its block of the arena: judged, then inserted, then free */
+  u64 position, end;           /* what is left of its chunk of the job */
+  u64 abandoned;               /* if not 0, the status to return instead of finishing the batch */
+  u8 *hits;
+  u64 *counts, *saved_counts;
+  /* Statistics, which Python sums over the threads. */
+  u64 inserted, inside; /* states, and those of them within the constraint */
+  u64 generated;        /* initial states, with repetitions */
+} Thread;
+
+/* Work that threads divide: some ranges of the arena, whose states are numbered through. */
+typedef struct {
+  u64 cursor; /* the first position that no thread has claimed */
+  u64 padding[7];
+  u64 total, chunk;
+  u64 *sums;   /* the position at which each range begins; then `total` */
+  u64 *starts; /* the index at which each range begins */
+} Job;
+
+static INLINE bool must_stop(const Thread *t) { return LOAD(&t->store->stop, RELAXED); }
+
+/* --- insertion --- */
+
+static NOINLINE void judge_new_states(Thread *t) {
+  u64 count = t->next - t->judged, within = 0;
+  if (!count) return;
+  const u64 *state = state_at(t->store, t->judged);
+  u8 *hits = t->hits;
+  for (u64 i = 0; i < count; i++, state += WORDS) {
+    judge(state, hits);
+    within += !HAS_CONSTRAINT || inside(state);
+  }
+  t->inserted += count;
+  t->inside += within;
+  t->judged = t->next;
+}
+
+/* If there is no block left, abandons the batch and asks all threads to stop. */
+static NOINLINE bool reserve_block(Thread *t) {
+  Store *store = t->store;
+  judge_new_states(t);
+  for (u64 first; (first = LOAD(&store->next, RELAXED)) + BLOCK <= store->limit;) {
+    if (!COMPARE_AND_SWAP(&store->next, first, first + BLOCK, RELAXED)) continue;
+    t->judged = t->next = first;
+    t->block_end = first + BLOCK;
+    return true;
+  }
+  t->abandoned = NEED_ROOM;
+  STORE(&store->stop, 1, RELAXED);
+  zero(t->recent, RECENT * (DIRECT ? 1 : WORDS + 1)); /* (2) */
+  return false;
+}
+
+static INLINE bool has_room(Thread *t) {
+  return __builtin_expect(t->next < t->block_end, 1) || reserve_block(t);
+}
+
+/* Fills an empty slot, unless another thread has just done so.  Release keeps (1). */
+static INLINE bool claim(const Store *store, u64 *slot, u64 value) {
+  if (!store->alone) return COMPARE_AND_SWAP(slot, 0, value, RELEASE);
+  *slot = value; /* a swap would wait for all earlier writes */
+  return true;
+}
+
+/* The table takes the highest bits of the hash, and the tag the lowest. */
+static INLINE u64 cache_entry(u64 hash) { return hash >> 20 & (RECENT - 1); }
+
+static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
+  u64 *batch = t->batch, **lines = t->fetched, *recent = t->recent, kept = 0;
+  for (u64 i = 0; i < count; i++) { /* without a branch, which would be mispredicted */
+    u64 slot = batch[i] + 1, h = hash(batch + i), *line = home_line(store, h);
+    u64 *cached = RECENT ? recent + cache_entry(h) : line;
+    bool is_new = !RECENT || *cached != slot;
+    if (RECENT) *cached = slot;
+    __builtin_prefetch(is_new ? line : cached);
+    batch[kept] = slot;
+    lines[kept] = line;
+    kept += is_new;
+  }
+  for (u64 i = 0; i < kept; i++) {
+    __builtin_prefetch(lines[i + LOOK_AHEAD]); /* processors drop prefetches that come too fast */
+    for (u64 *line = lines[i], slot = batch[i];;) {
+      struct scan found = scan_line(line, ~0ull, slot);
+      if (found.matching) break;
+      if (!found.empty) {
+        line = next_line(store, line);
+      } else if (!has_room(t)) {
+        return;
+      } else if (claim(store, line + lowest_bit(found.empty), slot)) {
+        *state_at(store, t->next++) = slot - 1;
+        break;
+      }
+    }
+  }
+}
+
+/* Whether the state is in the cache; afterwards it is. */
+static INLINE bool seen_lately(u64 *recent, const u64 *state, u64 hash) {
+  u64 *entry = recent + cache_entry(hash) * (WORDS + 1);
+  if (*entry == (hash | 1) && equal(entry + 1, state, WORDS)) return true;
+  *entry = hash | 1;
+  copy(entry + 1, state, WORDS);
+  return false;
+}
+
+static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
+  u64 *batch = t->batch, *hashes = t->hashes, **alike = t->fetched, *recent = t->recent, kept = 0;
+  for (u64 i = 0; i < count; i++) {
+    u64 *state = batch + i * WORDS, h = hash(state);
+    if (RECENT && seen_lately(recent, state, h)) continue;
+    __builtin_prefetch(home_line(store, h));
+    if (kept != i) copy(batch + kept * WORDS, state, WORDS);
+    hashes[kept++] = h;
+  }
+  for (u64 i = 0; i < kept; i++) {
+    u64 *line = home_line(store, hashes[i]), matching = scan_tags(line, hashes[i]).matching;
+    alike[i] = matching ? state_at(store, index_in(line + lowest_bit(matching))) : 0;
+    if (matching) __builtin_prefetch(alike[i]);
+  }
+  for (u64 i = 0; i < kept; i++) {
+    u64 *state = batch + i * WORDS, *free;
+    if (alike[i] && equal(alike[i], state, WORDS)) continue;
+    while (probe(store, state, hashes[i], &free) < 0) {
+      if (!has_room(t)) return;
+      copy(state_at(store, t->next), state, WORDS);
+      if (!claim(store, free, tag_of(hashes[i]) | (t->next + 1))) continue;
+      t->next++;
+      break;
+    }
+  }
+}
+
+static NOINLINE void insert_batch(Thread *t, const u64 *end) {
+  if (t->abandoned) return;
+  const Store *s = t->store; /* the fields of a local copy stay in registers */
+  Store store = {.table = s->table, .lines = s->lines, .segments = s->segments, .alone = s->alone};
+  if (DIRECT) insert_direct(t, &store, end - t->batch);
+  else insert_tagged(t, &store, (end - t->batch) / WORDS);
+  judge_new_states(t); /* (3) */
+}
+
+/* The batch is full in the middle of a state, which may have millions of successors. */
+static NOINLINE __attribute__((cold)) u64 *overflow(Thread *t) {
+  if (!t->abandoned && must_stop(t)) t->abandoned = STOPPED;
+  insert_batch(t, t->batch_end);
+  return t->batch;
+}
+
+extern INLINE u64 *emit(Thread *t, u64 *out) {
+  if (ARRIVES) arrive(out);
+  return __builtin_expect(out + WORDS == t->batch_end, 0) ? overflow(t) : out + WORDS;
+}
+
+/* Inserts the batch; DONE, or why it was abandoned. */
+static u64 finish_batch(Thread *t, const u64 *end) {
+  insert_batch(t, end);
+  u64 status = t->abandoned;
+  t->abandoned = DONE;
+  return status;
+}
+
+i64 find(const Store *store, const u64 *state) { return lookup(store, state); }
+
+/* --- levels --- */
+
+static bool has_chunk(Thread *t, Job *job) {
+  if (t->position < t->end) return true;
+  t->position = __atomic_fetch_add(&job->cursor, job->chunk, __ATOMIC_RELAXED);
+  t->end = min(t->position + job->chunk, job->total);
+  return t->position < t->end;
+}
+
+/* The index at the thread's position, and how many states of its chunk lie in a row from there. */
+static u64 contiguous(const Thread *t, const Job *job, u64 *index) {
+  u64 range = 0, segment = 1ull << SEGMENT_BITS;
+  while (job->sums[range + 1] <= t->position) range++; /* about two ranges a thread */
+  *index = job->starts[range] + t->position - job->sums[range];
+  return min(min(job->sums[range + 1], t->end) - t->position, segment - *index % segment);
+}
+
+/* Steps the states of a job, and inserts their successors. */
+NOINLINE u64 expand(Thread *t, Job *job) {
+  u64 *counts = t->counts, *enough = t->batch + BATCH * 3 / 4 * WORDS;
+  u8 *hits = t->hits;
+  while (has_chunk(t, job)) {
+    if (must_stop(t)) return STOPPED;
+    u64 index, count = contiguous(t, job, &index), done = 0, *out = t->batch;
+    const u64 *state = state_at(t->store, index);
+    copy(t->saved_counts, counts, ACTIONS);
+    for (; done < count && out < enough; done++, state += WORDS)
+      if (!HAS_CONSTRAINT || inside(state)) out = step(state, t, out, hits, counts);
+    u64 status = finish_batch(t, out);
+    if (status != DONE) {
+      copy(counts, t->saved_counts, ACTIONS); /* (4) */
+      return status;
+    }
+    t->position += done;
+  }
+  return DONE;
+}
+
+/* A run of levels that one thread expands without returning to Python. */
+typedef struct {
+  Job *job;
+  u8 *known;                  /* the events that Python has seen */
+  u64 large, most_inside;     /* return before so large a level, or with so many states */
+  u64 others, others_inside;  /* the statistics of the resting threads */
+  u64 *log, logged, log_room; /* the number of states after each level */
+  /* When the current level began: the fields of the thread, and `next` of the store. */
+  u64 begun_next, begun_block_end, begun_inside, *begun_counts, begun_shared;
+  u64 level_inside; /* states of the current level within the constraint */
+} SmallLevels;
+
+/* The next level is the rest of the block that the thread had, and the blocks it has taken since.
+   These lie in a row, because nobody else took any. */
+static void begin_next_level(const Thread *t, SmallLevels *run) {
+  Job *job = run->job;
+  bool same_block = t->block_end == run->begun_block_end;
+  job->starts[0] = run->begun_next;
+  job->starts[1] = run->begun_shared;
+  job->sums[1] = (same_block ? t->next : run->begun_block_end) - run->begun_next;
+  job->sums[2] = job->total = job->sums[1] + (same_block ? 0 : t->next - run->begun_shared);
+  job->cursor = 0;
+  run->level_inside = t->inside - run->begun_inside;
+  run->begun_next = t->next;
+  run->begun_block_end = t->block_end;
+  run->begun_inside = t->inside;
+  run->begun_shared = t->store->next;
+  copy(run->begun_counts, t->counts, ACTIONS);
+}
+
+u64 levels(Thread *t, SmallLevels *run) {
+  do {
+    u64 status = expand(t, run->job);
+    if (status != DONE) return status;
+    run->log[run->logged++] = t->inserted + run->others;
+    begin_next_level(t, run);
+  } while (run->level_inside && run->job->total < run->large && run->logged < run->log_room &&
+           t->inside + run->others_inside < run->most_inside &&
+           !has_new_event(t->hits, run->known));
+  return DONE;
+}
+
+/* --- initial states --- */
+
+static bool next_combination(Initial *all) {
+  for (u64 i = all->count; i--;) {
+    if (++all->digits[i] == all->choices[i]->count) all->digits[i] = 0;
+    choose(all->state, all->choices[i], all->digits[i]);
+    if (all->digits[i]) return true;
+  }
+  return false;
+}
+
+/* Puts the next initial states into the batch, and counts them. */
+static u64 fill_batch(Thread *t, Initial *all) {
+  u64 count = 0, room = min(all->most_inside - t->inside, BATCH); /* all of them may be new */
+  for (int tried = 0; tried < 4096 && !all->done && (count < room || !room); tried++) {
+    bool is_initial = accept(all->state, t->hits);
+    if (is_initial && room) {
+      u64 *out = t->batch + count++ * WORDS;
+      copy(out, all->state, WORDS);
+      if (ARRIVES) arrive(out);
+    }
+    all->limited = is_initial && !room;
+    all->done = all->limited || !next_combination(all);
+  }
+  return count;
+}
+
+u64 initial(Thread *t, Initial *all) {
+  while (!all->done) {
+    if (must_stop(t)) return STOPPED;
+    copy(all->state, all->base, WORDS);
+    for (u64 i = 0; i < all->count; i++) choose(all->state, all->choices[i], all->digits[i]);
+    copy(all->saved_digits, all->digits, all->count);
+    u64 count = fill_batch(t, all), status = finish_batch(t, t->batch + count * WORDS);
+    if (status != DONE) {
+      copy(all->digits, all->saved_digits, all->count);
+      all->done = false;
+      return status;
+    }
+    t->generated += count;
+  }
+  return DONE;
+}
+
+/* --- growing the table --- */
+
+/* Empties the lines whose numbers are the job's positions. */
+u64 clear(Thread *t, Job *job) {
+  for (; has_chunk(t, job); t->position = t->end) {
+    if (must_stop(t)) return STOPPED;
+    zero(t->store->table + LINE_SLOTS * t->position, LINE_SLOTS * (t->end - t->position));
+  }
+  return DONE;
+}
+
+static INLINE u64 *free_slot(const Store *store, u64 *line) {
+  for (;; line = next_line(store, line)) {
+    u64 empty = scan_line(line, 0, 0).empty;
+    if (empty) return line + lowest_bit(empty);
+  }
+}
+
+/* Puts the job's states into a table that has none of them: themselves, or their indices. */
+u64 refill(Thread *t, Job *job, u64 indexed) {
+  const Store *store = t->store;
+  while (has_chunk(t, job)) {
+    if (must_stop(t)) return STOPPED;
+    u64 hashes[64], index, count = min(contiguous(t, job, &index), 64);
+    const u64 *states = state_at(store, index);
+    for (u64 i = 0; i < count; i++) {
+      hashes[i] = hash(states + i * WORDS);
+      __builtin_prefetch(home_line(store, hashes[i]));
+    }
+    for (u64 i = 0; i < count; i++) {
+      u64 slot = indexed ? tag_of(hashes[i]) | (index + i + 1) : states[i] + 1;
+      while (!COMPARE_AND_SWAP(free_slot(store, home_line(store, hashes[i])), 0, slot, RELAXED)) {}
+    }
+    t->position += count;
+  }
+  return DONE;
+}
+
+/* Rehashes a DIRECT table that has grown in place from `old` lines, without reading the arena.
+
+   Lines are emptied from the last to the first.  The home line of a state only rises when the table
+   grows, so the state moves among lines that are done.  The few that would not (they had
+   overflowed, or wrap around) wait until the end.  Unless it returns DONE, the table is lost. */
+u64 spread(Thread *t, u64 old) {
+  enum { GROUP = 16, SLOTS = GROUP * LINE_SLOTS };
+  const Store store = {.table = t->store->table, .lines = t->store->lines};
+  u64 taken[SLOTS], *homes[SLOTS], aside[ASIDE_ROOM], waiting = 0;
+  while (DIRECT && old) {
+    if (must_stop(t)) return STOPPED;
+    u64 lines = min(old, GROUP), *lowest = store.table + LINE_SLOTS * (old -= lines);
+    zero(taken, SLOTS);
+    copy(taken, lowest, lines * LINE_SLOTS);
+    zero(lowest, lines * LINE_SLOTS);
+    for (u64 i = 0; i < SLOTS; i++)
+      __builtin_prefetch(homes[i] = home_line(&store, hash(&(u64){taken[i] - 1})));
+    for (u64 n = 0; n < SLOTS; n++) {
+      /* Column by column: a line that has just been written is slow to read. */
+      u64 i = n % GROUP * LINE_SLOTS + n / GROUP, *free;
+      if (!taken[i]) continue;
+      if (homes[i] >= lowest && (free = free_slot(&store, homes[i])) >= homes[i]) *free = taken[i];
+      else if (waiting < ASIDE_ROOM) aside[waiting++] = taken[i];
+      else return CROWDED;
+    }
+  }
+  for (u64 i = 0; i < waiting; i++)
+    *free_slot(&store, home_line(&store, hash(&(u64){aside[i] - 1}))) = aside[i];
+  return DONE;
+}
