@@ -60,6 +60,7 @@ class Flip:
 
 def how_noticed(flip: Flip, compare: Callable[[], None], seconds: int) -> str | None:
     """How the comparison notices the flip; None if it does not."""
+    assert hasattr(flip.owner, flip.name), "an operation that is gone would count as noticed"
     child = os.fork()
     if child == 0:
         # A mistake may end in a loop or a crash: whatever happens, happens here.

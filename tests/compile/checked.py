@@ -10,14 +10,16 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from typing import Any
 from unittest import mock
 
 from attrs import frozen
 
 from modelcheck.native.ir import Function, Operand
-from modelcheck.native.lower.bits import Bits
-from modelcheck.native.lower.program import Lowering, Program
+from modelcheck.native.lower import bits, program
+from modelcheck.native.lower.program import Program
+from tests.flipping import Flip
 
 _SPARE = 7
 """Bytes behind a state that may be written over with what they are: see `kernel`."""
@@ -33,7 +35,7 @@ _WRITES = (
 
 _CONSTANT_IN_RECORD = re.compile(r"  call void @within\(i64 \d+, i64 (\d+), i64 RECORD\)\n")
 
-_WRITE_BITS = Bits.write_bits
+_WRITE_BITS = bits.write_bits
 
 _SAID = "line %ld writes up to byte %ld of %ld"
 _WITHIN = f"""@within.said = private constant [{len(_SAID) + 2} x i8] c"{_SAID}\\0A\\00"
@@ -132,7 +134,7 @@ class Checks:
         assert "store" not in text and "llvm.mem" not in text, text
 
 
-def _program(lowering: Any, old: Callable[[Any], Program]) -> Program:
+def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
     """The code of a model, in which the rooms of operands are known."""
     layout, module = lowering.layout, lowering.module
     module.rooms = {
@@ -157,9 +159,9 @@ def _program(lowering: Any, old: Callable[[Any], Program]) -> Program:
 
     with (
         mock.patch.multiple(Function, **methods),
-        mock.patch.object(Bits, "write_bits", write_bits),
+        Flip(bits, "write_bits", lambda _: write_bits, "").applied(),
     ):
-        program = old(lowering)
+        program = old(lowering, *more)
     size = 8 * program.record_words
 
     def settle(check: re.Match[str]) -> str:
@@ -178,9 +180,8 @@ def checked() -> Iterator[None]:
 
     No search changes over to better code: another thread would write it with these methods.
     """
-    program = Lowering.program
     with (
-        mock.patch.object(Lowering, "program", lambda self: _program(self, program)),
+        Flip(program, "write_program", lambda old: partial(_program, old), "").applied(),
         mock.patch("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf")),
     ):
         yield

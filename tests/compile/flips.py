@@ -13,16 +13,24 @@ from attrs import evolve
 
 from modelcheck.model.types import Option, Range
 from modelcheck.native.ir import Function
-from modelcheck.native.lower import places, plan, steps
-from modelcheck.native.lower.bits import Bits, Word
-from modelcheck.native.lower.collections import Collections
-from modelcheck.native.lower.domains import Domains
-from modelcheck.native.lower.piles import Piles
-from modelcheck.native.lower.plan import Plan
-from modelcheck.native.lower.steps import Steps
-from modelcheck.native.lower.terms import Terms
-from modelcheck.native.lower.updates import Updates
-from modelcheck.native.lower.values import Values
+from modelcheck.native.lower import (
+    bits,
+    collections,
+    containers,
+    domains,
+    failures,
+    parts,
+    properties,
+    ranks,
+    steps,
+    terms,
+    updates,
+    values,
+)
+from modelcheck.native.lower.scope import Word
+from modelcheck.native.lower.writes import apply, conflicts, places, plan, tables
+from modelcheck.native.lower.writes.plan import Plan
+from modelcheck.native.lower.writes.tables import Sums
 from tests.flipping import Flip, Make, how_noticed
 
 from .corpus import specimen
@@ -135,7 +143,7 @@ def _exchanged(i: int, j: int) -> Make:
     return make
 
 
-_never_wrong = _without(Values, "otherwise", lambda _: lambda self, wrong, happens: None)
+_never_wrong = _without(values, "bail_out_if", lambda _: lambda self, wrong, happens: None)
 """Nothing that could go wrong is judged."""
 
 _second_arm = _without(Function, "select", lambda _: lambda self, c, a, b: b)
@@ -198,7 +206,7 @@ def _number_is_code(old: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def _no_item(old: Callable[..., Any]) -> Callable[..., Any]:
-    return lambda self, item: self.zero_of(Option(item.type))
+    return lambda self, item: parts.zero_of(self, Option(item.type))
 
 
 def _first_field(old: Callable[..., Any]) -> Callable[..., Any]:
@@ -243,7 +251,7 @@ def _emptied(old: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def _of_no_member(old: Callable[..., Any]) -> Callable[..., Any]:
-    return lambda self, members: old(self, self.combine("minus", members, members))
+    return lambda self, members: old(self, collections.combine(self, "minus", members, members))
 
 
 def _places_apart(old: Callable[..., Any]) -> Callable[..., Any]:
@@ -296,103 +304,103 @@ FLIPS = [
         )
     ),
     # Bits
-    Flip(Bits, "read_bits", _operand(3, lambda bits: max(0, bits - 1)), "numbers"),
-    Flip(Bits, "write_bits", _operand(3, lambda bits: max(0, bits - 1)), "numbers"),
-    Flip(Bits, "_replace", _whole_word, "numbers"),
-    Flip(Bits, "_copy_part", _nothing, "large"),
-    Flip(Bits, "_copy_chunk", _plus(1, 4), "large"),
-    Flip(Bits, "zero", _nothing, "members"),
-    Flip(Bits, "code", _code_is_number, "numbers"),
-    Flip(Bits, "from_code", _number_is_code, "numbers"),
+    Flip(bits, "read_bits", _operand(3, lambda bits: max(0, bits - 1)), "numbers"),
+    Flip(bits, "write_bits", _operand(3, lambda bits: max(0, bits - 1)), "numbers"),
+    Flip(bits, "_replace", _whole_word, "numbers"),
+    Flip(bits, "_copy_part", _nothing, "large"),
+    Flip(bits, "_copy_chunk", _plus(1, 4), "large"),
+    Flip(bits, "zero_words", _nothing, "members"),
+    Flip(bits, "code_of", _code_is_number, "numbers"),
+    Flip(bits, "from_code", _number_is_code, "numbers"),
     # Values
-    Flip(Values, "is_present", _negated, "options"),
-    Flip(Values, "present", _no_item, "options"),
-    Flip(Values, "tag", _more, "unions"),
-    Flip(Values, "field", _first_field, "large"),
-    Flip(Values, "make", _fields_reversed, "large"),
-    Flip(Values, "rank_of", _more, "sets"),
-    Flip(Values, "_rank_by_table", _always(0), "nested"),
-    Flip(Values, "unrank", _plus(1, 1), "large"),
-    Flip(Values, "equal", _negated, "numbers"),
-    Flip(Values, "equal_bits", _always(True), "large"),
-    Flip(Values, "_differing", _always(0), "large"),
-    Flip(Values, "before", _negated, "large"),
-    Flip(Values, "before", _swapped, "large", "swapped"),
-    Flip(Values, "_bit_set_before", _swapped, "nested"),
-    Flip(Values, "_list_before", _swapped, "large"),
-    Flip(Values, "_lexicographic", _operand(1, lambda parts: parts[::-1]), "large"),
-    Flip(Values, "_union_before", _swapped, "large"),
-    Flip(Values, "_option_before", _swapped, "large"),
-    Flip(Values, "length", _more, "sequences"),
-    Flip(Values, "element", _plus(1, 1), "sequences"),
-    Flip(Values, "entry", _operand(2, lambda index: 0), "maps"),
-    Flip(Values, "_to_range", _never_wrong, "numbers"),
-    Flip(Values, "_judge_length", _nothing, "sequences"),
-    Flip(Values, "judge_size", _identity(1), "sets"),
-    Flip(Values, "_move_bits", _never_wrong, "sets"),
-    Flip(Values, "set_bit", _plus(1, 1), "sets"),
-    Flip(Values, "bit_count", _more, "sets"),
-    Flip(Values, "_each_bit", _operand(2, lambda base: base + 1), "large"),
-    Flip(Values, "put_element", _plus(1, 2), "around"),
-    Flip(Values, "list_of", _plus(1, 2), "sequences"),
+    Flip(parts, "is_present", _negated, "options"),
+    Flip(parts, "make_some", _no_item, "options"),
+    Flip(parts, "tag_of", _more, "unions"),
+    Flip(parts, "field_of", _first_field, "large"),
+    Flip(parts, "make_form", _fields_reversed, "large"),
+    Flip(ranks, "rank_of", _more, "sets"),
+    Flip(ranks, "rank_of", _always(0), "nested", "always the first"),
+    Flip(ranks, "unrank", _plus(1, 1), "large"),
+    Flip(values, "are_equal", _negated, "numbers"),
+    Flip(values, "equal_bits", _always(True), "large"),
+    Flip(bits, "word_at", _always(0), "large"),
+    Flip(values, "precedes", _negated, "large"),
+    Flip(values, "precedes", _swapped, "large", "swapped"),
+    Flip(values, "_bit_set_before", _swapped, "nested"),
+    Flip(values, "_list_before", _swapped, "large"),
+    Flip(values, "_lexicographic", _operand(1, lambda parts: parts[::-1]), "large"),
+    Flip(values, "_union_before", _swapped, "large"),
+    Flip(values, "_option_before", _swapped, "large"),
+    Flip(parts, "length_of", _more, "sequences"),
+    Flip(parts, "element_at", _plus(1, 1), "sequences"),
+    Flip(parts, "entry_at", _operand(2, lambda index: 0), "maps"),
+    Flip(values, "_to_range", _never_wrong, "numbers"),
+    Flip(values, "_judge_length", _nothing, "sequences"),
+    Flip(values, "judge_size", _identity(1), "sets"),
+    Flip(values, "_move_bits", _never_wrong, "sets"),
+    Flip(parts, "set_bit", _plus(1, 1), "sets"),
+    Flip(parts, "bit_count", _more, "sets"),
+    Flip(parts, "_each_bit", _operand(2, lambda base: base + 1), "large"),
+    Flip(parts, "put_element", _plus(1, 2), "around"),
+    Flip(parts, "list_of", _plus(1, 2), "sequences"),
     # Collections
-    Flip(Collections, "insert", _flag("distinct"), "bags"),
-    Flip(Collections, "as_bag", _of_no_member, "bags"),
-    Flip(Collections, "contains", _negated, "sequences"),
-    Flip(Collections, "_has_bit", _negated, "sets"),
-    Flip(Collections, "bit_at", _plus(1, 1), "sets"),
-    Flip(Collections, "is_empty", _negated, "sets"),
-    Flip(Collections, "multiplicity", _more, "bags"),
-    Flip(Collections, "extreme", _operand(1, _OTHER.get), "sets"),
-    Flip(Collections, "_extreme_of_seq", _operand(1, _OTHER.get), "around"),
-    Flip(Collections, "subset", _swapped, "sets"),
-    Flip(Collections, "_all_in", _swapped, "wide"),
-    Flip(Collections, "combine", _operand(1, lambda operator: "intersect"), "sets", "intersects"),
-    Flip(Collections, "combine", _operand(1, lambda operator: "union"), "sets", "unites"),
-    Flip(Collections, "combine", _operand(1, lambda operator: "minus"), "sets", "takes away"),
-    Flip(Collections, "_combine_lists", _operand(1, lambda operator: "union"), "wide"),
-    Flip(Collections, "_words", _swapped, "large"),
-    Flip(Collections, "bag_change", _operand(3, lambda removed: []), "bags", "removes nothing"),
-    Flip(Collections, "bag_change", _operand(4, lambda added: []), "bags", "adds nothing"),
-    Flip(Collections, "slice", _plus(1, 1), "sequences"),
-    Flip(Collections, "slice", _plus(-1, 2), "sequences", "ends early"),
-    Flip(Collections, "concat", _swapped, "large"),
+    Flip(collections, "insert_sorted", _flag("distinct"), "bags"),
+    Flip(collections, "as_bag", _of_no_member, "bags"),
+    Flip(collections, "contains", _negated, "sequences"),
+    Flip(collections, "_has_bit", _negated, "sets"),
+    Flip(collections, "bit_at", _plus(1, 1), "sets"),
+    Flip(collections, "is_empty", _negated, "sets"),
+    Flip(collections, "multiplicity", _more, "bags"),
+    Flip(collections, "extreme_of", _operand(1, _OTHER.get), "sets"),
+    Flip(collections, "_extreme_of_seq", _operand(1, _OTHER.get), "around"),
+    Flip(collections, "is_subset", _swapped, "sets"),
+    Flip(collections, "_all_in", _swapped, "wide"),
+    Flip(collections, "combine", _operand(1, lambda operator: "intersect"), "sets", "intersects"),
+    Flip(collections, "combine", _operand(1, lambda operator: "union"), "sets", "unites"),
+    Flip(collections, "combine", _operand(1, lambda operator: "minus"), "sets", "takes away"),
+    Flip(collections, "_combine_lists", _operand(1, lambda operator: "union"), "wide"),
+    Flip(bits, "each_word", _operand(1, lambda words: words - 1), "large"),
+    Flip(collections, "bag_change", _operand(3, lambda removed: []), "bags", "removes nothing"),
+    Flip(collections, "bag_change", _operand(4, lambda added: []), "bags", "adds nothing"),
+    Flip(collections, "slice_of", _plus(1, 1), "sequences"),
+    Flip(collections, "slice_of", _plus(-1, 2), "sequences", "ends early"),
+    Flip(collections, "concat", _swapped, "large"),
     # Domains
-    Flip(Domains, "accepted", _operand(1, _unconditional), "around", "without `where`"),
-    Flip(Domains, "_jump_if_earlier", _nothing, "around"),
-    Flip(Domains, "_above", _always(0), "sets", "no greater member"),
-    Flip(Domains, "_each_member", _flag("occurrences"), "sequences"),
+    Flip(domains, "apply_where", _operand(1, _unconditional), "around", "without `where`"),
+    Flip(domains, "_jump_if_earlier", _nothing, "around"),
+    Flip(domains, "_above", _always(0), "sets", "no greater member"),
+    Flip(domains, "each_member", _flag("occurrences"), "sequences"),
     # Terms
-    Flip(Terms, "_forall", _several_hold, "around"),
-    Flip(Terms, "_exists", _nothing, "sets"),
-    Flip(Terms, "_compare", _negated, "numbers"),
-    Flip(Terms, "_divide", _second_arm, "numbers", "without Euclid's correction"),
-    Flip(Terms, "_clamped", _identity(1), "sequences"),
-    Flip(Terms, "_fits", _always(True), "around"),
-    Flip(Terms, "_majority", _negated, "around"),
-    Flip(Terms, "undefined_if", _nothing, "sequences"),
-    Flip(Terms, "judged", _identity(1), "unions"),
-    Flip(Terms, "offset_of", _operand(3, lambda slot: 0), "around"),
-    Flip(Terms, "_all", _operand(1, lambda operands: operands[:1]), "around"),
+    Flip(terms, "_forall", _several_hold, "around"),
+    Flip(terms, "_exists", _nothing, "sets"),
+    Flip(terms, "_compare", _negated, "numbers"),
+    Flip(terms, "_divide", _second_arm, "numbers", "without Euclid's correction"),
+    Flip(containers, "_clamped", _identity(1), "sequences"),
+    Flip(containers, "_fits", _always(True), "around"),
+    Flip(containers, "is_majority", _negated, "around"),
+    Flip(failures, "undefined_if", _nothing, "sequences"),
+    Flip(failures, "checked_value", _identity(1), "unions"),
+    Flip(bits, "offset_of", _operand(3, lambda slot: 0), "around"),
+    Flip(terms, "_all", _operand(1, lambda operands: operands[:1]), "around"),
     # Updates
-    Flip(Updates, "_judge_meeting", _nothing, "maps"),
-    Flip(Updates, "_agree", _always(True), "maps"),
-    Flip(Updates, "_same", _places_apart, "numbers"),
-    Flip(Updates, "_do_together", _nothing, "numbers"),
-    Flip(Updates, "_append", _never_wrong, "sequences"),
-    Flip(Updates, "_next_order", _always(1), "loops"),
-    Flip(Piles, "put", _nothing, "loops"),
-    Flip(Piles, "put", _emptied, "loops", "the last one alone"),
-    Flip(Updates, "_again", _nothing, "loops"),
-    Flip(Updates, "_meet_rows", _nothing, "loops"),
-    Flip(Updates, "_is_assigned", _always(True), "loops"),
-    Flip(Updates, "_row", _always(0), "loops"),
-    Flip(Updates, "write_tables", _nothing, "loops"),
-    Flip(Updates, "_summed", _exchanged(2, 3), "numbers"),
-    Flip(Updates, "_masked", _identity(2), "around"),
-    Flip(Updates, "_forget", _nothing, "members"),
-    Flip(Updates, "_touch", _nothing, "around"),
-    Flip(Updates, "_key_place", _never_wrong, "sequences"),
+    Flip(conflicts, "check_conflict", _nothing, "maps"),
+    Flip(conflicts, "writes_agree", _always(True), "maps"),
+    Flip(conflicts, "overlap", _places_apart, "numbers"),
+    Flip(updates, "_do_together", _nothing, "numbers"),
+    Flip(apply, "_append", _never_wrong, "sequences"),
+    Flip(updates, "_next_order", _always(1), "loops"),
+    Flip(Sums, "put", _nothing, "loops"),
+    Flip(Sums, "put", _emptied, "loops", "the last one alone"),
+    Flip(tables, "_again", _nothing, "loops"),
+    Flip(tables, "_meet_rows", _nothing, "loops"),
+    Flip(tables, "_is_assigned", _always(True), "loops"),
+    Flip(tables, "_row", _always(0), "loops"),
+    Flip(tables, "write_tables", _nothing, "loops"),
+    Flip(apply, "_summed", _exchanged(2, 3), "numbers"),
+    Flip(apply, "_masked", _identity(2), "around"),
+    Flip(updates, "_forget", _nothing, "members"),
+    Flip(updates, "_touch", _nothing, "around"),
+    Flip(places, "_key_place", _never_wrong, "sequences"),
     Flip(places, "MISFITS", lambda _: 0, "maps", "in one order with the rest"),
     Flip(steps, "plan_of", _always(Plan(frozenset(), frozenset(), True)), "numbers"),
     Flip(plan, "_loses_first", _always(True), "members"),
@@ -400,13 +408,13 @@ FLIPS = [
     Flip(plan, "_meets_itself", _always(False), "members"),
     Flip(plan, "_differ", _always(True), "maps"),
     # Steps
-    Flip(Steps, "copy_state", _nothing, "numbers"),
-    Flip(Steps, "is_same", _always(True), "rest"),
-    Flip(Steps, "is_same", _always(False), "rest", "never"),
-    Flip(Steps, "_counter", _always(0), "around"),
-    Flip(Steps, "speak", _nothing, "around"),
-    Flip(Steps, "_rest", _nothing, "rest"),
-    Flip(Steps, "property_function", _names_reversed, "around"),
+    Flip(steps, "copy_state", _nothing, "numbers"),
+    Flip(steps, "is_same", _always(True), "rest"),
+    Flip(steps, "is_same", _always(False), "rest", "never"),
+    Flip(steps, "_counter", _always(0), "around"),
+    Flip(properties, "report_antecedents", _nothing, "around"),
+    Flip(steps, "_rest", _nothing, "rest"),
+    Flip(properties, "property_function", _names_reversed, "around"),
     Flip(steps._Writer, "_not_taken", _nothing, "around"),
     Flip(steps._Writer, "_put_process", _nothing, "around"),
     Flip(steps._Writer, "_judge", _nothing, "around"),

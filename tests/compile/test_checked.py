@@ -12,7 +12,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.native.lower.places import Places
+from modelcheck.native.lower.writes import places
 from tests.flipping import Flip, how_noticed
 
 from .agreement import compare
@@ -60,7 +60,7 @@ action write(k in K)
   {statement}
 """)
     compare(one, 3)
-    flip = Flip(Places, "_resolve", _one_word_on, "")
+    flip = Flip(places, "resolve_place", _one_word_on, "")
     assert how_noticed(flip, lambda: compare(one, 3), 20) == "a crash"
 
 

@@ -6,12 +6,15 @@ import ctypes
 
 import pytest
 
+from modelcheck.model.model import Model
 from modelcheck.model.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.model.values import values_of
 from modelcheck.native.background_compile import compile_ir
-from modelcheck.native.ir import Function, Module
+from modelcheck.native.ir import Function
 from modelcheck.native.layout import pack
-from modelcheck.native.lower.values import Values
+from modelcheck.native.lower.bits import write_value
+from modelcheck.native.lower.program import context_of
+from modelcheck.native.lower.ranks import rank_of, unrank
 
 _SMALL_SET = Set(Range(0, 3))
 _ROW = Union(
@@ -49,11 +52,11 @@ _ROW = Union(
     ids=str,
 )
 def test_every_value_has_its_position(type_: Type) -> None:
-    code = Values(Module())
+    code = context_of(Model("Empty", (), (), (), (), (), (), ()), 0)
     f = code.f = Function(code.module, "i64 @there_and_back(i64 %i, ptr %out)")
-    value = code.unrank(type_, "%i")
-    code.write("%out", 0, value)
-    f.ret(f"i64 {code.rank_of(value)}")
+    value = unrank(code, type_, "%i")
+    write_value(code, "%out", 0, value)
+    f.ret(f"i64 {rank_of(code, value)}")
     code.module.add(f)
     there_and_back = compile_ir(code.module.text(), 0).function("there_and_back", 2)
     for position, wanted in enumerate(values_of(type_)):

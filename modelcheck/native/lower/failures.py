@@ -14,67 +14,68 @@ from modelcheck.model.types import (
     Type,
 )
 from modelcheck.native.ir import Flag, Operand
-from modelcheck.native.lower.bits import Value, Word
-from modelcheck.native.lower.domains import Domains
-from modelcheck.native.lower.scope import Describe, Scope, Site
-from modelcheck.native.lower.values import Explain
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.ranks import rank_of
+from modelcheck.native.lower.scope import Describe, Scope, Site, Value, Word
+from modelcheck.native.lower.values import Explain, bail_out_if, coerce
 from modelcheck.source import Span
 
+# --- failures ---
 
-class Failures(Domains):
-    """Ends of evaluations."""
 
-    # --- failures ---
+def fail_here(
+    c: Context,
+    scope: Scope,
+    kind: Literal["range", "capacity", "undefined"],
+    describe: Describe,
+    span: Span | None,
+    shown: Sequence[Value] = (),
+) -> None:
+    """Here evaluation ends without a value."""
+    if c.f.reachable:
+        types = tuple(value.type for value in shown)
+        scope.fail(Site(kind, describe, span, None, types), shown)
 
-    def fail(
-        self,
-        scope: Scope,
-        kind: Literal["range", "capacity", "undefined"],
-        describe: Describe,
-        span: Span | None,
-        shown: Sequence[Value] = (),
-    ) -> None:
-        """Here evaluation ends without a value."""
-        if self.f.reachable:
-            types = tuple(value.type for value in shown)
-            scope.fail(Site(kind, describe, span, None, types), shown)
 
-    def undefined_if(
-        self,
-        wrong: Flag,
-        scope: Scope,
-        describe: Describe,
-        span: Span | None,
-        shown: Sequence[Value] = (),
-    ) -> None:
-        """Go on where it is not `wrong`."""
-        self.otherwise(wrong, lambda: self.fail(scope, "undefined", describe, span, shown))
+def undefined_if(
+    c: Context,
+    wrong: Flag,
+    scope: Scope,
+    describe: Describe,
+    span: Span | None,
+    shown: Sequence[Value] = (),
+) -> None:
+    """Go on where it is not `wrong`."""
+    bail_out_if(c, wrong, lambda: fail_here(c, scope, "undefined", describe, span, shown))
 
-    def judged(
-        self, value: Value, to: Type, scope: Scope, what: str, verb: str, span: Span | None
-    ) -> Value:
-        """The value in the type; else the clause says that `what` `verb` something outside."""
 
-        def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
-            def describe(shown: Sequence[Any]) -> str:
-                part, found = explain(shown[0])
-                return misfit_clause(kind, what, verb, to, part, found)
+def checked_value(
+    c: Context, value: Value, to: Type, scope: Scope, what: str, verb: str, span: Span | None
+) -> Value:
+    """The value in the type; else the clause says that `what` `verb` something outside."""
 
-            self.fail(scope, kind, describe, span, [Word(INT, number)])
+    def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
+        def describe(shown: Sequence[Any]) -> str:
+            part, found = explain(shown[0])
+            return misfit_clause(kind, what, verb, to, part, found)
 
-        return self.coerce(value, to, misfit)
+        fail_here(c, scope, kind, describe, span, [Word(INT, number)])
 
-    def slot(self, key: Type, index: Value, scope: Scope, span: Span | None) -> Operand:
-        """The position of an index among the values of a key's type; undefined if it is none."""
-        index_type = index.type
+    return coerce(c, value, to, misfit)
 
-        def misfit(kind: str, number: Operand, explain: Explain) -> None:
-            self.fail(
-                scope,
-                "undefined",
-                lambda shown: no_key_clause(key, shown[0], index_type),
-                span,
-                [index],
-            )
 
-        return self.rank_of(self.coerce(index, key, misfit))
+def slot_of(c: Context, key: Type, index: Value, scope: Scope, span: Span | None) -> Operand:
+    """The position of an index among the values of a key's type; undefined if it is none."""
+    index_type = index.type
+
+    def misfit(kind: str, number: Operand, explain: Explain) -> None:
+        fail_here(
+            c,
+            scope,
+            "undefined",
+            lambda shown: no_key_clause(key, shown[0], index_type),
+            span,
+            [index],
+        )
+
+    return rank_of(c, coerce(c, index, key, misfit))

@@ -17,9 +17,14 @@ from modelcheck.model.model import ERROR_KINDS, Invariant, Model, Refinement
 from modelcheck.model.terms import Binder, Forall, Let, Term, Truth, Universe, Values
 from modelcheck.native.ir import Function
 from modelcheck.native.layout import Entry, Layout, layout_of
-from modelcheck.native.lower.bits import Value
-from modelcheck.native.lower.program import Lowering, Program
-from modelcheck.native.lower.scope import Scope, Site
+from modelcheck.native.lower.bits import offset_of, write_value, zero_words
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.domains import each_value
+from modelcheck.native.lower.program import Program, context_of, write_program
+from modelcheck.native.lower.ranks import rank_of
+from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.terms import evaluate
+from modelcheck.native.lower.values import coerce
 
 MISFIT = 1
 FIRST_KIND = 2
@@ -50,59 +55,55 @@ def evaluated(each: Refinement) -> Invariant:
 def lower_mapped(model: Model, each: Refinement, level: int) -> tuple[Program, Layout]:
     """The model's code, and the layout of the states to which `@map` leads. Raises Unsupported."""
     abstract = layout_of(abstract_of(each))
-    lowering = Mapped(evolve(model, properties=()), level, detailed=False)
-    lowering.map_function(each, abstract)
-    return lowering.program(), abstract
+    c = context_of(evolve(model, properties=()), level)
+    map_function(c, each, abstract)
+    return write_program(c), abstract
 
 
-class Mapped(Lowering):
-    """Code of a model that is seen through mappings."""
+def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:
+    """Write the function that maps a state."""
+    heading = f"i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
+    f = c.f = Function(c.module, heading)
 
-    def map_function(self, each: Refinement, abstract: Layout, function: str = "@map") -> None:
-        """Write the function that maps a state."""
-        heading = f"i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
-        f = self.f = Function(self.module, heading)
+    # A state without a value is an error even where some other value does not fit.
+    misfits = f.alloca(hint="misfits")
+    f.store(0, misfits)
 
-        # A state without a value is an error even where some other value does not fit.
-        misfits = f.alloca(hint="misfits")
-        f.store(0, misfits)
+    def fail(site: Site, shown: Sequence[Value]) -> None:
+        c.may_meet.add(site.kind)
+        f.ret(f"i64 {FIRST_KIND + ERROR_KINDS.index(site.kind)}")
 
-        def fail(site: Site, shown: Sequence[Value]) -> None:
-            self.may_meet.add(site.kind)
-            f.ret(f"i64 {FIRST_KIND + ERROR_KINDS.index(site.kind)}")
+    zero_words(c, "%out", abstract.words)
+    variables = each.abstract.variables
+    scope = Scope("%s", {}, fail)
+    for variable, (name, term) in zip(variables, each.mapping, strict=True):
+        entry, key = abstract.entries[variable.position], variable.owner.key
+        if key is None:
+            _put_mapped(c, entry, 0, term, scope, misfits)
+            continue
+        assert name is not None, "the mapping of a group's variable names the member"
 
-        self.zero("%out", abstract.words)
-        variables = each.abstract.variables
-        scope = Scope("%s", {}, fail)
-        for variable, (name, term) in zip(variables, each.mapping, strict=True):
-            entry, key = abstract.entries[variable.position], variable.owner.key
-            if key is None:
-                self._put_mapped(entry, 0, term, scope, misfits)
-                continue
-            assert name is not None, "the mapping of a group's variable names the member"
+        def one(member: Value, entry: Entry = entry, name: str = name, term: Term = term) -> None:
+            inner, rank = scope.bind(name, member), rank_of(c, member)
+            _put_mapped(c, entry, rank, term, inner, misfits)
 
-            def one(
-                member: Value, entry: Entry = entry, name: str = name, term: Term = term
-            ) -> None:
-                inner, rank = scope.bind(name, member), self.rank_of(member)
-                self._put_mapped(entry, rank, term, inner, misfits)
+        weight = c.weights.of(term) + _WEIGHT
+        each_value(c, Values(Universe(key)), scope, one, weight)
+    f.ret(f"i64 {f.load(misfits)}")
+    c.module.add(f)
 
-            weight = self.weights.of(term) + _WEIGHT
-            self.each_value(Values(Universe(key)), scope, one, weight)
-        f.ret(f"i64 {f.load(misfits)}")
-        self.module.add(f)
 
-    def _put_mapped(
-        self, entry: Entry, rank: int | str, term: Term, scope: Scope, misfits: str
-    ) -> None:
-        """The value of a term where the abstract state has it."""
-        f = self.f
-        end = f.label("mapped")
+def _put_mapped(
+    c: Context, entry: Entry, rank: int | str, term: Term, scope: Scope, misfits: str
+) -> None:
+    """The value of a term where the abstract state has it."""
+    f = c.f
+    end = f.label("mapped")
 
-        def misfit(*_: object) -> None:
-            f.store(MISFIT, misfits)
-            f.jump(end)
+    def misfit(*_: object) -> None:
+        f.store(MISFIT, misfits)
+        f.jump(end)
 
-        value = self.coerce(self.value(term, scope), entry.type, misfit)
-        self.write("%out", self.offset_of(entry.offset, entry.stride, rank), value)
-        f.begin(end)
+    value = coerce(c, evaluate(c, term, scope), entry.type, misfit)
+    write_value(c, "%out", offset_of(c, entry.offset, entry.stride, rank), value)
+    f.begin(end)

@@ -6,7 +6,6 @@ code only looks them up there: for a state, whether it is the premise, whether t
 be owed there, and whether it is a target.
 
     void @arrive(ptr cur)      set the bit of a successor, whose bit is that of its source
-    i64 @is_target(ptr s)      whether the goal is owed, and the state is a target
 """
 
 from __future__ import annotations
@@ -18,7 +17,11 @@ from modelcheck.model.terms import Truth
 from modelcheck.model.types import Range
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.layout import WORD, Entry, Layout
-from modelcheck.native.lower.program import Lowering, Program
+from modelcheck.native.lower.bits import read_bits, write_bits
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.program import Program, context_of, write_program
+from modelcheck.native.lower.reporting import report_event
+from modelcheck.native.lower.steps import copy_state
 
 
 @frozen
@@ -49,68 +52,33 @@ def pending_layout(layout: Layout) -> Layout:
 def lower_pending(model: Model, known: Known, level: int, *, detailed: bool = False) -> Program:
     """The code; its one property is violated in the targets. Raises Unsupported."""
     target = Invariant("owed", (Truth(True),))
-    return _Owing(evolve(model, properties=(target,)), known, level, detailed).program()
+    c = context_of(evolve(model, properties=(target,)), level, detailed=detailed)
+    c.layout = pending_layout(c.layout)
+    offset = c.layout.entries[-1].offset
+
+    def index_of_state() -> str:
+        """In the finished search, which does not know the bit."""
+        copy = c.f.alloca(c.layout.words + 1, "base")
+        copy_state(c, copy)
+        write_bits(c, copy, offset, 1, 0)
+        return c.f.value(f"call i64 {_at(known.find)}(ptr {_at(known.shared)}, ptr {copy})")
+
+    def has(bitmap: int, index: str) -> Operand:
+        return read_bits(c, _at(bitmap), index, 1) if bitmap else 0
+
+    def judge(c: Context, number: int, _: Invariant | Reachable) -> None:
+        pending = c.f.truth(read_bits(c, "%s", offset, 1))
+        is_target = c.f.choose(pending, lambda: has(known.targets, index_of_state()), lambda: 0)
+        c.f.when(c.f.truth(is_target), lambda: report_event(c, number))
+
+    f = c.f = Function(c.module, "void @arrive(ptr %s)")
+    index = index_of_state()
+    begun = f.or_(read_bits(c, "%s", offset, 1), has(known.premise, index))
+    write_bits(c, "%s", offset, 1, f.and_(begun, has(known.open, index)))
+    f.ret()
+    c.module.add(f)
+    return write_program(c, judge)
 
 
-class _Owing(Lowering):
-    def __init__(self, model: Model, known: Known, level: int, detailed: bool) -> None:
-        super().__init__(model, level, detailed)
-        self._base, self._known = self.layout, known
-        self.layout = pending_layout(self.layout)
-        self._word, self._bit = divmod(self.layout.entries[-1].offset, WORD)
-
-    def program(self) -> Program:
-        self._find()
-        self._arrive()
-        self._is_target()
-        return super().program()
-
-    def _judge_one(self, number: int, each: Invariant | Reachable) -> None:
-        f = self.f
-        target = f.value("call i64 @is_target(ptr %s)")
-        f.when(f.icmp("ne", target, 0), lambda: self.hit(number))
-
-    def _find(self) -> None:
-        """The index of the state without its bit."""
-        f = Function(self.module, "internal i64 @base_index(ptr %s)")
-        copy = f.alloca(self._base.words + 1, "base")
-        for word in range(self._base.words):
-            value: Operand = f.fetch("%s", word)
-            if word == self._word:
-                value = f.mask(value, self._bit)
-            f.store(value, f.word(copy, word))
-        find, shared = (
-            f"inttoptr (i64 {a} to ptr)" for a in (self._known.find, self._known.shared)
-        )
-        f.ret(f"i64 {f.value(f'call i64 {find}(ptr {shared}, ptr {copy})', 'index')}")
-        self.module.add(f)
-
-    def _is_set(self, f: Function, bitmap: int, index: str) -> str:
-        word = f.fetch(f"inttoptr (i64 {bitmap} to ptr)", f.lshr(index, 6))
-        return f.value(f"and i64 1, {f.lshr(word, f.and_(index, 63))}", "bit")
-
-    def _arrive(self) -> None:
-        f = Function(self.module, "void @arrive(ptr %s)")
-        index = f.value("call i64 @base_index(ptr %s)", "index")
-        place = f.word("%s", self._word)
-        word = f.load(place)
-        owed = f.and_(f.lshr(word, self._bit), 1)
-        if self._known.premise:
-            owed = f.or_(owed, self._is_set(f, self._known.premise, index))
-        owed = f.and_(owed, self._is_set(f, self._known.open, index))
-        cleared = f.and_(word, ~(1 << self._bit))
-        f.store(f.or_(cleared, f.shl(owed, self._bit)), place)
-        f.ret()
-        self.module.add(f)
-
-    def _is_target(self) -> None:
-        f = Function(self.module, "internal i64 @is_target(ptr %s)")
-        owes, no = f.label("owes"), f.label("no")
-        owed = f.and_(f.lshr(f.fetch("%s", self._word), self._bit), 1)
-        f.branch(f.icmp("ne", owed, 0), owes, no)
-        f.begin(owes)
-        index = f.value("call i64 @base_index(ptr %s)", "index")
-        f.ret(f"i64 {self._is_set(f, self._known.targets, index)}")
-        f.begin(no)
-        f.ret("i64 0")
-        self.module.add(f)
+def _at(address: int) -> str:
+    return f"inttoptr (i64 {address} to ptr)"

@@ -27,191 +27,223 @@ from modelcheck.native.layout import (
     pack,
     width,
 )
-from modelcheck.native.lower.bits import Memory, Value
-from modelcheck.native.lower.parts import Parts
+from modelcheck.native.lower.bits import (
+    code_of,
+    constant_value,
+    from_code,
+    new_buffer,
+    placeholder,
+    read_value,
+    write_value,
+)
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import (
+    bits_value,
+    each_rank,
+    element_at,
+    entry_at,
+    field_of,
+    is_present,
+    item_of,
+    length_of,
+    list_of,
+    make_form,
+    make_some,
+    put_element,
+    set_bit,
+    tag_of,
+)
+from modelcheck.native.lower.scope import Memory, Value
 
 _MOST_IN_TABLE = 4096
 
 
-class Ranks(Parts):
-    """Positions among all values of a type."""
+def rank_of(c: Context, value: Value) -> Operand:
+    """The position of a value among all of its type."""
+    f, type_ = c.f, value.type
+    if is_dense(type_):
+        return code_of(c, value)
+    match type_:
+        case Option():
+            return f.choose(
+                is_present(c, value),
+                lambda: f.add(1, rank_of(c, item_of(c, value))),
+                lambda: 0,
+            )
+        case Union(_, forms):
+            bases = _bases(forms)
+            return _by_form(c, value, lambda form: _rank_in(c, value, form, bases[form]))
+        case Map():
+            return _rank_of_map(c, value, type_)
+        case Set() | Bag() | Seq():
+            return _rank_of_list(c, value, type_)
+        case _:
+            return 0  # Nothing: control never comes here.
 
-    def rank_of(self, value: Value) -> Operand:
-        """The position of a value among all of its type."""
-        f, type_ = self.f, value.type
-        if is_dense(type_):
-            return self.code(value)
-        match type_:
-            case Option():
-                return f.choose(
-                    self.is_present(value),
-                    lambda: f.add(1, self.rank_of(self.item(value))),
-                    lambda: 0,
-                )
-            case Union(_, forms):
-                bases = _bases(forms)
-                return self._by_form(value, lambda form: self._rank_in(value, form, bases[form]))
-            case Map():
-                return self._rank_of_map(value, type_)
-            case Set() | Bag() | Seq():
-                return self._rank_of_list(value, type_)
-            case _:
-                return 0  # Nothing: control never comes here.
 
-    def _rank_in(self, value: Value, form: int, base: int) -> Operand:
-        assert isinstance(value.type, Union)
-        f, number = self.f, 0
-        total: Operand = number
-        for index, field in enumerate(value.type.forms[form].fields):
-            scaled = f.mul(total, cardinality(field.type))
-            total = f.add(scaled, self.rank_of(self.field(value, form, index)))
-        return f.add(total, base)
+def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
+    assert isinstance(value.type, Union)
+    f, number = c.f, 0
+    total: Operand = number
+    for index, field in enumerate(value.type.forms[form].fields):
+        scaled = f.mul(total, cardinality(field.type))
+        total = f.add(scaled, rank_of(c, field_of(c, value, form, index)))
+    return f.add(total, base)
 
-    def _by_form(self, value: Value, of: Callable[[int], Operand]) -> Operand:
-        """A number that depends on the form."""
-        assert isinstance(value.type, Union)
-        f, forms = self.f, value.type.forms
-        tag = self.tag(value)
-        if isinstance(tag, int):
-            return of(tag)
-        result = of(0) if not contains_sequence(value.type) else 0
-        for form in range(len(forms)):
-            here = f.icmp("eq", tag, form)
-            if contains_sequence(value.type):
-                before = result
-                result = f.choose(here, lambda form=form: of(form), lambda before=before: before)  # type: ignore[misc]
-            elif form > 0:
-                # The fields' bits are there whatever the form: no branch is needed to read them.
-                result = f.select(here, of(form), result)
-        return result
 
-    def _rank_of_map(self, value: Value, type_: Map) -> Operand:
-        f, cell = self.f, self.f.alloca(hint="rank")
-        count = cardinality(type_.value)
-        f.store(0, cell)
+def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
+    """A number that depends on the form."""
+    assert isinstance(value.type, Union)
+    f, forms = c.f, value.type.forms
+    tag = tag_of(c, value)
+    if isinstance(tag, int):
+        return of(tag)
+    result = of(0) if not contains_sequence(value.type) else 0
+    for form in range(len(forms)):
+        here = f.icmp("eq", tag, form)
+        if contains_sequence(value.type):
+            before = result
+            result = f.choose(here, lambda form=form: of(form), lambda before=before: before)  # type: ignore[misc]
+        elif form > 0:
+            # The fields' bits are there whatever the form: no branch is needed to read them.
+            result = f.select(here, of(form), result)
+    return result
 
-        def add(index: str) -> None:
-            rank = self.rank_of(self.entry(value, index))
-            f.store(f.add(f.mul(f.load(cell), count), rank), cell)
 
-        f.loop(0, cardinality(type_.key), add)
-        return f.load(cell)
+def _rank_of_map(c: Context, value: Value, type_: Map) -> Operand:
+    f, cell = c.f, c.f.alloca(hint="rank")
+    count = cardinality(type_.value)
+    f.store(0, cell)
 
-    def _rank_of_list(self, value: Value, type_: Set | Bag | Seq) -> Operand:
-        f, lists = self.f, _Lists(self, type_)
-        rank = f.alloca(hint="rank")
-        f.store(0, rank)
+    def add(index: str) -> None:
+        rank = rank_of(c, entry_at(c, value, index))
+        f.store(f.add(f.mul(f.load(cell), count), rank), cell)
 
-        def add(element: Operand) -> None:
-            before = f.sub(lists.before(element), lists.before(f.load(lists.least)))
-            f.store(f.add(f.load(rank), f.add(before, 1)), rank)
-            lists.go_on(element)
+    f.loop(0, cardinality(type_.key), add)
+    return f.load(cell)
 
-        if isinstance(type_, Set) and is_bit_set(type_):
-            self.each_rank(value, add)
-        else:
-            f.loop(0, self.length(value), lambda i: add(self.rank_of(self.element(value, i))))
-        return f.load(rank)
 
-    # --- back ---
+def _rank_of_list(c: Context, value: Value, type_: Set | Bag | Seq) -> Operand:
+    f, lists = c.f, _Lists(c, type_)
+    rank = f.alloca(hint="rank")
+    f.store(0, rank)
 
-    def unrank(self, type_: Type, index: Operand) -> Value:
-        """The value at a position among all of its type; the position must be one."""
-        f = self.f
-        if isinstance(index, int) and cardinality(type_) <= _MOST_IN_TABLE:
-            return self.plain(type_, values_of(type_)[index])
-        if is_dense(type_):
-            return self.from_code(type_, index)
-        match type_:
-            case Nothing():
-                return self.nothing(type_)
-            case Option(item) if is_small(type_):
-                # With a branch: for `none` the item has no position to be looked up.
-                chosen = f.choose(
-                    f.icmp("eq", index, 0),
-                    lambda: 0,
-                    lambda: self.code(self.present(self.unrank(item, f.sub(index, 1)))),
-                )
-                return self.from_code(type_, chosen)
-            case Union(_, forms) if is_small(type_):
-                code: Operand = 0
-                for number, base in enumerate(_bases(forms)[:-1]):
-                    made = self._unrank_form(type_, number, f.sub(index, base))
-                    code = f.select(f.icmp("uge", index, base), made, code)
-                return self.from_code(type_, code)
-            case _:
-                return self.looked_up(type_, index)
-
-    def _unrank_form(self, union: Union, number: int, index: Operand) -> Operand:
-        f, fields = self.f, list[Value]()
-        for field in reversed(union.forms[number].fields):
-            count = cardinality(field.type)
-            if count == 0:
-                return 0
-            fields.append(self.unrank(field.type, f.urem(index, count)))
-            index = f.udiv(index, count)
-        return self.code(self.make(union, number, fields[::-1]))
-
-    def looked_up(self, type_: Type, index: Operand) -> Value:
-        """As `unrank`, from a table where the type has few values."""
-        if cardinality(type_) > _MOST_IN_TABLE:
-            match type_:
-                case Map():
-                    return self._unrank_map(type_, index)
-                case Set() | Bag() | Seq():
-                    return self._unrank_list(type_, index)
-                case Option() | Union() if is_small(type_):
-                    return self.unrank(type_, index)
-                case _:
-                    raise Unsupported(f"a choice among values of {width(type_):,} bits")
-        bits, codes = width(type_), [pack(type_, value) for value in values_of(type_)]
-        words = max(1, -(-bits // WORD))
-        table = self.module.table(
-            [code >> (WORD * i) & low_bits(WORD) for code in codes for i in range(words)] + [0]
-        )
-        if bits <= WORD:
-            return self.from_code(type_, self.f.fetch(table, index))
-        return Memory(type_, table, self.f.mul(index, words * WORD))
-
-    def _unrank_map(self, type_: Map, index: Operand) -> Value:
-        f, base, left = self.f, self.buffer(type_), self.f.alloca(hint="left")
-        keys, count = cardinality(type_.key), cardinality(type_.value)
-        first, step = entry_offset(type_, 0), entry_offset(type_, 1) - entry_offset(type_, 0)
-        f.store(index, left)
-
-        def put(back: str) -> None:
-            digits = f.load(left)
-            key = f.sub(keys - 1, back)
-            entry = self.unrank(type_.value, f.urem(digits, count))
-            self.write(base, f.add(f.mul(key, step), first), entry)
-            f.store(f.udiv(digits, count), left)
-
-        f.loop(0, keys, put)
-        return self.read(base, 0, type_)
-
-    def _unrank_list(self, type_: Set | Bag | Seq, index: Operand) -> Value:
-        f, lists, base = self.f, _Lists(self, type_), self.buffer(type_)
-        left = f.alloca(hint="left")
-        f.store(index, left)
-        head, longer, end = f.label("head"), f.label("longer"), f.label("listed")
-        f.begin(head)
-        f.branch(f.icmp("ne", f.load(left), 0), longer, end)
-        f.begin(longer)
-        smaller = lists.before(f.load(lists.least))
-        wanted = f.add(f.sub(f.load(left), 1), smaller)
-        element = lists.last_within(wanted)
-        if isinstance(type_, Set) and is_bit_set(type_):
-            self.set_bit(base, element)
-        else:
-            at = f.load(lists.length)
-            self.put_element(base, type_, at, self.unrank(type_.element, element))
-        f.store(f.sub(wanted, lists.before(element)), left)
+    def add(element: Operand) -> None:
+        before = f.sub(lists.before(element), lists.before(f.load(lists.least)))
+        f.store(f.add(f.load(rank), f.add(before, 1)), rank)
         lists.go_on(element)
-        f.jump(head)
-        f.begin(end)
-        if isinstance(type_, Set) and is_bit_set(type_):
-            return self.bits_value(base, type_)
-        return self.list_of(base, type_, f.load(lists.length))
+
+    if isinstance(type_, Set) and is_bit_set(type_):
+        each_rank(c, value, add)
+    else:
+        f.loop(0, length_of(c, value), lambda i: add(rank_of(c, element_at(c, value, i))))
+    return f.load(rank)
+
+
+# --- back ---
+
+
+def unrank(c: Context, type_: Type, index: Operand) -> Value:
+    """The value at a position among all of its type; the position must be one."""
+    f = c.f
+    if isinstance(index, int) and cardinality(type_) <= _MOST_IN_TABLE:
+        return constant_value(c, type_, values_of(type_)[index])
+    if is_dense(type_):
+        return from_code(c, type_, index)
+    match type_:
+        case Nothing():
+            return placeholder(c, type_)
+        case Option(item) if is_small(type_):
+            # With a branch: for `none` the item has no position to be looked up.
+            chosen = f.choose(
+                f.icmp("eq", index, 0),
+                lambda: 0,
+                lambda: code_of(c, make_some(c, unrank(c, item, f.sub(index, 1)))),
+            )
+            return from_code(c, type_, chosen)
+        case Union(_, forms) if is_small(type_):
+            code: Operand = 0
+            for number, base in enumerate(_bases(forms)[:-1]):
+                made = _unrank_form(c, type_, number, f.sub(index, base))
+                code = f.select(f.icmp("uge", index, base), made, code)
+            return from_code(c, type_, code)
+        case _:
+            return looked_up(c, type_, index)
+
+
+def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Operand:
+    f, fields = c.f, list[Value]()
+    for field in reversed(union.forms[number].fields):
+        count = cardinality(field.type)
+        if count == 0:
+            return 0
+        fields.append(unrank(c, field.type, f.urem(index, count)))
+        index = f.udiv(index, count)
+    return code_of(c, make_form(c, union, number, fields[::-1]))
+
+
+def looked_up(c: Context, type_: Type, index: Operand) -> Value:
+    """As `unrank`, from a table where the type has few values."""
+    if cardinality(type_) > _MOST_IN_TABLE:
+        match type_:
+            case Map():
+                return _unrank_map(c, type_, index)
+            case Set() | Bag() | Seq():
+                return _unrank_list(c, type_, index)
+            case Option() | Union() if is_small(type_):
+                return unrank(c, type_, index)
+            case _:
+                raise Unsupported(f"a choice among values of {width(type_):,} bits")
+    bits, codes = width(type_), [pack(type_, value) for value in values_of(type_)]
+    words = max(1, -(-bits // WORD))
+    table = c.module.table(
+        [code >> (WORD * i) & low_bits(WORD) for code in codes for i in range(words)] + [0]
+    )
+    if bits <= WORD:
+        return from_code(c, type_, c.f.fetch(table, index))
+    return Memory(type_, table, c.f.mul(index, words * WORD))
+
+
+def _unrank_map(c: Context, type_: Map, index: Operand) -> Value:
+    f, base, left = c.f, new_buffer(c, type_), c.f.alloca(hint="left")
+    keys, count = cardinality(type_.key), cardinality(type_.value)
+    first, step = entry_offset(type_, 0), entry_offset(type_, 1) - entry_offset(type_, 0)
+    f.store(index, left)
+
+    def put(back: str) -> None:
+        digits = f.load(left)
+        key = f.sub(keys - 1, back)
+        entry = unrank(c, type_.value, f.urem(digits, count))
+        write_value(c, base, f.add(f.mul(key, step), first), entry)
+        f.store(f.udiv(digits, count), left)
+
+    f.loop(0, keys, put)
+    return read_value(c, base, 0, type_)
+
+
+def _unrank_list(c: Context, type_: Set | Bag | Seq, index: Operand) -> Value:
+    f, lists, base = c.f, _Lists(c, type_), new_buffer(c, type_)
+    left = f.alloca(hint="left")
+    f.store(index, left)
+    head, longer, end = f.label("head"), f.label("longer"), f.label("listed")
+    f.begin(head)
+    f.branch(f.icmp("ne", f.load(left), 0), longer, end)
+    f.begin(longer)
+    smaller = lists.before(f.load(lists.least))
+    wanted = f.add(f.sub(f.load(left), 1), smaller)
+    element = lists.last_within(wanted)
+    if isinstance(type_, Set) and is_bit_set(type_):
+        set_bit(c, base, element)
+    else:
+        at = f.load(lists.length)
+        put_element(c, base, type_, at, unrank(c, type_.element, element))
+    f.store(f.sub(wanted, lists.before(element)), left)
+    lists.go_on(element)
+    f.jump(head)
+    f.begin(end)
+    if isinstance(type_, Set) and is_bit_set(type_):
+        return bits_value(c, base, type_)
+    return list_of(c, base, type_, f.load(lists.length))
 
 
 class _Lists:
@@ -221,13 +253,13 @@ class _Lists:
     least   a cell: the rank of the least element that may follow
     """
 
-    def __init__(self, ranks: Ranks, type_: Set | Bag | Seq) -> None:
-        f = self._f = ranks.f
+    def __init__(self, c: Context, type_: Set | Bag | Seq) -> None:
+        f = self._f = c.f
         self._type, self._elements = type_, cardinality(type_.element)
         self._longest = self._elements if type_.bound is None else type_.bound
         if isinstance(type_, Set):
             self._longest = min(self._longest, self._elements)
-        self._table = ranks.module.table(_smaller(type_, self._elements, self._longest))
+        self._table = c.module.table(_smaller(type_, self._elements, self._longest))
         self.length, self.least = f.alloca(hint="length"), f.alloca(hint="least")
         f.store(0, self.length)
         f.store(0, self.least)

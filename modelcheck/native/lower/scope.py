@@ -1,4 +1,8 @@
-"""What a term is evaluated in while code is written, and where evaluation without a value goes."""
+"""Values while code is written, the scope that names them, and where an evaluation can fail.
+
+A value is a `Word` in a register, or a `Memory` where it has more than 64 bits. A number in a
+register is itself, a boolean an i1; everything else is packed as in a state.
+"""
 
 from __future__ import annotations
 
@@ -8,10 +12,46 @@ from typing import Any, TypeAlias
 from attrs import evolve, frozen
 
 from modelcheck.model.model import ErrorKind
-from modelcheck.model.types import Type
+from modelcheck.model.types import Bool, Nothing, Type
 from modelcheck.native.ir import Flag, Operand
-from modelcheck.native.lower.bits import Value
 from modelcheck.source import Span
+
+
+@frozen(eq=False)
+class Word:
+    """
+    type  of the value; an Int for a number without known bounds
+    code  a Flag for a boolean, the number or member for ranges and sorts, else the code
+    """
+
+    type: Type
+    code: Operand | Flag
+
+    @property
+    def operand(self) -> Operand:
+        assert not isinstance(self.type, Bool)
+        return self.code
+
+    @property
+    def flag(self) -> Flag:
+        if isinstance(self.type, Nothing):  # control never comes here
+            return False
+        assert isinstance(self.type, Bool) and not (
+            isinstance(self.code, int) and not isinstance(self.code, bool)
+        )
+        return self.code
+
+
+@frozen(eq=False)
+class Memory:
+    """Of `type`, from bit `offset` behind `base` on. Never changes while it can be named."""
+
+    type: Type
+    base: str
+    offset: Operand
+
+
+Value = Word | Memory
 
 Describe: TypeAlias = Callable[[Sequence[Any]], str]
 """From the plain values shown to the clause for people."""

@@ -12,6 +12,7 @@ every failure.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
 from attrs import evolve
@@ -30,131 +31,162 @@ from modelcheck.model.types import NOTHING, Bool, Type
 from modelcheck.native import record
 from modelcheck.native.ir import Flag, Function, Operand
 from modelcheck.native.layout import WORD, placed
-from modelcheck.native.lower.bits import Memory, Value, Word
+from modelcheck.native.lower.bits import Cells, read_value, write_bits
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.domains import apply_where, each_value
 from modelcheck.native.lower.hoisting import hoist_guards
-from modelcheck.native.lower.kept import Kept
-from modelcheck.native.lower.places import NOTHING_NOTED, Step
-from modelcheck.native.lower.plan import plan_of
-from modelcheck.native.lower.properties import Judging
-from modelcheck.native.lower.scope import Fail, Scope, Site
-from modelcheck.native.lower.values import join
+from modelcheck.native.lower.properties import property_function
+from modelcheck.native.lower.ranks import rank_of
+from modelcheck.native.lower.reporting import (
+    emit_record,
+    hits_operand,
+    put_in_record,
+    put_words,
+    record_failure,
+    report_event,
+    set_record,
+)
+from modelcheck.native.lower.scope import Fail, Memory, Scope, Site, Value, Word
+from modelcheck.native.lower.terms import branch_on, evaluate
+from modelcheck.native.lower.updates import apply_deferred, lose_all, lower_block
+from modelcheck.native.lower.values import coerce, equal_bits, join, retype
+from modelcheck.native.lower.writes.places import NOTHING_NOTED, Step
+from modelcheck.native.lower.writes.plan import plan_of
+from modelcheck.native.lower.writes.tables import prepare_tables
 
 _COPIED_ONE_BY_ONE = 16
 
 
-class Steps(Judging):
-    """The code of actions."""
+# --- the function ---
 
-    # --- the function ---
 
-    def step_function(self) -> None:
-        """`@step`, and the functions of the step properties."""
-        extra = ", ptr noalias %rec" if self.detailed else ""
-        heading = (
-            "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, "
-            f"{self.hits_operand}, ptr noalias %counts{extra})"
-        )
-        f = self.f = Function(self.module, heading)
-        f.line("%at = alloca ptr, align 8")
-        f.store_pointer("%cur", "%at")
-        rests = f.alloca(hint="rests")
-        f.store(1, rests)
-        for number, action in enumerate(self.model.actions):
-            self._action(number, action, rests)
-        self._rest(rests)
-        f.ret(f"ptr {f.load_pointer('%at', 'cur')}")
-        self.module.add(f)
+def step_function(c: Context) -> None:
+    """`@step`, and the functions of the step properties."""
+    extra = ", ptr noalias %rec" if c.detailed else ""
+    heading = (
+        "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, "
+        f"{hits_operand(c)}, ptr noalias %counts{extra})"
+    )
+    f = c.f = Function(c.module, heading)
+    f.line("%at = alloca ptr, align 8")
+    f.store_pointer("%cur", "%at")
+    rests = f.alloca(hint="rests")
+    f.store(1, rests)
+    for number, action in enumerate(c.model.actions):
+        _action(c, number, action, rests)
+    _rest(c, rests)
+    f.ret(f"ptr {f.load_pointer('%at', 'cur')}")
+    c.module.add(f)
 
-    def _rest(self, rests: str) -> None:
-        """A state without a step of an action that changes anything."""
-        f = self.f
-        yes, end, deadlock = f.label("rests"), f.label("moves"), f.label("deadlock")
-        f.branch(f.icmp("ne", f.load(rests), 0), yes, end)
-        f.begin(yes)
-        if self.model.stops is not None:
 
-            def fail(site: Site, shown: Sequence[Value]) -> None:
-                self.record(site, shown)
-                self.hit(self.goals.expanding + ERROR_KINDS.index(site.kind))
-                self.note(record.STOPS, 0, ERROR_KINDS.index(site.kind))
-                f.jump(end)
+def _rest(c: Context, rests: str) -> None:
+    """A state without a step of an action that changes anything."""
+    f = c.f
+    yes, end, deadlock = f.label("rests"), f.label("moves"), f.label("deadlock")
+    f.branch(f.icmp("ne", f.load(rests), 0), yes, end)
+    f.begin(yes)
+    if c.model.stops is not None:
 
-            self.test(self.model.stops, Scope("%s", {}, fail), end, deadlock)
-        f.begin(deadlock)
-        self.hit(self.goals.deadlock)
-        f.begin(end)
+        def fail(site: Site, shown: Sequence[Value]) -> None:
+            record_failure(c, site, shown)
+            report_event(c, c.goals.expanding + ERROR_KINDS.index(site.kind))
+            emit_record(c, record.STOPS, 0, ERROR_KINDS.index(site.kind))
+            f.jump(end)
 
-    # --- actions ---
+        branch_on(c, c.model.stops, Scope("%s", {}, fail), end, deadlock)
+    f.begin(deadlock)
+    report_event(c, c.goals.deadlock)
+    f.begin(end)
 
-    def _action(self, number: int, action: Action, rests: str) -> None:
-        f = self.f
-        end = f.label(f"after.{number}")
-        enabled = f.alloca(hint="enabled")
-        f.store(0, enabled)
-        if action.at_most is not None:
-            taken = self._counter(action)
-            go = f.label("budget")
-            f.branch(f.icmp("slt", taken, action.at_most), go, end)
-            f.begin(go)
-        with placed(action.span):
-            _Writer(self, number, action, rests, enabled).write()
-        f.jump(end)
-        f.begin(end)
-        counter = f.word("%counts", number)
-        f.store(f.add(f.load(counter), f.load(enabled)), counter)
 
-    def _counter(self, action: Action) -> Operand:
-        """How many steps a bounded fault has taken."""
-        assert action.counter is not None
-        entry = self.layout.entries[action.counter]
-        value = self.read("%s", entry.offset, entry.type)
-        assert isinstance(value, Word)
-        return value.operand
+# --- actions ---
 
-    def copy_state(self, out: str) -> None:
-        """The state into the successor."""
-        f, words = self.f, self.layout.words
-        if words <= _COPIED_ONE_BY_ONE:
-            for i in range(words):
-                f.store(f.fetch("%s", i), f.word(out, i))
-            return
-        name = self.module.declare(
-            "llvm.memcpy.p0.p0.i64", "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)"
-        )
-        f.line(f"call void {name}(ptr {out}, ptr %s, i64 {words * 8}, i1 false)")
 
-    def is_same(self, out: str) -> Flag:
-        """Whether the successor is the state itself."""
-        f, words = self.f, self.layout.words
-        if words > _COPIED_ONE_BY_ONE:
-            everything = words * WORD
-            return self.equal_bits(Memory(NOTHING, "%s", 0), Memory(NOTHING, out, 0), everything)
-        differing: Operand = 0
+def _action(c: Context, number: int, action: Action, rests: str) -> None:
+    f = c.f
+    end = f.label(f"after.{number}")
+    enabled = f.alloca(hint="enabled")
+    f.store(0, enabled)
+    if action.at_most is not None:
+        taken = _counter(c, action)
+        go = f.label("budget")
+        f.branch(f.icmp("slt", taken, action.at_most), go, end)
+        f.begin(go)
+    with placed(action.span):
+        _Writer(c, number, action, rests, enabled).write()
+    f.jump(end)
+    f.begin(end)
+    counter = f.word("%counts", number)
+    f.store(f.add(f.load(counter), f.load(enabled)), counter)
+
+
+def _counter(c: Context, action: Action) -> Operand:
+    """How many steps a bounded fault has taken."""
+    assert action.counter is not None
+    entry = c.layout.entries[action.counter]
+    value = read_value(c, "%s", entry.offset, entry.type)
+    assert isinstance(value, Word)
+    return value.operand
+
+
+def copy_state(c: Context, out: str) -> None:
+    """The state into the successor."""
+    f, words = c.f, c.layout.words
+    if words <= _COPIED_ONE_BY_ONE:
         for i in range(words):
-            differing = f.or_(differing, f.xor(f.fetch("%s", i), f.fetch(out, i)))
-        return f.icmp("eq", differing, 0)
+            f.store(f.fetch("%s", i), f.word(out, i))
+        return
+    name = c.module.declare(
+        "llvm.memcpy.p0.p0.i64", "declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)"
+    )
+    f.line(f"call void {name}(ptr {out}, ptr %s, i64 {words * 8}, i1 false)")
 
-    def before_emit(
-        self, number: int, action: Action, arguments: Sequence[Value], same: Operand
-    ) -> None:
-        """What is done for a step that was taken; `same` is 1 if it changes nothing."""
+
+def is_same(c: Context, out: str) -> Flag:
+    """Whether the successor is the state itself."""
+    f, words = c.f, c.layout.words
+    if words > _COPIED_ONE_BY_ONE:
+        everything = words * WORD
+        return equal_bits(c, Memory(NOTHING, "%s", 0), Memory(NOTHING, out, 0), everything)
+    differing: Operand = 0
+    for i in range(words):
+        differing = f.or_(differing, f.xor(f.fetch("%s", i), f.fetch(out, i)))
+    return f.icmp("eq", differing, 0)
+
+
+def _report_fairness(
+    c: Context, number: int, action: Action, arguments: Sequence[Value], same: Operand
+) -> None:
+    """Tell the kernel which fairness instance takes a step that changes the state."""
+    fairness, f = action.fairness, c.f
+    if not c.fair or fairness is None:
+        return
+    key = f.alloca(max(1, instance_words(action)), "key")
+
+    def call() -> None:
+        at = 0
+        for position in fairness.per:
+            type_ = action.binders[position].type
+            at = put_words(c, key, at, retype(c, arguments[position], type_), type_)
+        strong = int(fairness.strong)
+        f.line(f"call void @fair(ptr %ctx, i64 {number}, i64 {strong}, ptr {key}, i64 {at})")
+
+    f.when(f.icmp("eq", same, 0), call)
 
 
 class _Writer:
     """Writes the code of one action."""
 
-    def __init__(self, steps: Steps, number: int, action: Action, rests: str, enabled: str) -> None:
-        self.steps, self.number, self.action = steps, number, action
+    def __init__(self, c: Context, number: int, action: Action, rests: str, enabled: str) -> None:
+        self.c, self.number, self.action = c, number, action
         self.rests, self.enabled = rests, enabled
         last = max((i for i, s in enumerate(action.body) if isinstance(s, Guard)), default=-1)
         self.early = hoist_guards(action, action.body[: last + 1])
         self.guards = self.early.rest
         self.updates = action.body[last + 1 :]
         self.plan = plan_of(self.updates)
-        weights = steps.weights
-        self.weight = (
-            weights.of(self.guards) + weights.of(self.updates) + 2 * steps.layout.words + 8
-        )
+        weights = c.weights
+        self.weight = weights.of(self.guards) + weights.of(self.updates) + 2 * c.layout.words + 8
         self.returns = list(_returns(self.updates))
 
     def write(self) -> None:
@@ -164,7 +196,7 @@ class _Writer:
     # --- header and guards ---
 
     def _choose(self, depth: int, scope: Scope, arguments: list[Value]) -> None:
-        steps, f, binders = self.steps, self.steps.f, self.action.binders
+        c, f, binders = self.c, self.c.f, self.action.binders
         if depth == len(binders):
             self._guarded(scope, arguments)
             return
@@ -173,62 +205,62 @@ class _Writer:
         outer = evolve(scope, fail=self._guard_fails(arguments, after))
         for condition in self.early.before[depth]:
             holds = f.label("guard")
-            steps.test(condition, outer, holds, after)
+            branch_on(c, condition, outer, holds, after)
             f.begin(holds)
-        inside = steps.weights.chosen(rest, self.weight)
+        inside = c.weights.chosen(rest, self.weight)
         if binder.where is not None:
-            inside += steps.weights.of(binder.where)
+            inside += c.weights.of(binder.where)
 
         def one(value: Value) -> None:
             skip = f.label("skip")
             chosen = [*arguments, value]
             inner = evolve(scope.bind(binder.name, value), fail=self._guard_fails(chosen, skip))
-            inner = steps.accepted(binder, inner, skip)
+            inner = apply_where(c, binder, inner, skip)
             self._choose(depth + 1, inner, chosen)
             f.begin(skip)
 
-        steps.each_value(binder.domain, outer, one, inside)
+        each_value(c, binder.domain, outer, one, inside)
         f.begin(after)
 
     def _guard_fails(self, arguments: Sequence[Value], then: str) -> Fail:
         """What happens where an evaluation fails before the last guard has decided."""
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
-            steps = self.steps
+            c = self.c
             kind = ERROR_KINDS.index(site.kind)
-            steps.record(site, shown)
+            record_failure(c, site, shown)
             self._put_arguments(arguments)
             self._put_process(arguments, None)
-            steps.set_record(record.RESULT, 0)
-            steps.hit(steps.goals.expanding + kind)
+            set_record(c, record.RESULT, 0)
+            report_event(c, c.goals.expanding + kind)
             if not self.action.fault:
-                steps.f.store(0, self.rests)
-            steps.note(record.GUARD, self.number, kind)
-            steps.f.jump(then)
+                c.f.store(0, self.rests)
+            emit_record(c, record.GUARD, self.number, kind)
+            c.f.jump(then)
 
         return fail
 
     def _put_arguments(self, arguments: Sequence[Value]) -> None:
-        steps = self.steps
-        if not steps.detailed or not steps.f.reachable:
+        c = self.c
+        if not c.detailed or not c.f.reachable:
             return
-        steps.set_record(record.BOUND, len(arguments))
+        set_record(c, record.BOUND, len(arguments))
         at = record.ARGUMENTS
         for binder, value in zip(self.action.binders, arguments, strict=False):
-            at = steps.put_in_record(at, steps.retype(value, binder.type), binder.type)
+            at = put_in_record(c, at, retype(c, value, binder.type), binder.type)
 
     def _guarded(self, scope: Scope, arguments: list[Value]) -> None:
-        steps, f = self.steps, self.steps.f
+        c, f = self.c, self.c.f
         skip = f.label("disabled")
         scope = evolve(scope, fail=self._guard_fails(arguments, skip))
         for statement in self.guards:
             match statement:
                 case Guard(condition):
                     holds = f.label("guard")
-                    steps.test(condition, scope, holds, skip)
+                    branch_on(c, condition, scope, holds, skip)
                     f.begin(holds)
                 case Bind(name, value):
-                    scope = scope.bind(name, steps.value(value, scope))
+                    scope = scope.bind(name, evaluate(c, value, scope))
                 case _:
                     raise ValueError("a guard stands before every update")
         if f.reachable:
@@ -238,7 +270,7 @@ class _Writer:
     # --- updates ---
 
     def _enabled(self, scope: Scope, arguments: list[Value]) -> None:
-        steps, f = self.steps, self.steps.f
+        c, f = self.c, self.c.f
         f.store(f.add(f.load(self.enabled), 1), self.enabled)
         self._put_arguments(arguments)
         out = f.load_pointer("%at", "out")
@@ -247,22 +279,23 @@ class _Writer:
         failed, done = f.label("failed"), f.label("done")
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
-            steps.record(site, shown)
+            record_failure(c, site, shown)
             f.store(ERROR_KINDS.index(site.kind), failed_kind)
             f.jump(failed)
 
-        steps.copy_state(out)
+        copy_state(c, out)
         mark = f.mark()
         inner = evolve(scope, fail=fail)
         if not self.plan.loses_first:
             stop = f.label("lost")
             quiet = evolve(scope, fail=lambda site, shown: f.jump(stop))
-            steps.lose_all(self.updates, (), quiet, step)
+            lose_all(c, self.updates, (), quiet, step)
             f.begin(stop)
             step.loses_done = True
-        steps.prepare(self.updates, inner, step)
-        inner = steps.block(self.updates, (), inner, step)
-        steps.finish(step)
+        dry = evolve(scope, fail=lambda site, shown: c.f.unreachable())
+        prepare_tables(c, partial(lower_block, self.c, self.updates, (), dry), step)
+        inner = lower_block(c, self.updates, (), inner, step)
+        apply_deferred(c, step)
         f.insert(mark, step.cleared)
         taken, noted = f.label("taken"), f.label("misfit")
         f.branch(f.icmp("eq", f.load(step.noted), NOTHING_NOTED), taken, noted)
@@ -279,11 +312,11 @@ class _Writer:
         f.begin(done)
 
     def _step(self, out: str) -> Step:
-        steps, f = self.steps, self.steps.f
+        c, f = self.c, self.c.f
         noted, kind = f.alloca(hint="noted"), f.alloca(hint="kind")
         f.store(NOTHING_NOTED, noted)
         process = channel = None
-        if steps.detailed:
+        if c.detailed:
             process, channel = f.alloca(hint="process"), f.alloca(hint="channel")
             f.store(-1, process)
             f.store(-1, channel)
@@ -291,47 +324,47 @@ class _Writer:
         step = Step(out, self.plan, noted, kind, against, process, channel, clock)
         if self.returns:
             type_ = result_type(self.action) or NOTHING
-            steps.result_types[self.number] = type_
+            c.result_types[self.number] = type_
             times = f.alloca(hint="returned")
             f.store(0, times)
-            step.result = (Kept(steps, type_), times)
+            step.result = (Cells(c, type_), times)
         return step
 
     def _not_taken(self, kind: Operand, arguments: Sequence[Value], step: Step) -> None:
-        steps, f = self.steps, self.steps.f
-        steps.hit(f.add(kind, steps.goals.stepping))
+        c, f = self.c, self.c.f
+        report_event(c, f.add(kind, c.goals.stepping))
         if not self.action.fault:
             f.store(0, self.rests)
         self._put_process(arguments, step)
-        steps.set_record(record.RESULT, 0)
-        steps.note(record.NOT_TAKEN, self.number, kind)
+        set_record(c, record.RESULT, 0)
+        emit_record(c, record.NOT_TAKEN, self.number, kind)
 
     def _put_process(self, arguments: Sequence[Value], step: Step | None) -> None:
         """Who acts: an argument that indexes a group, else the owner of the first write."""
-        steps, f, position = self.steps, self.steps.f, self.action.process
-        if not steps.detailed or not f.reachable:
+        c, f, position = self.c, self.c.f, self.action.process
+        if not c.detailed or not f.reachable:
             return
-        lane = steps.model.lane(self.action)
-        who: Operand = record.first_processes(steps.model).get(lane, 0)
+        lane = c.model.lane(self.action)
+        who: Operand = record.first_processes(c.model).get(lane, 0)
         if position is not None and position < len(arguments):
             who = f.add(self._member_number(lane, arguments[position]), who)
         elif step is not None and step.process is not None and step.channel is not None:
             channel, first = f.load(step.channel), f.load(step.process)
             who = f.select(f.icmp("slt", channel, 0), who, channel)
             who = f.select(f.icmp("slt", first, 0), who, first)
-        steps.set_record(record.PROCESS, who)
+        set_record(c, record.PROCESS, who)
 
     def _member_number(self, lane: str, value: Value) -> Operand:
         """The position of a member of this group, from 1; 0 if it has no such member."""
-        steps, f = self.steps, self.steps.f
-        key = next((o.key for o in steps.model.owners if o.name == lane), None)
+        c, f = self.c, self.c.f
+        key = next((o.key for o in c.model.owners if o.name == lane), None)
         if key is None:
             return 0
         stranger, end = f.label("stranger"), f.label("member")
-        member = steps.coerce(value, key, lambda *_: f.jump(stranger))
+        member = coerce(c, value, key, lambda *_: f.jump(stranger))
         arms: list[tuple[Operand, str]] = []
         if f.reachable:
-            number = f.add(steps.rank_of(member), 1)
+            number = f.add(rank_of(c, member), 1)
             arms.append((number, f.block))
         f.jump(end)
         f.begin(stranger)
@@ -341,16 +374,16 @@ class _Writer:
         return f.phi(arms)
 
     def _taken(self, scope: Scope, arguments: list[Value], out: str, step: Step) -> None:
-        steps, f = self.steps, self.steps.f
+        c, f = self.c, self.c.f
         if self.action.counter is not None:
-            entry = steps.layout.entries[self.action.counter]
-            taken = steps.read(out, entry.offset, entry.type)
+            entry = c.layout.entries[self.action.counter]
+            taken = read_value(c, out, entry.offset, entry.type)
             assert isinstance(taken, Word)
             more = f.add(taken.operand, 1)
-            steps.write_bits(out, entry.offset, entry.stride, more)
+            write_bits(c, out, entry.offset, entry.stride, more)
         same: Operand = 0
         if not self.action.fault:
-            same = f.widen(steps.is_same(out))
+            same = f.widen(is_same(c, out))
             f.store(f.and_(f.load(self.rests), same), self.rests)
         result = None
         if step.result is not None:
@@ -359,26 +392,26 @@ class _Writer:
         self._put_process(arguments, step)
         self._put_result(step)
         self._judge(scope, arguments, out, result)
-        if steps.detailed:
-            steps.note(record.TAKEN, self.number, -1)
+        if c.detailed:
+            emit_record(c, record.TAKEN, self.number, -1)
         else:
-            steps.before_emit(self.number, self.action, arguments, same)
+            _report_fairness(c, self.number, self.action, arguments, same)
             f.store_pointer(f.value(f"call ptr @emit(ptr %ctx, ptr {out})", "cur"), "%at")
 
     def _put_result(self, step: Step) -> None:
-        steps, f = self.steps, self.steps.f
-        if not steps.detailed:
+        c, f = self.c, self.c.f
+        if not c.detailed:
             return
         if step.result is None:
-            steps.set_record(record.RESULT, 0)
+            set_record(c, record.RESULT, 0)
             return
         kept, times = step.result
-        steps.set_record(record.RESULT, f.load(times))
+        set_record(c, record.RESULT, f.load(times))
         if not isinstance(kept.type, type(NOTHING)):
-            at = record.ARGUMENTS + steps.argument_words
+            at = record.ARGUMENTS + c.argument_words
             f.when(
                 f.icmp("eq", f.load(times), 2),
-                lambda: _ignore(steps.put_in_record(at, kept.get(), kept.type)),
+                lambda: _ignore(put_in_record(c, at, kept.get(), kept.type)),
             )
 
     def _judge(
@@ -389,8 +422,8 @@ class _Writer:
         result: tuple[Value, Flag] | None,
     ) -> None:
         """The properties that speak of this step."""
-        steps = self.steps
-        for number, each in enumerate(steps.model.properties):
+        c = self.c
+        for number, each in enumerate(c.model.properties):
             if not isinstance(each, StepProperty):
                 continue
             for event in each.events or (None,):
@@ -406,7 +439,7 @@ class _Writer:
         out: str,
         result: tuple[Value, Flag] | None,
     ) -> None:
-        steps, f = self.steps, self.steps.f
+        c, f = self.c, self.c.f
         if each.reads_result and result is None:
             return
         passed, names = list[Value](), list[str]()
@@ -416,7 +449,7 @@ class _Writer:
             ):
                 if name is not None:
                     names.append(name)
-                    passed.append(steps.retype(value, binder.type))
+                    passed.append(retype(c, value, binder.type))
         end = f.label("judged")
         if each.reads_result:
             assert result is not None
@@ -425,30 +458,30 @@ class _Writer:
             go = f.label("returned")
             f.branch(result[1], go, end)
             f.begin(go)
-        function = steps.property_function(number, each, names, [v.type for v in passed])
+        function = property_function(c, number, each, names, [v.type for v in passed])
         operands = ["ptr %s", f"ptr {out}", "ptr %hits"]
         for value in passed:
-            operands += _operands(steps, value)
-        if steps.detailed:
+            operands += _operands(c, value)
+        if c.detailed:
             operands.append("ptr %rec")
             failed = f.value(f"call i64 {function}({', '.join(operands)})", "kind")
             bad = f.label("undefined")
             f.branch(f.icmp("sge", failed, 0), bad, end)
             f.begin(bad)
-            steps.set_record(record.PROPERTY, number)
-            steps.note(record.STEP_PROPERTY, self.number, failed)
+            set_record(c, record.PROPERTY, number)
+            emit_record(c, record.STEP_PROPERTY, self.number, failed)
             # The record is handed over without a new state: the next is built in the same place.
         else:
             f.value(f"call i64 {function}({', '.join(operands)})", "kind")
         f.begin(end)
 
 
-def _operands(steps: Steps, value: Value) -> list[str]:
+def _operands(c: Context, value: Value) -> list[str]:
     """A value as arguments of a call."""
     if isinstance(value, Memory):
         return [f"ptr {value.base}", f"i64 {value.offset}"]
     if isinstance(value.type, Bool):
-        return [f"i64 {steps.f.widen(value.flag)}"]
+        return [f"i64 {c.f.widen(value.flag)}"]
     return [f"i64 {value.operand}"]
 
 
@@ -481,3 +514,11 @@ def _returns(body: Sequence[Statement]) -> list[ReturnOperation]:
 
 def _ignore(_: Any) -> None:
     pass
+
+
+def instance_words(action: Action) -> int:
+    """The words of the arguments for which an action is fair."""
+    fairness = action.fairness
+    if fairness is None:
+        return 0
+    return sum(record.words_of(action.binders[position].type) for position in fairness.per)

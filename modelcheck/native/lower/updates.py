@@ -39,318 +39,345 @@ from modelcheck.model.types import Map, Seq, Type, Union
 from modelcheck.model.variables import Owner
 from modelcheck.native.ir import Operand
 from modelcheck.native.layout import placed
-from modelcheck.native.lower.bits import Value
+from modelcheck.native.lower.bits import clearing, offset_of, write_value
 from modelcheck.native.lower.code_size import most_values
-from modelcheck.native.lower.markers import Markers
-from modelcheck.native.lower.places import MISFITS, PASSES, Step, Target
-from modelcheck.native.lower.plan import Chain
-from modelcheck.native.lower.scope import Scope
-from modelcheck.native.lower.waiting import Field, Gathered, Waiting
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.domains import each_choice
+from modelcheck.native.lower.failures import checked_value, slot_of
+from modelcheck.native.lower.markers import (
+    abandon_operation,
+    call_operation,
+    return_operation,
+)
+from modelcheck.native.lower.scope import Scope, Value
+from modelcheck.native.lower.terms import branch_on, evaluate
+from modelcheck.native.lower.values import retype
+from modelcheck.native.lower.writes.apply import apply_group, apply_update
+from modelcheck.native.lower.writes.conflicts import check_conflict, overlap
+from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
+from modelcheck.native.lower.writes.places import MISFITS, PASSES, Step, Target, resolve_place
+from modelcheck.native.lower.writes.plan import Chain
+from modelcheck.native.lower.writes.tables import enter_in_table, write_tables
 from modelcheck.native.record import first_processes
 
+# --- statements ---
 
-class Updates(Markers):
-    """The code of updates."""
 
-    # --- statements ---
+def lower_block(
+    c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
+) -> Scope:
+    """Statements one after the other; the scope has what they bind."""
+    for index, statement in enumerate(statements):
+        with placed(statement.span):
+            scope = _statement(c, statement, (*chain, index), scope, step)
+    return scope
 
-    def block(
-        self, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
-    ) -> Scope:
-        """Statements one after the other; the scope has what they bind."""
-        for index, statement in enumerate(statements):
-            with placed(statement.span):
-                scope = self._statement(statement, (*chain, index), scope, step)
-        return scope
 
-    def _statement(self, statement: Statement, here: Chain, scope: Scope, step: Step) -> Scope:
+def _statement(c: Context, statement: Statement, here: Chain, scope: Scope, step: Step) -> Scope:
+    match statement:
+        case Bind(name, value):
+            scope = scope.bind(name, evaluate(c, value, scope))
+        case Assign(place, value):
+            _write(c, ":=", place, value, statement.span, here, scope, step)
+        case Change(place, operator, value):
+            _write(c, operator, place, value, statement.span, here, scope, step)
+        case Choice():
+            _choice(c, statement, here, scope, step)
+        case Repeat():
+            _repeat(c, statement, here, scope, step)
+        case Invoke():
+            _invoke(c, statement, here, scope, step)
+        case Lose():
+            _lose(c, statement, scope, step)
+        case CallOperation():
+            call_operation(c, statement, scope, step)
+        case ReturnOperation():
+            return_operation(c, statement, scope, step)
+        case AbandonOperation():
+            abandon_operation(c, statement, scope, step)
+        case Guard():
+            raise ValueError("a guard stands before every update, and in no block")
+    return scope
+
+
+def _choice(c: Context, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
+    f = c.f
+    yes, no, end = f.label("if"), f.label("else"), f.label("endif")
+    branch_on(c, statement.condition, scope, yes, no)
+    f.begin(yes)
+    if f.reachable:
+        lower_block(c, statement.then, (*chain, 1), scope, step)
+    f.jump(end)
+    f.begin(no)
+    if f.reachable:
+        lower_block(c, statement.otherwise, (*chain, 0), scope, step)
+    f.begin(end)
+
+
+def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: Step) -> None:
+    passes, looping = step.passes, step.looping
+    for binder in statement.binders:
+        step.passes *= most_values(binder.domain)
+    if not looping:
+        step.looping = True
+        c.f.store(step.orders << PASSES, step.clock)
+
+    def one(inner: Scope) -> None:
+        lower_block(c, statement.body, chain, inner, step)
+
+    each_choice(c, statement.binders, scope, one, c.weights.of(statement.body))
+    step.passes, step.looping = passes, looping
+
+
+def _invoke(c: Context, statement: Invoke, chain: Chain, scope: Scope, step: Step) -> None:
+    effect, names = statement.effect, dict[str, Value]()
+    for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
+        value = evaluate(c, argument, scope)
+        what = f"`{name}` of `{effect.name}`"
+        names[name] = checked_value(c, value, type_, scope, what, "would be", argument.span)
+    lower_block(c, effect.body, chain, evolve(scope, names=names), step)
+
+
+# --- losing ---
+
+
+def lose_all(
+    c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
+) -> Scope:
+    """Only the `lose`s, before any update; where an evaluation fails, it ends."""
+    for index, statement in enumerate(statements):
+        here = (*chain, index)
         match statement:
             case Bind(name, value):
-                scope = scope.bind(name, self.value(value, scope))
-            case Assign(place, value):
-                self._write(":=", place, value, statement.span, here, scope, step)
-            case Change(place, operator, value):
-                self._write(operator, place, value, statement.span, here, scope, step)
+                scope = scope.bind(name, evaluate(c, value, scope))
             case Choice():
-                self._choice(statement, here, scope, step)
+                _lose_in_choice(c, statement, here, scope, step)
             case Repeat():
-                self._repeat(statement, here, scope, step)
-            case Invoke():
-                self._invoke(statement, here, scope, step)
+
+                def one(inner: Scope, s: Repeat = statement, at: Chain = here) -> None:
+                    lose_all(c, s.body, at, inner, step)
+
+                weight = c.weights.of(statement.body)
+                each_choice(c, statement.binders, scope, one, weight)
+            case Invoke(effect, arguments):
+                names = {}
+                for (name, type_), argument in zip(effect.parameters, arguments, strict=True):
+                    given = evaluate(c, argument, scope)
+                    names[name] = checked_value(c, given, type_, scope, "", "", None)
+                lose_all(c, effect.body, here, evolve(scope, names=names), step)
             case Lose():
-                self._lose(statement, scope, step)
-            case CallOperation():
-                self.call_operation(statement, scope, step)
-            case ReturnOperation():
-                self.return_operation(statement, scope, step)
-            case AbandonOperation():
-                self.abandon_operation(statement, scope, step)
-            case Guard():
-                raise ValueError("a guard stands before every update, and in no block")
-        return scope
+                _forget(c, statement.owner, _lost_slot(c, statement, scope), step)
+            case _:
+                pass
+    return scope
 
-    def _choice(self, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
-        f = self.f
-        yes, no, end = f.label("if"), f.label("else"), f.label("endif")
-        self.test(statement.condition, scope, yes, no)
-        f.begin(yes)
-        if f.reachable:
-            self.block(statement.then, (*chain, 1), scope, step)
-        f.jump(end)
-        f.begin(no)
-        if f.reachable:
-            self.block(statement.otherwise, (*chain, 0), scope, step)
-        f.begin(end)
 
-    def _repeat(self, statement: Repeat, chain: Chain, scope: Scope, step: Step) -> None:
-        passes, looping = step.passes, step.looping
-        for binder in statement.binders:
-            step.passes *= most_values(binder.domain)
-        if not looping:
-            step.looping = True
-            self.f.store(step.orders << PASSES, step.clock)
+def _lose_in_choice(c: Context, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
+    f = c.f
+    yes, no, end = f.label("if"), f.label("else"), f.label("endif")
+    branch_on(c, statement.condition, scope, yes, no)
+    f.begin(yes)
+    lose_all(c, statement.then, (*chain, 1), scope, step)
+    f.jump(end)
+    f.begin(no)
+    lose_all(c, statement.otherwise, (*chain, 0), scope, step)
+    f.begin(end)
 
-        def one(inner: Scope) -> None:
-            self.block(statement.body, chain, inner, step)
 
-        self.choices(statement.binders, scope, one, self.weights.of(statement.body))
-        step.passes, step.looping = passes, looping
+def _lost_slot(c: Context, statement: Lose, scope: Scope) -> Operand | None:
+    if statement.index is None:
+        return None
+    assert statement.owner.key is not None
+    index = evaluate(c, statement.index, scope)
+    return slot_of(c, statement.owner.key, index, scope, statement.span)
 
-    def _invoke(self, statement: Invoke, chain: Chain, scope: Scope, step: Step) -> None:
-        effect, names = statement.effect, dict[str, Value]()
-        for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
-            value = self.value(argument, scope)
-            what = f"`{name}` of `{effect.name}`"
-            names[name] = self.judged(value, type_, scope, what, "would be", argument.span)
-        self.block(effect.body, chain, evolve(scope, names=names), step)
 
-    # --- losing ---
+def _lose(c: Context, statement: Lose, scope: Scope, step: Step) -> None:
+    slot = _lost_slot(c, statement, scope)
+    if not step.loses_done:
+        _forget(c, statement.owner, slot, step)
+    _touch(c, statement.owner, slot, step)
 
-    def lose_all(
-        self, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
-    ) -> Scope:
-        """Only the `lose`s, before any update; where an evaluation fails, it ends."""
-        for index, statement in enumerate(statements):
-            here = (*chain, index)
-            match statement:
-                case Bind(name, value):
-                    scope = scope.bind(name, self.value(value, scope))
-                case Choice():
-                    self._lose_in_choice(statement, here, scope, step)
-                case Repeat():
 
-                    def one(inner: Scope, s: Repeat = statement, at: Chain = here) -> None:
-                        self.lose_all(s.body, at, inner, step)
+def _forget(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
+    """The volatile variables of an owner, or one member's, back to their first values."""
+    for variable, first in zip(c.model.variables, c.model.initial, strict=True):
+        if not variable.volatile or variable.owner.name != owner.name:
+            continue
+        assert first.value is not None, "a volatile variable has one initial value"
+        entry = c.layout.entries[variable.position]
+        scope = Scope(step.out, {}, lambda site, shown: c.f.unreachable())
+        value = retype(c, evaluate(c, first.value, scope), entry.type)
+        if entry.copies is None:
+            write_value(c, step.out, entry.offset, value)
+        elif slot is not None:
+            write_value(c, step.out, offset_of(c, entry.offset, entry.stride, slot), value)
+        else:
+            for copy in range(entry.copies):
+                write_value(c, step.out, entry.offset + copy * entry.stride, value)
 
-                    weight = self.weights.of(statement.body)
-                    self.choices(statement.binders, scope, one, weight)
-                case Invoke(effect, arguments):
-                    names = {}
-                    for (name, type_), argument in zip(effect.parameters, arguments, strict=True):
-                        given = self.value(argument, scope)
-                        names[name] = self.judged(given, type_, scope, "", "", None)
-                    self.lose_all(effect.body, here, evolve(scope, names=names), step)
-                case Lose():
-                    self._forget(statement.owner, self._lost_slot(statement, scope), step)
-                case _:
-                    pass
-        return scope
 
-    def _lose_in_choice(self, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
-        f = self.f
-        yes, no, end = f.label("if"), f.label("else"), f.label("endif")
-        self.test(statement.condition, scope, yes, no)
-        f.begin(yes)
-        self.lose_all(statement.then, (*chain, 1), scope, step)
-        f.jump(end)
-        f.begin(no)
-        self.lose_all(statement.otherwise, (*chain, 0), scope, step)
-        f.begin(end)
+def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
+    """Note who is written first: the process of a step without one."""
+    f = c.f
+    if step.process is None or step.channel is None:
+        return
+    cell = step.channel if owner.kind == "channel" else step.process
+    owners = first_processes(c.model)[owner.name]
+    code = owners if slot is None else f.add(slot, owners + 1)
+    known = f.load(cell)
+    f.store(f.select(f.icmp("slt", known, 0), code, known), cell)
 
-    def _lost_slot(self, statement: Lose, scope: Scope) -> Operand | None:
-        if statement.index is None:
-            return None
-        assert statement.owner.key is not None
-        index = self.value(statement.index, scope)
-        return self.slot(statement.owner.key, index, scope, statement.span)
 
-    def _lose(self, statement: Lose, scope: Scope, step: Step) -> None:
-        slot = self._lost_slot(statement, scope)
-        if not step.loses_done:
-            self._forget(statement.owner, slot, step)
-        self._touch(statement.owner, slot, step)
+# --- writes ---
 
-    def _forget(self, owner: Owner, slot: Operand | None, step: Step) -> None:
-        """The volatile variables of an owner, or one member's, back to their first values."""
-        for variable, first in zip(self.model.variables, self.model.initial, strict=True):
-            if not variable.volatile or variable.owner.name != owner.name:
-                continue
-            assert first.value is not None, "a volatile variable has one initial value"
-            entry = self.layout.entries[variable.position]
-            scope = Scope(step.out, {}, lambda site, shown: self.f.unreachable())
-            value = self.retype(self.value(first.value, scope), entry.type)
-            if entry.copies is None:
-                self.write(step.out, entry.offset, value)
-            elif slot is not None:
-                self.write(step.out, self.offset_of(entry.offset, entry.stride, slot), value)
-            else:
-                for copy in range(entry.copies):
-                    self.write(step.out, entry.offset + copy * entry.stride, value)
 
-    def _touch(self, owner: Owner, slot: Operand | None, step: Step) -> None:
-        """Note who is written first: the process of a step without one."""
-        f = self.f
-        if step.process is None or step.channel is None:
-            return
-        cell = step.channel if owner.kind == "channel" else step.process
-        owners = first_processes(self.model)[owner.name]
-        code = owners if slot is None else f.add(slot, owners + 1)
-        known = f.load(cell)
-        f.store(f.select(f.icmp("slt", known, 0), code, known), cell)
+def _write(
+    c: Context,
+    operator: Literal[":=", "+=", "-="],
+    place: Place,
+    term: Any,
+    span: Any,
+    chain: Chain,
+    scope: Scope,
+    step: Step,
+) -> None:
+    repeated = place.variable.position in step.plan.repeated
+    if step.seen is not None and not repeated:
+        return
+    member = slot = None
+    owner = place.variable.owner
+    if place.index is not None:
+        assert owner.key is not None
+        member = evaluate(c, place.index, scope)
+        slot = slot_of(c, owner.key, member, scope, place.span)
+    keys = [evaluate(c, each.key, scope) for each in place.path if isinstance(each, AtKey)]
+    value = evaluate(c, term, scope)
+    if not c.f.reachable:
+        return
+    _touch(c, owner, slot, step)
+    order = _next_order(c, step)
+    for number, path in enumerate(_paths(place.variable.type, place.path, keys)):
+        write = Update(order, operator, place, span, True, member, slot, path, value)
+        if chain not in step.plan.together:
+            apply_update(c, write, [write], step)
+        elif repeated:
+            enter_in_table(c, write, (*chain, number), step)
+        else:
+            waiting = Deferred.put(c, write)
+            step.cleared.append(clearing(c, waiting.executed, 1))
+            step.waiting.append(waiting)
 
-    # --- writes ---
 
-    def _write(
-        self,
-        operator: Literal[":=", "+=", "-="],
-        place: Place,
-        term: Any,
-        span: Any,
-        chain: Chain,
-        scope: Scope,
-        step: Step,
-    ) -> None:
-        repeated = place.variable.position in step.plan.repeated
-        if self.seen is not None and not repeated:
-            return
-        member = slot = None
-        owner = place.variable.owner
-        if place.index is not None:
-            assert owner.key is not None
-            member = self.value(place.index, scope)
-            slot = self.slot(owner.key, member, scope, place.span)
-        keys = [self.value(each.key, scope) for each in place.path if isinstance(each, AtKey)]
-        value = self.value(term, scope)
-        if not self.f.reachable:
-            return
-        self._touch(owner, slot, step)
-        order = self._next_order(step)
-        for number, path in enumerate(_paths(place.variable.type, place.path, keys)):
-            write = Gathered(order, operator, place, span, True, member, slot, path, value)
-            if chain not in step.plan.together:
-                self.do(write, [write], step)
-            elif repeated:
-                self.enter(write, (*chain, number), step)
-            else:
-                waiting = Waiting.put(self, write)
-                step.cleared.append(self.clearing(waiting.executed, 1))
-                step.waiting.append(waiting)
+def _next_order(c: Context, step: Step) -> Operand:
+    f = c.f
+    step.orders += 1
+    if not step.looping:
+        return step.orders << PASSES
+    order = f.add(f.load(step.clock), 1)
+    f.store(order, step.clock)
+    return order
 
-    def _next_order(self, step: Step) -> Operand:
-        f = self.f
-        step.orders += 1
-        if not step.looping:
-            return step.orders << PASSES
-        order = f.add(f.load(step.clock), 1)
-        f.store(order, step.clock)
-        return order
 
-    def finish(self, step: Step) -> None:
-        """Do the updates that were put off.
+def apply_deferred(c: Context, step: Step) -> None:
+    """Do the updates that were put off.
 
-        None if a place was missing or written twice: then there is no successor, and a place need
-        not be where it was.
-        """
-        f = self.f
-        if not step.tables and not step.waiting:
-            return
-        writes = [waiting.taken_up(self) for waiting in step.waiting]
-        targets: list[Target | None] = []
-        for index, write in enumerate(writes):
-            writes[index], target = self._placed(write, step)
-            targets.append(target)
-            for earlier, other in zip(writes[:index], targets[:index], strict=True):
-                self._judge_meeting(earlier, other, writes[index], target, step)
-        go_on, end = f.label("do"), f.label("done")
-        f.branch(f.icmp("slt", f.load(step.noted), MISFITS), end, go_on)
-        f.begin(go_on)
-        self.write_tables(step)
-        # The outer place first: then a place inside it is that of the form which it has now.
-        for index, write in sorted(enumerate(writes), key=lambda each: len(each[1].keys)):
-            if write.operator == ":=":
-                f.when(write.executed, lambda w=write: self.do(w, [w], step))  # type: ignore[misc]
-            else:
-                self._do_together(index, writes, targets, step)
-        f.jump(end)
-        f.begin(end)
+    None if a place was missing or written twice: then there is no successor, and a place need
+    not be where it was.
+    """
+    f = c.f
+    if not step.tables and not step.waiting:
+        return
+    writes = [waiting.taken_up(c) for waiting in step.waiting]
+    targets: list[Target | None] = []
+    for index, write in enumerate(writes):
+        writes[index], target = _placed(c, write, step)
+        targets.append(target)
+        for earlier, other in zip(writes[:index], targets[:index], strict=True):
+            check_conflict(c, earlier, other, writes[index], target, step)
+    go_on, end = f.label("do"), f.label("done")
+    f.branch(f.icmp("slt", f.load(step.noted), MISFITS), end, go_on)
+    f.begin(go_on)
+    write_tables(c, step)
+    # The outer place first: then a place inside it is that of the form which it has now.
+    for index, write in sorted(enumerate(writes), key=lambda each: len(each[1].keys)):
+        if write.operator == ":=":
+            f.when(write.executed, lambda w=write: apply_update(c, w, [w], step))  # type: ignore[misc]
+        else:
+            _do_together(c, index, writes, targets, step)
+    f.jump(end)
+    f.begin(end)
 
-    def _placed(self, write: Gathered, step: Step) -> tuple[Gathered, Target | None]:
-        """The update, executed only if its place is there; and its place."""
-        f = self.f
-        yes, no, end = f.label("placed"), f.label("not"), f.label("end")
-        f.branch(write.executed, yes, no)
-        f.begin(yes)
-        missing = f.label("missing")
-        target = self._resolve(write, step, missing)
-        there = f.block if f.reachable else None
-        f.jump(end)
-        f.begin(missing)
-        gone = f.block if f.reachable else None
-        f.jump(end)
-        f.begin(no)
-        skipped = f.block if f.reachable else None
-        f.jump(end)
-        f.begin(end)
-        flags = [(flag, b) for flag, b in ((True, there), (False, gone), (False, skipped)) if b]
-        others = [b for b in (gone, skipped) if b]
 
-        def met(value: Operand | Field) -> Any:
-            if not isinstance(value, str):
-                return value  # a constant, or a field
-            assert there is not None
-            return f.phi([(value, there), *((0, b) for b in others)])
+def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | None]:
+    """The update, executed only if its place is there; and its place."""
+    f = c.f
+    yes, no, end = f.label("placed"), f.label("not"), f.label("end")
+    f.branch(write.executed, yes, no)
+    f.begin(yes)
+    missing = f.label("missing")
+    target = resolve_place(c, write, step, missing)
+    there = f.block if f.reachable else None
+    f.jump(end)
+    f.begin(missing)
+    gone = f.block if f.reachable else None
+    f.jump(end)
+    f.begin(no)
+    skipped = f.block if f.reachable else None
+    f.jump(end)
+    f.begin(end)
+    flags = [(flag, b) for flag, b in ((True, there), (False, gone), (False, skipped)) if b]
+    others = [b for b in (gone, skipped) if b]
 
-        executed = f.phi_flag(flags)
-        if target is None or there is None:
-            return evolve(write, executed=executed), None
-        positions = tuple(met(p) for p in target.positions)
-        moved = Target(met(target.offset), target.type, positions)
-        return evolve(write, executed=executed), moved
+    def met(value: Operand | Field) -> Any:
+        if not isinstance(value, str):
+            return value  # a constant, or a field
+        assert there is not None
+        return f.phi([(value, there), *((0, b) for b in others)])
 
-    # --- doing ---
+    executed = f.phi_flag(flags)
+    if target is None or there is None:
+        return evolve(write, executed=executed), None
+    positions = tuple(met(p) for p in target.positions)
+    moved = Target(met(target.offset), target.type, positions)
+    return evolve(write, executed=executed), moved
 
-    def _do_together(
-        self, index: int, writes: list[Gathered], targets: list[Target | None], step: Step
-    ) -> None:
-        """All changes to the place of update `index`, if it is the first that changes it."""
-        f = self.f
-        write, target = writes[index], targets[index]
-        if target is None:
-            return
-        first = write.executed
-        group, taking_part = [write], [write.executed]
-        for other, at in zip(writes, targets, strict=True):
-            if other is write or at is None or other.operator == ":=":
-                continue
-            if other.place.variable.position != write.place.variable.position:
-                continue
-            same, covers, covered = self._same(write, target, other, at)
-            if same is False or not (covers and covered):
-                continue
-            meet = f.both(other.executed, same)
-            earlier = f.icmp("slt", other.order, write.order)
-            first = f.both(first, f.not_(f.both(meet, earlier)))
-            if earlier is not True:
-                group.append(other)
-                taking_part.append(meet)
-        end = f.label("together")
-        yes = f.label("first")
-        f.branch(first, yes, end)
-        f.begin(yes)
-        if f.reachable:
-            taking_part[0] = True
-            self.put(write, target, group, taking_part, step, end)
-        f.begin(end)
+
+# --- doing ---
+
+
+def _do_together(
+    c: Context, index: int, writes: list[Update], targets: list[Target | None], step: Step
+) -> None:
+    """All changes to the place of update `index`, if it is the first that changes it."""
+    f = c.f
+    write, target = writes[index], targets[index]
+    if target is None:
+        return
+    first = write.executed
+    group, taking_part = [write], [write.executed]
+    for other, at in zip(writes, targets, strict=True):
+        if other is write or at is None or other.operator == ":=":
+            continue
+        if other.place.variable.position != write.place.variable.position:
+            continue
+        same, covers, covered = overlap(c, write, target, other, at)
+        if same is False or not (covers and covered):
+            continue
+        meet = f.both(other.executed, same)
+        earlier = f.icmp("slt", other.order, write.order)
+        first = f.both(first, f.not_(f.both(meet, earlier)))
+        if earlier is not True:
+            group.append(other)
+            taking_part.append(meet)
+    end = f.label("together")
+    yes = f.label("first")
+    f.branch(first, yes, end)
+    f.begin(yes)
+    if f.reachable:
+        taking_part[0] = True
+        apply_group(c, write, target, group, taking_part, step, end)
+    f.begin(end)
 
 
 def _paths(

@@ -40,8 +40,39 @@ from modelcheck.native.layout import (
     rank,
     width,
 )
-from modelcheck.native.lower.bits import Memory, Value, Word
-from modelcheck.native.lower.ranks import Ranks
+from modelcheck.native.lower.bits import (
+    assemble,
+    code_of,
+    new_buffer,
+    over_words,
+    phi_of,
+    placeholder,
+    read_value,
+    word_at,
+    write_value,
+)
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import (
+    bit_count,
+    bits_value,
+    each_rank,
+    element_at,
+    entry_at,
+    field_of,
+    is_present,
+    item_of,
+    length_of,
+    list_of,
+    make_form,
+    make_none,
+    make_some,
+    put_element,
+    set_bit,
+    tag_of,
+    word_of,
+)
+from modelcheck.native.lower.ranks import rank_of, unrank
+from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.record import words_of
 
 Explain: TypeAlias = "Callable[[int], tuple[Type, int]]"
@@ -102,397 +133,445 @@ def set_type(element: Type, most: int) -> Set:
     return Set(element, most)
 
 
-class Values(Ranks):
-    """Making, asking and converting values."""
+# --- equality, order ---
 
-    # --- equality, order ---
 
-    def equal(self, a: Value, b: Value) -> Flag:
-        """Whether two values, whose types have a join, are equal."""
-        f = self.f
-        if isinstance(a.type, Int | Range) and isinstance(b.type, Int | Range):
-            assert isinstance(a, Word) and isinstance(b, Word)
-            return f.icmp("eq", a.operand, b.operand)
-        if a.type != b.type:
-            wanted = join(a.type, b.type)
-            a, b = self.retype(a, wanted), self.retype(b, wanted)
-        if isinstance(a.type, Nothing):
-            return True
-        if isinstance(a, Word) or isinstance(b, Word):
-            if isinstance(a.type, Bool):
-                return f.not_(self.differ(a, b))
-            return f.icmp("eq", self.code(a), self.code(b))
-        return self.equal_bits(a, b, width(a.type))
-
-    def differ(self, a: Value, b: Value) -> Flag:
+def are_equal(c: Context, a: Value, b: Value) -> Flag:
+    """Whether two values, whose types have a join, are equal."""
+    f = c.f
+    if isinstance(a.type, Int | Range) and isinstance(b.type, Int | Range):
         assert isinstance(a, Word) and isinstance(b, Word)
-        if isinstance(a.flag, bool) and isinstance(b.flag, bool):
-            return a.flag != b.flag
-        if isinstance(a.flag, bool):
-            a, b = b, a
-        if isinstance(b.flag, bool):
-            return self.f.not_(a.flag) if b.flag else a.flag
-        return self.f.value(f"xor i1 {a.flag}, {b.flag}", "c")
+        return f.icmp("eq", a.operand, b.operand)
+    if a.type != b.type:
+        wanted = join(a.type, b.type)
+        a, b = retype(c, a, wanted), retype(c, b, wanted)
+    if isinstance(a.type, Nothing):
+        return True
+    if isinstance(a, Word) or isinstance(b, Word):
+        if isinstance(a.type, Bool):
+            return f.not_(_differ(c, a, b))
+        return f.icmp("eq", code_of(c, a), code_of(c, b))
+    return equal_bits(c, a, b, width(a.type))
 
-    def equal_bits(self, a: Memory, b: Memory, bits: int) -> Flag:
-        """Whether two places hold the same bits."""
-        f = self.f
-        if a.base == b.base and a.offset == b.offset:
-            return True
 
-        def compare(index: Operand, different: Operand) -> Operand:
-            x = self.word_at(a.base, a.offset, bits, index)
-            return f.or_(different, f.xor(x, self.word_at(b.base, b.offset, bits, index)))
+def _differ(c: Context, a: Value, b: Value) -> Flag:
+    assert isinstance(a, Word) and isinstance(b, Word)
+    if isinstance(a.flag, bool) and isinstance(b.flag, bool):
+        return a.flag != b.flag
+    if isinstance(a.flag, bool):
+        a, b = b, a
+    if isinstance(b.flag, bool):
+        return c.f.not_(a.flag) if b.flag else a.flag
+    return c.f.value(f"xor i1 {a.flag}, {b.flag}", "c")
 
-        return f.icmp("eq", self.over_words(-(-bits // WORD), 0, compare), 0)
 
-    def before(self, a: Value, b: Value) -> Flag:
-        """Whether the one value precedes the other, of the same type, in canonical order."""
-        f, type_ = self.f, a.type
-        if isinstance(type_, Int | Range):
-            assert isinstance(a, Word) and isinstance(b, Word)
-            return f.icmp("slt", a.operand, b.operand)
-        if is_small(type_) and not contains_sequence(type_):
-            return f.icmp("ult", self.code(a), self.code(b))
-        match type_:
-            case Option():
-                return self._option_before(a, b)
-            case Union():
-                return self._union_before(a, b)
-            case Set() if is_bit_set(type_):
-                return self._bit_set_before(a, b)
-            case Seq() | Set() | Bag():
-                return self._list_before(a, b)
-            case Map():
-                return self._map_before(a, b, type_)
-            case _:
-                raise AssertionError(type_)
+def equal_bits(c: Context, a: Memory, b: Memory, bits: int) -> Flag:
+    """Whether two places hold the same bits."""
+    f = c.f
+    if a.base == b.base and a.offset == b.offset:
+        return True
 
-    def _option_before(self, a: Value, b: Value) -> Flag:
-        f = self.f
-        left, right = f.widen(self.is_present(a)), f.widen(self.is_present(b))
-        both = f.icmp("eq", f.and_(left, right), 1)
-        inner = f.choose(
-            both,
-            lambda: f.widen(self.before(self.item(a), self.item(b))),
-            lambda: f.widen(f.icmp("ult", left, right)),
-        )
-        return self.f.truth(inner)
+    def compare(index: Operand, different: Operand) -> Operand:
+        x = word_at(c, a.base, a.offset, bits, index)
+        return f.or_(different, f.xor(x, word_at(c, b.base, b.offset, bits, index)))
 
-    def _union_before(self, a: Value, b: Value) -> Flag:
-        assert isinstance(a.type, Union)
-        f, tag, other = self.f, self.tag(a), self.tag(b)
-        result = f.widen(f.icmp("ult", tag, other))
-        same = f.icmp("eq", tag, other)
-        for number, form in enumerate(a.type.forms):
-            if not form.fields:
-                continue
+    return f.icmp("eq", over_words(c, -(-bits // WORD), 0, compare), 0)
 
-            def fields(number: int = number, count: int = len(form.fields)) -> Operand:
-                parts = [(self.field(a, number, i), self.field(b, number, i)) for i in range(count)]
-                return self._lexicographic(parts)
 
-            here = f.both(same, f.icmp("eq", tag, number))
-            before = result
-            result = f.choose(here, fields, lambda before=before: before)  # type: ignore[misc]
-        return self.f.truth(result)
+def precedes(c: Context, a: Value, b: Value) -> Flag:
+    """Whether the one value precedes the other, of the same type, in canonical order."""
+    f, type_ = c.f, a.type
+    if isinstance(type_, Int | Range):
+        assert isinstance(a, Word) and isinstance(b, Word)
+        return f.icmp("slt", a.operand, b.operand)
+    if is_small(type_) and not contains_sequence(type_):
+        return f.icmp("ult", code_of(c, a), code_of(c, b))
+    match type_:
+        case Option():
+            return _option_before(c, a, b)
+        case Union():
+            return _union_before(c, a, b)
+        case Set() if is_bit_set(type_):
+            return _bit_set_before(c, a, b)
+        case Seq() | Set() | Bag():
+            return _list_before(c, a, b)
+        case Map():
+            return _map_before(c, a, b, type_)
+        case _:
+            raise AssertionError(type_)
 
-    def _lexicographic(self, parts: list[tuple[Value, Value]]) -> Operand:
-        f = self.f
-        (x, y), rest = parts[0], parts[1:]
-        first = f.widen(self.before(x, y))
-        if not rest:
-            return first
-        return f.choose(self.equal(x, y), lambda: self._lexicographic(rest), lambda: first)
 
-    def _bit_set_before(self, a: Value, b: Value) -> Flag:
-        """The one with the least member that the other lacks, unless the other ends there."""
-        f, words = self.f, words_of(a.type)
+def _option_before(c: Context, a: Value, b: Value) -> Flag:
+    f = c.f
+    left, right = f.widen(is_present(c, a)), f.widen(is_present(c, b))
+    both = f.icmp("eq", f.and_(left, right), 1)
+    inner = f.choose(
+        both,
+        lambda: f.widen(precedes(c, item_of(c, a), item_of(c, b))),
+        lambda: f.widen(f.icmp("ult", left, right)),
+    )
+    return c.f.truth(inner)
 
-        def first(index: Operand, found: Operand) -> Operand:
-            index = f.sub(words - 1, index)
-            return f.select(
-                f.icmp("ne", self.word_of(a, index), self.word_of(b, index)), index, found
-            )
 
-        at = self.over_words(words, 0, first)
-        left, right = self.word_of(a, at), self.word_of(b, at)
-        different = f.xor(left, right)
-        least = f.and_(different, f.sub(0, different))
-        has = f.icmp("ne", f.and_(left, least), 0)
+def _union_before(c: Context, a: Value, b: Value) -> Flag:
+    assert isinstance(a.type, Union)
+    f, tag, other = c.f, tag_of(c, a), tag_of(c, b)
+    result = f.widen(f.icmp("ult", tag, other))
+    same = f.icmp("eq", tag, other)
+    for number, form in enumerate(a.type.forms):
+        if not form.fields:
+            continue
 
-        def greater(index: Operand, found: Operand) -> Operand:
-            word = f.select(has, self.word_of(b, index), self.word_of(a, index))
-            return f.or_(found, f.select(f.icmp("sgt", index, at), word, 0))
+        def fields(number: int = number, count: int = len(form.fields)) -> Operand:
+            parts = [(field_of(c, a, number, i), field_of(c, b, number, i)) for i in range(count)]
+            return _lexicographic(c, parts)
 
-        above = f.and_(f.select(has, right, left), f.sub(0, f.shl(least, 1)))
-        goes_on = f.icmp("ne", self.over_words(words, above, greater), 0)
-        before = f.icmp("eq", f.widen(has), f.widen(goes_on))
-        return f.both(f.icmp("ne", different, 0), before)
+        here = f.both(same, f.icmp("eq", tag, number))
+        before = result
+        result = f.choose(here, fields, lambda before=before: before)  # type: ignore[misc]
+    return c.f.truth(result)
 
-    def _list_before(self, a: Value, b: Value) -> Flag:
-        f, left, right = self.f, self.length(a), self.length(b)
-        shorter = f.icmp("slt", left, right)
 
-        def elements(index: Operand) -> tuple[Value, Value]:
-            return self.element(a, index), self.element(b, index)
+def _lexicographic(c: Context, parts: list[tuple[Value, Value]]) -> Operand:
+    f = c.f
+    (x, y), rest = parts[0], parts[1:]
+    first = f.widen(precedes(c, x, y))
+    if not rest:
+        return first
+    return f.choose(are_equal(c, x, y), lambda: _lexicographic(c, rest), lambda: first)
 
-        return self._parts_before(f.select(shorter, left, right), elements, shorter)
 
-    def _map_before(self, a: Value, b: Value, type_: Map) -> Flag:
-        def entries(index: Operand) -> tuple[Value, Value]:
-            return self.entry(a, index), self.entry(b, index)
+def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
+    """The one with the least member that the other lacks, unless the other ends there."""
+    f, words = c.f, words_of(a.type)
 
-        return self._parts_before(cardinality(type_.key), entries, False)
+    def first(index: Operand, found: Operand) -> Operand:
+        index = f.sub(words - 1, index)
+        return f.select(f.icmp("ne", word_of(c, a, index), word_of(c, b, index)), index, found)
 
-    def _parts_before(
-        self, count: Operand, parts: Callable[[Operand], tuple[Value, Value]], equal: Flag
-    ) -> Flag:
-        """What the first two parts say that differ; `equal` if none do."""
-        f = self.f
-        cell, end = f.alloca(hint="before"), f.label("before")
+    at = over_words(c, words, 0, first)
+    left, right = word_of(c, a, at), word_of(c, b, at)
+    different = f.xor(left, right)
+    least = f.and_(different, f.sub(0, different))
+    has = f.icmp("ne", f.and_(left, least), 0)
 
-        def compare(index: str) -> None:
-            x, y = parts(index)
-            further = f.label("further")
-            f.store(f.widen(self.before(x, y)), cell)
-            f.branch(self.equal(x, y), further, end)
-            f.begin(further)
+    def greater(index: Operand, found: Operand) -> Operand:
+        word = f.select(has, word_of(c, b, index), word_of(c, a, index))
+        return f.or_(found, f.select(f.icmp("sgt", index, at), word, 0))
 
-        f.loop(0, count, compare)
-        f.store(f.widen(equal), cell)
-        f.begin(end)
-        return f.truth(f.load(cell))
+    above = f.and_(f.select(has, right, left), f.sub(0, f.shl(least, 1)))
+    goes_on = f.icmp("ne", over_words(c, words, above, greater), 0)
+    before = f.icmp("eq", f.widen(has), f.widen(goes_on))
+    return f.both(f.icmp("ne", different, 0), before)
 
-    # --- changes of type ---
 
-    def retype(self, value: Value, to: Type) -> Value:
-        """The value in a type that is known to have it."""
+def _list_before(c: Context, a: Value, b: Value) -> Flag:
+    f, left, right = c.f, length_of(c, a), length_of(c, b)
+    shorter = f.icmp("slt", left, right)
 
-        def never(kind: str, number: Operand, explain: Explain) -> None:
-            self.f.unreachable()
+    def elements(index: Operand) -> tuple[Value, Value]:
+        return element_at(c, a, index), element_at(c, b, index)
 
-        return self.coerce(value, to, never)
+    return _parts_before(c, f.select(shorter, left, right), elements, shorter)
 
-    def coerce(self, value: Value, to: Type, misfit: Misfit) -> Value:
-        """The value in another type of the same form; `misfit` writes what else happens."""
-        if value.type == to or isinstance(to, Int):
+
+def _map_before(c: Context, a: Value, b: Value, type_: Map) -> Flag:
+    def entries(index: Operand) -> tuple[Value, Value]:
+        return entry_at(c, a, index), entry_at(c, b, index)
+
+    return _parts_before(c, cardinality(type_.key), entries, False)
+
+
+def _parts_before(
+    c: Context, count: Operand, parts: Callable[[Operand], tuple[Value, Value]], equal: Flag
+) -> Flag:
+    """What the first two parts say that differ; `equal` if none do."""
+    f = c.f
+    cell, end = f.alloca(hint="before"), f.label("before")
+
+    def compare(index: str) -> None:
+        x, y = parts(index)
+        further = f.label("further")
+        f.store(f.widen(precedes(c, x, y)), cell)
+        f.branch(are_equal(c, x, y), further, end)
+        f.begin(further)
+
+    f.loop(0, count, compare)
+    f.store(f.widen(equal), cell)
+    f.begin(end)
+    return f.truth(f.load(cell))
+
+
+# --- changes of type ---
+
+
+def retype(c: Context, value: Value, to: Type) -> Value:
+    """The value in a type that is known to have it."""
+
+    def never(kind: str, number: Operand, explain: Explain) -> None:
+        c.f.unreachable()
+
+    return coerce(c, value, to, never)
+
+
+def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
+    """The value in another type of the same form; `misfit` writes what else happens."""
+    if value.type == to or isinstance(to, Int):
+        return value
+    if isinstance(value.type, Nothing):
+        return placeholder(c, to)
+    match to:
+        case Range():
+            return _to_range(c, value, to, misfit)
+        case Option():
+            return _to_option(c, value, to, misfit)
+        case Set():
+            return _to_set(c, value, to, misfit)
+        case Bag() | Seq():
+            return _to_list(c, value, to, misfit)
+        case Map():
+            return _to_map(c, value, to, misfit)
+        case Union():
+            return _to_union(c, value, to, misfit)
+        case Bool() | Sort() | Int() | Nothing():
             return value
-        if isinstance(value.type, Nothing):
-            return self.nothing(to)
-        match to:
-            case Range():
-                return self._to_range(value, to, misfit)
-            case Option():
-                return self._to_option(value, to, misfit)
-            case Set():
-                return self._to_set(value, to, misfit)
-            case Bag() | Seq():
-                return self._to_list(value, to, misfit)
-            case Map():
-                return self._to_map(value, to, misfit)
-            case Union():
-                return self._to_union(value, to, misfit)
-            case Bool() | Sort() | Int() | Nothing():
-                return value
-            case _:
-                assert_never(to)
+        case _:
+            assert_never(to)
 
-    def _to_range(self, value: Value, to: Range, misfit: Misfit) -> Value:
-        assert isinstance(value, Word)
-        f, low, high, number = self.f, to.low, to.high, value.operand
-        source = value.type
-        if isinstance(source, Range) and low <= source.low and source.high <= high:
-            return Word(to, number)
-        outside = f.icmp("ugt", f.sub(number, low), high - low) if low <= high else True
-        self.otherwise(outside, lambda: misfit("range", number, lambda n: (to, n)))
+
+def _to_range(c: Context, value: Value, to: Range, misfit: Misfit) -> Value:
+    assert isinstance(value, Word)
+    f, low, high, number = c.f, to.low, to.high, value.operand
+    source = value.type
+    if isinstance(source, Range) and low <= source.low and source.high <= high:
         return Word(to, number)
+    outside = f.icmp("ugt", f.sub(number, low), high - low) if low <= high else True
+    bail_out_if(c, outside, lambda: misfit("range", number, lambda n: (to, n)))
+    return Word(to, number)
 
-    def otherwise(self, wrong: Flag, happens: Callable[[], None]) -> None:
-        """Go on if not `wrong`; else what `happens`, which ends its block."""
-        f = self.f
-        bad, good = f.label("bad"), f.label("good")
-        f.branch(wrong, bad, good)
-        f.begin(bad)
-        if f.reachable:
-            happens()
-        f.begin(good)
 
-    def _to_option(self, value: Value, to: Option, misfit: Misfit) -> Value:
-        source = value.type
-        assert isinstance(source, Option)
-        if isinstance(source.item, Nothing):
-            return self.absent(to)
-        f, arms = self.f, list[tuple[Value, str]]()
-        yes, no, end = f.label("some"), f.label("none"), f.label("option")
-        f.branch(self.is_present(value), yes, no)
-        f.begin(yes)
-        converted = self.present(self.coerce(self.item(value), to.item, misfit))
-        self._arm(arms, converted, end)
-        f.begin(no)
-        self._arm(arms, self.absent(to), end)
-        f.begin(end)
-        return self.phi(to, arms)
+def bail_out_if(c: Context, wrong: Flag, happens: Callable[[], None]) -> None:
+    """Go on if not `wrong`; else what `happens`, which ends its block."""
+    f = c.f
+    bad, good = f.label("bad"), f.label("good")
+    f.branch(wrong, bad, good)
+    f.begin(bad)
+    if f.reachable:
+        happens()
+    f.begin(good)
 
-    def _arm(self, arms: list[tuple[Value, str]], value: Value, end: str) -> None:
-        if self.f.reachable:
-            arms.append((value, self.f.block))
-        self.f.jump(end)
 
-    def _to_union(self, value: Value, to: Union, misfit: Misfit) -> Value:
-        source = value.type
-        assert isinstance(source, Union)
-        f, arms, end = self.f, list[tuple[Value, str]](), self.f.label("union")
-        tag = self.tag(value)
-        for number, form in enumerate(to.forms):
-            here, other = f.label("form"), f.label("other")
-            f.branch(f.icmp("eq", tag, number), here, other)
-            f.begin(here)
-            fields = [
-                self.coerce(self.field(value, number, i), field.type, misfit)
-                for i, field in enumerate(form.fields)
-            ]
-            self._arm(arms, self.make(to, number, fields), end)
-            f.begin(other)
-        f.unreachable()
-        f.begin(end)
-        return self.phi(to, arms)
+def _to_option(c: Context, value: Value, to: Option, misfit: Misfit) -> Value:
+    source = value.type
+    assert isinstance(source, Option)
+    if isinstance(source.item, Nothing):
+        return make_none(c, to)
+    f, arms = c.f, list[tuple[Value, str]]()
+    yes, no, end = f.label("some"), f.label("none"), f.label("option")
+    f.branch(is_present(c, value), yes, no)
+    f.begin(yes)
+    converted = make_some(c, coerce(c, item_of(c, value), to.item, misfit))
+    _add_arm(c, arms, converted, end)
+    f.begin(no)
+    _add_arm(c, arms, make_none(c, to), end)
+    f.begin(end)
+    return phi_of(c, to, arms)
 
-    def _to_map(self, value: Value, to: Map, misfit: Misfit) -> Value:
-        return self.map_of(to, lambda i: self.coerce(self.entry(value, i), to.value, misfit))
 
-    def map_of(self, to: Map, entry: Callable[[Operand], Value]) -> Value:
-        """A map of what is at each key number."""
-        f, keys = self.f, cardinality(to.key)
-        if keys <= WRITTEN_OUT:
-            return self.build(to, [(entry_offset(to, i), entry(i)) for i in range(keys)])
-        bits, base = width(to.value), self.buffer(to)
+def _add_arm(c: Context, arms: list[tuple[Value, str]], value: Value, end: str) -> None:
+    if c.f.reachable:
+        arms.append((value, c.f.block))
+    c.f.jump(end)
 
-        def put(index: Operand) -> None:
-            value = entry(index)
-            self.write(base, f.mul(index, bits), value)
 
-        f.loop(0, keys, put)
-        return self.read(base, 0, to)
+def _to_union(c: Context, value: Value, to: Union, misfit: Misfit) -> Value:
+    source = value.type
+    assert isinstance(source, Union)
+    f, arms, end = c.f, list[tuple[Value, str]](), c.f.label("union")
+    tag = tag_of(c, value)
+    for number, form in enumerate(to.forms):
+        here, other = f.label("form"), f.label("other")
+        f.branch(f.icmp("eq", tag, number), here, other)
+        f.begin(here)
+        fields = [
+            coerce(c, field_of(c, value, number, i), field.type, misfit)
+            for i, field in enumerate(form.fields)
+        ]
+        _add_arm(c, arms, make_form(c, to, number, fields), end)
+        f.begin(other)
+    f.unreachable()
+    f.begin(end)
+    return phi_of(c, to, arms)
 
-    def _to_list(self, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
-        """Elements in their order, which a change of type does not touch; then the length."""
-        f, source = self.f, value.type
-        assert isinstance(source, Bag | Seq)
-        length, most, room = self.length(value), capacity(source), capacity(to)
-        base = self.buffer(to)
 
-        def put(i: str) -> None:
-            element = self.coerce(self.element(value, i), to.element, misfit)
-            fits = f.icmp("slt", i, room)
-            f.when(fits, lambda: self.put_element(base, to, i, element))
+def _to_map(c: Context, value: Value, to: Map, misfit: Misfit) -> Value:
+    return map_of(c, to, lambda i: coerce(c, entry_at(c, value, i), to.value, misfit))
 
-        f.loop(0, length, put)
-        if most > room:
-            self._judge_length(length, to, misfit)
-        return self.list_of(base, to, length)
 
-    def _to_set(self, value: Value, to: Set, misfit: Misfit) -> Value:
-        source = value.type
-        assert isinstance(source, Set)
-        if is_bit_set(source) and is_bit_set(to):
-            return self._bits_to_bits(value, source, to, misfit)
-        f = self.f
-        if is_bit_set(to):
-            words = self.buffer(to)
+def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
+    """A map of what is at each key number."""
+    f, keys = c.f, cardinality(to.key)
+    if keys <= WRITTEN_OUT:
+        return assemble(c, to, [(entry_offset(to, i), entry(i)) for i in range(keys)])
+    bits, base = width(to.value), new_buffer(c, to)
 
-            def add(i: str) -> None:
-                element = self.coerce(self.element(value, i), to.element, misfit)
-                self.set_bit(words, self.rank_of(element))
+    def put(index: Operand) -> None:
+        value = entry(index)
+        write_value(c, base, f.mul(index, bits), value)
 
-            f.loop(0, self.length(value), add)
-            return self.judge_size(self.bits_value(words, to), to, misfit)
-        base = self.buffer(to)
-        count = f.alloca(hint="count")
-        f.store(0, count)
-        room = capacity(to)
+    f.loop(0, keys, put)
+    return read_value(c, base, 0, to)
 
-        def put(element: Value) -> None:
-            fitting = self.coerce(element, to.element, misfit)
-            at = f.load(count)
-            f.when(f.icmp("slt", at, room), lambda: self.put_element(base, to, at, fitting))
-            f.store(f.add(at, 1), count)
 
-        self.each_element(value, put)
-        length = f.load(count)
-        self._judge_length(length, to, misfit)
-        return self.list_of(base, to, length)
+def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
+    """Elements in their order, which a change of type does not touch; then the length."""
+    f, source = c.f, value.type
+    assert isinstance(source, Bag | Seq)
+    length, most, room = length_of(c, value), capacity(source), capacity(to)
+    base = new_buffer(c, to)
 
-    def _judge_length(self, length: Operand, to: Set | Bag | Seq, misfit: Misfit) -> None:
-        self.otherwise(
-            self.f.icmp("sgt", length, capacity(to)),
-            lambda: misfit("capacity", length, lambda n: (to, n)),
-        )
+    def put(i: str) -> None:
+        element = coerce(c, element_at(c, value, i), to.element, misfit)
+        fits = f.icmp("slt", i, room)
+        f.when(fits, lambda: put_element(c, base, to, i, element))
 
-    def _bits_to_bits(self, value: Value, source: Set, to: Set, misfit: Misfit) -> Value:
-        if source.element != to.element:
-            value = self._move_bits(value, source, to, misfit)
-        elif isinstance(value, Word):
-            value = Word(to, value.code)
-        else:
-            value = Memory(to, value.base, value.offset)
-        if to.bound is not None and (source.bound is None or source.bound > to.bound):
-            return self.judge_size(value, to, misfit)
+    f.loop(0, length, put)
+    if most > room:
+        _judge_length(c, length, to, misfit)
+    return list_of(c, base, to, length)
+
+
+def _to_set(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
+    source = value.type
+    assert isinstance(source, Set)
+    if is_bit_set(source) and is_bit_set(to):
+        return _bits_to_bits(c, value, source, to, misfit)
+    f = c.f
+    if is_bit_set(to):
+        words = new_buffer(c, to)
+
+        def add(i: str) -> None:
+            element = coerce(c, element_at(c, value, i), to.element, misfit)
+            set_bit(c, words, rank_of(c, element))
+
+        f.loop(0, length_of(c, value), add)
+        return judge_size(c, bits_value(c, words, to), to, misfit)
+    base = new_buffer(c, to)
+    count = f.alloca(hint="count")
+    f.store(0, count)
+    room = capacity(to)
+
+    def put(element: Value) -> None:
+        fitting = coerce(c, element, to.element, misfit)
+        at = f.load(count)
+        f.when(f.icmp("slt", at, room), lambda: put_element(c, base, to, at, fitting))
+        f.store(f.add(at, 1), count)
+
+    each_element(c, value, put)
+    length = f.load(count)
+    _judge_length(c, length, to, misfit)
+    return list_of(c, base, to, length)
+
+
+def _judge_length(c: Context, length: Operand, to: Set | Bag | Seq, misfit: Misfit) -> None:
+    bail_out_if(
+        c,
+        c.f.icmp("sgt", length, capacity(to)),
+        lambda: misfit("capacity", length, lambda n: (to, n)),
+    )
+
+
+def _bits_to_bits(c: Context, value: Value, source: Set, to: Set, misfit: Misfit) -> Value:
+    if source.element != to.element:
+        value = _move_bits(c, value, source, to, misfit)
+    elif isinstance(value, Word):
+        value = Word(to, value.code)
+    else:
+        value = Memory(to, value.base, value.offset)
+    if to.bound is not None and (source.bound is None or source.bound > to.bound):
+        return judge_size(c, value, to, misfit)
+    return value
+
+
+def _move_bits(c: Context, value: Value, source: Set, to: Set, fails: Misfit) -> Value:
+    """Each element's bit to its rank in the other type."""
+    if isinstance(value, Word) and is_small(to):
+        moved = _shift_bits(c, value, source, to, fails)
+        if moved is not None:
+            return moved
+    words = new_buffer(c, to)
+
+    def move(index: Operand) -> None:
+        element = coerce(c, unrank(c, source.element, index), to.element, fails)
+        set_bit(c, words, rank_of(c, element))
+
+    each_rank(c, value, move)
+    return bits_value(c, words, to)
+
+
+def _shift_bits(c: Context, value: Word, source: Set, to: Set, fails: Misfit) -> Value | None:
+    """The same at once, if all ranks differ by one number."""
+    f = c.f
+    members = values_of(source.element)
+    misfits = {i: misfit(to.element, member) for i, member in enumerate(members)}
+    wrong = {i: found for i, found in misfits.items() if found is not None}
+    moves = {rank(to.element, m) - i for i, m in enumerate(members) if i not in wrong}
+    if len(moves) != 1 or any(kind != "range" for kind, _, _ in wrong.values()):
+        return None
+
+    def explain(index: int) -> tuple[Type, int]:
+        _, type_, number = wrong[index]
+        assert isinstance(number, int)
+        return type_, number
+
+    bad = f.and_(value.operand, signed(sum(1 << i for i in wrong)))
+    bail_out_if(c, f.icmp("ne", bad, 0), lambda: fails("range", f.lowest_bit(bad), explain))
+    by = moves.pop()
+    moved = f.shl(value.operand, by) if by >= 0 else f.lshr(value.operand, -by)
+    return Word(to, moved)
+
+
+def judge_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
+    """A bit set whose bound may be exceeded."""
+    count = cardinality(to.element)
+    if to.bound is None or to.bound >= count:
         return value
+    size, bound = bit_count(c, value), to.bound
+    bail_out_if(
+        c,
+        c.f.icmp("sgt", size, bound),
+        lambda: misfit("capacity", size, lambda n: (to, n)),
+    )
+    return value
 
-    def _move_bits(self, value: Value, source: Set, to: Set, fails: Misfit) -> Value:
-        """Each element's bit to its rank in the other type."""
-        if isinstance(value, Word) and is_small(to):
-            moved = self._shift_bits(value, source, to, fails)
-            if moved is not None:
-                return moved
-        words = self.buffer(to)
 
-        def move(index: Operand) -> None:
-            element = self.coerce(self.unrank(source.element, index), to.element, fails)
-            self.set_bit(words, self.rank_of(element))
+def each_element(c: Context, value: Value, body: Callable[[Value], None]) -> None:
+    """The elements of a set, ascending."""
+    assert isinstance(value.type, Set | Bag | Seq)
+    element = value.type.element
+    if isinstance(value.type, Set) and is_bit_set(value.type):
+        each_rank(c, value, lambda i: body(unrank(c, element, i)))
+    else:
+        c.f.loop(0, length_of(c, value), lambda i: body(element_at(c, value, i)))
 
-        self.each_rank(value, move)
-        return self.bits_value(words, to)
 
-    def _shift_bits(self, value: Word, source: Set, to: Set, fails: Misfit) -> Value | None:
-        """The same at once, if all ranks differ by one number."""
-        f = self.f
-        members = values_of(source.element)
-        misfits = {i: misfit(to.element, member) for i, member in enumerate(members)}
-        wrong = {i: found for i, found in misfits.items() if found is not None}
-        moves = {rank(to.element, m) - i for i, m in enumerate(members) if i not in wrong}
-        if len(moves) != 1 or any(kind != "range" for kind, _, _ in wrong.values()):
-            return None
+def merge_arms(c: Context, arms: list[tuple[Value, str]], end: str, none: Type) -> Value:
+    """One of several values, each known at the beginning of its block; goes on at `end`.
 
-        def explain(index: int) -> tuple[Type, int]:
-            _, type_, number = wrong[index]
-            assert isinstance(number, int)
-            return type_, number
-
-        bad = f.and_(value.operand, signed(sum(1 << i for i in wrong)))
-        self.otherwise(f.icmp("ne", bad, 0), lambda: fails("range", f.lowest_bit(bad), explain))
-        by = moves.pop()
-        moved = f.shl(value.operand, by) if by >= 0 else f.lshr(value.operand, -by)
-        return Word(to, moved)
-
-    def judge_size(self, value: Value, to: Set, misfit: Misfit) -> Value:
-        """A bit set whose bound may be exceeded."""
-        count = cardinality(to.element)
-        if to.bound is None or to.bound >= count:
-            return value
-        size, bound = self.bit_count(value), to.bound
-        self.otherwise(
-            self.f.icmp("sgt", size, bound),
-            lambda: misfit("capacity", size, lambda n: (to, n)),
-        )
-        return value
-
-    def each_element(self, value: Value, body: Callable[[Value], None]) -> None:
-        """The elements of a set, ascending."""
-        assert isinstance(value.type, Set | Bag | Seq)
-        element = value.type.element
-        if isinstance(value.type, Set) and is_bit_set(value.type):
-            self.each_rank(value, lambda i: body(self.unrank(element, i)))
-        else:
-            self.f.loop(0, self.length(value), lambda i: body(self.element(value, i)))
+    none  a type of the form that the value would have, if there is no arm
+    """
+    f = c.f
+    if not arms:
+        f.begin(end)
+        return placeholder(c, none)
+    type_ = arms[0][0].type
+    for value, _ in arms[1:]:
+        type_ = join(type_, value.type)
+    met: list[tuple[Value, str]] = []
+    for value, label in arms:
+        f.begin(label)
+        converted = retype(c, value, type_)
+        met.append((converted, f.block))
+        f.jump(end)
+    f.begin(end)
+    return phi_of(c, type_, met)

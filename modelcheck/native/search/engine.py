@@ -48,7 +48,7 @@ from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
 from modelcheck.native.ir import MASK, WORD
 from modelcheck.native.kernel.shape import Shape, Tuning
-from modelcheck.native.lower.properties import Goals
+from modelcheck.native.lower.events import Goals
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import (
     NEVER,

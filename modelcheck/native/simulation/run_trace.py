@@ -11,7 +11,7 @@ from modelcheck.model.outcome import Failure
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import show
 from modelcheck.native import record
-from modelcheck.native.lower.properties import Goals
+from modelcheck.native.lower.events import Goals
 from modelcheck.native.search.stepper import Seen
 from modelcheck.native.simulation.replay import Label, Replayer
 from modelcheck.native.simulation.shorten import Path, Shortener

@@ -36,7 +36,7 @@ from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Ve
 from modelcheck.model.sample import Origin, Sampled
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import C, Status
-from modelcheck.native.lower.properties import Goals
+from modelcheck.native.lower.events import Goals
 from modelcheck.native.simulation.run_trace import Met, Teller, Told
 from modelcheck.native.simulation.walker import (
     MOST_LISTED,

@@ -9,9 +9,9 @@ from attrs import evolve, frozen
 from modelcheck.model.statements import Place
 from modelcheck.model.types import Type
 from modelcheck.native.ir import Flag, Operand
-from modelcheck.native.lower.bits import Value
-from modelcheck.native.lower.collections import Collections
-from modelcheck.native.lower.kept import Kept
+from modelcheck.native.lower.bits import Cells
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.scope import Value
 
 Operator: TypeAlias = Literal[":=", "+=", "-="]
 
@@ -25,7 +25,7 @@ class Field:
 
 
 @frozen(eq=False)
-class Gathered:
+class Update:
     """An update: whether it is executed, and with what.
 
     order  greater than that of any update before it
@@ -45,27 +45,27 @@ class Gathered:
 
 
 @frozen(eq=False)
-class Waiting:
+class Deferred:
     """An update with all that it needs in cells, since it may not be executed.
 
     executed  a cell: whether it was
     slot      a cell, or the slot if it is known
     """
 
-    write: Gathered
+    write: Update
     executed: str
-    member: Kept | None
+    member: Cells | None
     slot: str | int | None
-    keys: tuple[Kept | Field, ...]
-    value: Kept
+    keys: tuple[Cells | Field, ...]
+    value: Cells
 
     @classmethod
-    def put(cls, of: Collections, write: Gathered) -> Waiting:
+    def put(cls, c: Context, write: Update) -> Deferred:
         """The update is executed."""
-        f = of.f
+        f = c.f
 
-        def keep(value: Value) -> Kept:
-            kept = Kept(of, value.type)
+        def keep(value: Value) -> Cells:
+            kept = Cells(c, value.type)
             kept.put(value)
             return kept
 
@@ -84,11 +84,11 @@ class Waiting:
         f.store(1, waiting.executed)
         return waiting
 
-    def taken_up(self, of: Collections) -> Gathered:
+    def taken_up(self, c: Context) -> Update:
         """The update, at the end of the step."""
-        f = of.f
+        f = c.f
 
-        def taken(cell: Kept | Field) -> Value | Field:
+        def taken(cell: Cells | Field) -> Value | Field:
             return cell if isinstance(cell, Field) else cell.get()
 
         return evolve(

@@ -1,0 +1,66 @@
+"""What the functions of the lowering share while they write the code of one model."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+from attrs import Factory, define
+
+from modelcheck.model.model import ErrorKind, Model
+from modelcheck.model.terms import Term
+from modelcheck.model.types import Type
+from modelcheck.native.histories import Histories
+from modelcheck.native.ir import Function, Module
+from modelcheck.native.layout import Layout
+from modelcheck.native.lower.code_size import Weights
+from modelcheck.native.lower.events import Goals
+from modelcheck.native.lower.scope import Scope, Site, Value
+
+
+@define(eq=False)
+class Context:
+    """The first argument of nearly every function here.
+
+    level           how much the code will be optimised; at 0 loops are not unrolled
+    detailed        the code writes a record of each step and failure: see `native.record`
+    evaluate, branch_on  those of `terms`, for the modules that it imports
+    f               the function that is being written
+    fair            steps report their fairness instances
+    histories       None if the model claims nothing of its calls
+    depth           of the `let`s that are being inlined
+    property_names  the functions of step properties, each written once
+
+    The rest is collected for `Program`.
+    """
+
+    model: Model
+    level: int
+    detailed: bool
+    layout: Layout
+    goals: Goals
+    evaluate: Callable[[Context, Term, Scope], Value]
+    branch_on: Callable[[Context, Term, Scope, str, str], None]
+    module: Module = Factory(Module)
+    f: Function = Factory(lambda self: Function(self.module, ""), takes_self=True)
+    weights: Weights = Factory(Weights)
+    fair: bool = False
+    histories: Histories | None = None
+    depth: int = 0
+    property_names: dict[tuple[object, ...], str] = Factory(dict)
+    sites: list[Site] = Factory(list)
+    result_types: dict[int, Type] = Factory(dict)
+    may_meet: set[ErrorKind] = Factory(set)
+    argument_words: int = 0
+    result_words: int = 0
+    payload_words: int = 0
+
+
+@contextmanager
+def dry_run(c: Context) -> Iterator[None]:
+    """Code that is written meanwhile is thrown away: to learn the types of values."""
+    kept, sites = c.f, len(c.sites)
+    c.f = kept.draft()
+    yield
+    c.f = kept
+    del c.sites[sites:]

@@ -1,0 +1,1 @@
+"""Writes into the successor, and what happens if two updates of a step write one place."""

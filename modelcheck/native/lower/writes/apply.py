@@ -1,0 +1,176 @@
+"""Doing updates: their places found, their values judged, written into the successor."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Literal
+
+from modelcheck.model.error_text import (
+    misfit_clause,
+)
+from modelcheck.model.types import (
+    INT,
+    Bag,
+    Int,
+    Range,
+    Seq,
+    Set,
+    Type,
+)
+from modelcheck.native.ir import Flag, Operand, constant
+from modelcheck.native.layout import (
+    capacity,
+    length_offset,
+    length_width,
+)
+from modelcheck.native.lower.bits import read_value, write_bits, write_value
+from modelcheck.native.lower.collections import bag_change, combine, most_of
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import length_of, zero_of
+from modelcheck.native.lower.scope import Memory, Value, Word
+from modelcheck.native.lower.values import Explain, bail_out_if, coerce, join
+from modelcheck.native.lower.writes.deferred import Update
+from modelcheck.native.lower.writes.places import (
+    Step,
+    Target,
+    defer_failure,
+    element_bit,
+    name_parts,
+    place_name,
+    resolve_place,
+)
+
+
+def apply_update(c: Context, write: Update, group: Sequence[Update], step: Step) -> None:
+    """One update, its place resolved, its value judged."""
+    f = c.f
+    end = f.label("written")
+    target = resolve_place(c, write, step, end)
+    if target is not None and f.reachable:
+        apply_group(c, write, target, group, [True] * len(group), step, end)
+    f.begin(end)
+
+
+def apply_group(
+    c: Context,
+    write: Update,
+    target: Target,
+    group: Sequence[Update],
+    taking_part: Sequence[Flag],
+    step: Step,
+    end: str,
+) -> None:
+    """What all updates of a group make of their one place; a misfit is noted, then to `end`."""
+    parts = name_parts(c, write)
+
+    def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
+        def describe(shown: Sequence[Any]) -> str:
+            part, found = explain(shown[0])
+            what = f"`{place_name(c, write, shown[1:])}`"
+            return misfit_clause(kind, what, "would become", target.type, part, found)
+
+        shown = [Word(INT, number), *parts]
+        defer_failure(c, write.order, kind, describe, write.span, shown, step)
+        c.f.jump(end)
+
+    if write.operator == ":=":
+        fitting = coerce(c, write.value, target.type, misfit)
+        write_value(c, step.out, target.offset, fitting)
+        return
+    if isinstance(target.type, Seq):
+        _append(c, target.type, target.offset, group, taking_part, step, misfit)
+        return
+    old = read_value(c, step.out, target.offset, target.type)
+    new = _changed(c, target.type, old, group, taking_part)
+    write_value(c, step.out, target.offset, coerce(c, new, target.type, misfit))
+
+
+def _changed(
+    c: Context, type_: Type, old: Value, group: Sequence[Update], taking_part: Sequence[Flag]
+) -> Value:
+    pairs = [(w, _masked(c, p, w.value)) for w, p in zip(group, taking_part, strict=True)]
+    added = [value for w, value in pairs if w.operator == "+="]
+    removed = [value for w, value in pairs if w.operator == "-="]
+    match type_:
+        case Range() | Int():
+            return _summed(c, old, added, removed)
+        case Set():
+            new = old
+            for value in removed:
+                new = combine(c, "minus", new, value)
+            for value in added:
+                new = combine(c, "union", new, value)
+            return new
+        case Bag():
+            element = type_.element
+            room = capacity(type_)
+            for value in added:
+                assert isinstance(value.type, Bag)
+                element = join(element, value.type.element)
+                room += most_of(value.type)
+            return bag_change(c, Bag(element, room), old, removed, added)
+        case _:
+            raise AssertionError(type_)
+
+
+def _summed(c: Context, old: Value, added: list[Value], removed: list[Value]) -> Value:
+    f = c.f
+    assert isinstance(old, Word)
+    total = old.operand
+    for value in added:
+        assert isinstance(value, Word)
+        total = f.add(total, value.operand)
+    for value in removed:
+        assert isinstance(value, Word)
+        total = f.sub(total, value.operand)
+    return Word(INT, total)
+
+
+def _masked(c: Context, condition: Flag, value: Value) -> Value:
+    """The value if the condition holds, else nothing that would change anything."""
+    f = c.f
+    if condition is True:
+        return value
+    if isinstance(value.type, Int | Range) and isinstance(value, Word):
+        return Word(INT, f.select(condition, value.operand, 0))
+    if isinstance(value, Word):
+        return Word(value.type, f.select(condition, value.operand, 0))
+    zero = zero_of(c, value.type)
+    assert isinstance(zero, Memory)
+    if not f.reachable:
+        return value
+    base = f.value(f"select i1 {constant(condition)}, ptr {value.base}, ptr {zero.base}", "base")
+    return Memory(value.type, base, f.select(condition, value.offset, 0))
+
+
+def _append(
+    c: Context,
+    type_: Seq,
+    offset: Operand,
+    group: Sequence[Update],
+    taking_part: Sequence[Flag],
+    step: Step,
+    misfit: Any,
+) -> None:
+    """The one element that is appended, in place."""
+    f = c.f
+    for write, takes_part in zip(group, taking_part, strict=True):
+
+        def append(write: Update = write) -> None:
+            sequence = read_value(c, step.out, offset, type_)
+            length = length_of(c, sequence)
+            element = coerce(c, write.value, type_.element, misfit)
+            more = f.add(length, 1)
+            bail_out_if(
+                c,
+                f.icmp("sge", length, capacity(type_)),
+                lambda: misfit("capacity", more, lambda n: (type_, n)),
+            )
+            if not f.reachable:
+                return
+            at = f.add(offset, element_bit(c, type_, length))
+            write_value(c, step.out, at, element)
+            begins = f.add(offset, length_offset(type_))
+            write_bits(c, step.out, begins, length_width(type_), more)
+
+        f.when(takes_part, append)

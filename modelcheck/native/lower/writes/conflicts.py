@@ -1,0 +1,141 @@
+"""Updates of one step that write the same, or overlapping, places: whether both can happen."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from modelcheck.model.error_text import (
+    twice_clause,
+)
+from modelcheck.model.statements import AtField
+from modelcheck.model.terms import fields_of
+from modelcheck.model.types import (
+    Map,
+    Nothing,
+    Seq,
+    Union,
+)
+from modelcheck.native.ir import Flag
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import element_at, entry_at, field_of, length_of
+from modelcheck.native.lower.ranks import rank_of
+from modelcheck.native.lower.scope import Scope, Value, Word
+from modelcheck.native.lower.unions import field_by_form
+from modelcheck.native.lower.values import are_equal, coerce
+from modelcheck.native.lower.writes.deferred import Field, Update
+from modelcheck.native.lower.writes.places import (
+    Step,
+    Target,
+    defer_failure,
+    name_parts,
+    place_name,
+)
+
+# --- updates that meet ---
+
+
+def overlap(c: Context, a: Update, x: Target, b: Update, y: Target) -> tuple[Flag, bool, bool]:
+    """Whether one place covers the other; whether the first, the second is the outer one."""
+    f = c.f
+    same: Flag = True
+    if a.slot is not None and b.slot is not None:
+        same = f.icmp("eq", a.slot, b.slot)
+    for p, q in zip(x.positions, y.positions, strict=False):
+        apart = isinstance(p, Field) or isinstance(q, Field)
+        same = f.both(same, p == q if apart else f.icmp("eq", p, q))  # type: ignore[arg-type]
+    return same, len(x.positions) <= len(y.positions), len(y.positions) <= len(x.positions)
+
+
+def check_conflict(
+    c: Context, a: Update, x: Target | None, b: Update, y: Target | None, step: Step
+) -> None:
+    """Note two writes unless the earlier and the later one can both happen."""
+    f = c.f
+    if x is None or y is None or a.place.variable.position != b.place.variable.position:
+        return
+    meet, covers, covered = overlap(c, a, x, b, y)
+    if meet is False:
+        return
+    assigns = a.operator == b.operator == ":="
+    changes = a.operator != ":=" and b.operator != ":="
+    if covers and covered and changes and not isinstance(y.type, Seq):
+        return
+    both = f.both(f.both(a.executed, b.executed), meet)
+    yes, end = f.label("meet"), f.label("apart")
+    f.branch(both, yes, end)
+    f.begin(yes)
+    if assigns and f.reachable:
+        fine: Flag
+        if covers and covered:
+            fine = are_equal(c, a.value, b.value)
+        elif covers:
+            fine = writes_agree(c, a, b)
+        else:
+            fine = writes_agree(c, b, a)
+        clash = f.label("clash")
+        f.branch(fine, end, clash)
+        f.begin(clash)
+    if f.reachable:
+        left, right = name_parts(c, a), name_parts(c, b)
+
+        def describe(shown: Sequence[Any]) -> str:
+            first = place_name(c, a, shown[: len(left)])
+            return twice_clause(first, place_name(c, b, shown[len(left) :]))
+
+        shown = [*left, *right]
+        defer_failure(c, b.order, "two-writes", describe, a.span, shown, step, b.span)
+    f.begin(end)
+
+
+def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
+    """Whether the outer value has, inside, the value assigned there."""
+    f = c.f
+    no, end = f.label("no"), f.label("agree")
+    value, type_, covered = outer.value, outer.place.type, len(outer.keys)
+    for at, key in zip(inner.place.path[covered:], inner.keys[covered:], strict=True):
+        if isinstance(value.type, Nothing):  # the element of `[]`
+            f.jump(no)
+        if not f.reachable:
+            break
+        if isinstance(at, AtField) and isinstance(key, Field):
+            assert isinstance(type_, Union)
+            places = fields_of(type_, at.name, at.type)
+            value, type_ = _field_inside(c, value, at.name, places, no), key.type
+        else:
+            value = _part_inside(c, value, key, no)
+            assert isinstance(type_, Map | Seq)
+            type_ = type_.value if isinstance(type_, Map) else type_.element
+    arms: list[tuple[Flag, str]] = []
+    if f.reachable:
+        same = are_equal(c, value, inner.value)
+        arms.append((same, f.block))
+    f.jump(end)
+    f.begin(no)
+    if f.reachable:
+        arms.append((False, f.block))
+    f.begin(end)
+    return f.phi_flag(arms)
+
+
+def _field_inside(
+    c: Context, value: Value, name: str, places: Sequence[int | None], no: str
+) -> Value:
+    scope = Scope("null", {}, lambda site, shown: c.f.jump(no))
+    return field_by_form(
+        c, value, name, scope, None, lambda form, i: field_of(c, value, form, i), places
+    )
+
+
+def _part_inside(c: Context, value: Value, key: Value | Field, no: str) -> Value:
+    f = c.f
+    assert not isinstance(key, Field)
+    if isinstance(value.type, Map):
+        index = rank_of(c, coerce(c, key, value.type.key, lambda *_: f.jump(no)))
+        return entry_at(c, value, index)
+    assert isinstance(key, Word)
+    position = f.sub(key.operand, 1)
+    inside = f.label("inside")
+    f.branch(f.icmp("ult", position, length_of(c, value)), inside, no)
+    f.begin(inside)
+    return element_at(c, value, position)

@@ -1,0 +1,282 @@
+"""Where an update writes, and how a step that cannot be taken is noted.
+
+A place that is not there, a second write and a value that does not fit are noted while the
+updates are done: the first of them, in the order of the meaning, is the step's failure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Literal
+
+from attrs import Factory, define, frozen
+
+from modelcheck.model.error_text import (
+    no_field_clause,
+    no_key_clause,
+    outside_clause,
+)
+from modelcheck.model.model import ERROR_KINDS
+from modelcheck.model.types import (
+    INT,
+    Map,
+    Seq,
+    Type,
+    Union,
+)
+from modelcheck.model.values import show
+from modelcheck.native.ir import Flag, Operand
+from modelcheck.native.layout import (
+    capacity,
+    element_offset,
+    entry_offset,
+    field_offsets,
+    width,
+)
+from modelcheck.native.lower.bits import Cells, offset_of, read_value
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import length_of, tag_of
+from modelcheck.native.lower.ranks import rank_of
+from modelcheck.native.lower.reporting import record_failure
+from modelcheck.native.lower.scope import Site, Value, Word
+from modelcheck.native.lower.values import Explain, bail_out_if, coerce
+from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
+from modelcheck.native.lower.writes.plan import Plan
+
+NOTHING_NOTED = (1 << 62) - 1
+
+PASSES = 32
+"""Between the orders of two updates there is room for this many bits: the passes of a loop."""
+
+MISFITS = 1 << 60
+"""Misfits count only where no place is missing and nothing is written twice."""
+
+
+@define(eq=False)
+class Step:
+    """The step that is being written.
+
+    out       the successor
+    noted     a cell: the order of the first failure noted so far
+    noted_kind  a cell: its kind
+    against   a cell: the order of the update that it does not go with, else 0
+    process, channel  cells, if who acts is asked: the first owner written, the first channel
+    result    what was returned, and a cell that says whether
+    clock     a cell: the order of the last update in a loop
+    orders    how many updates have been written, of which each loop counts its own
+    passes    how often the loops around may run what is being written
+    looping   whether there is one
+    tables    what is written to variables of which a loop may write a place again
+    waiting   updates of others that wait for the end of the step
+    seen      in the dry run that sizes the tables: what each update writes
+    cleared   instructions that belong where the step begins
+    """
+
+    out: str
+    plan: Plan
+    noted: str
+    noted_kind: str
+    against: str
+    process: str | None
+    channel: str | None
+    clock: str
+    result: tuple[Cells, str] | None = None
+    orders: int = 0
+    passes: int = 1
+    looping: bool = False
+    tables: dict[int, list[Any]] = Factory(dict)
+    waiting: list[Deferred] = Factory(list)
+    cleared: list[str] = Factory(list)
+    seen: dict[Any, Any] | None = None
+    loses_done: bool = False
+
+
+@frozen(eq=False)
+class Target:
+    """Where a place is: its first bit in the successor, its type, and the positions on the way."""
+
+    offset: Operand
+    type: Type
+    positions: tuple[Operand | Field, ...]
+
+
+# --- places ---
+
+
+def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target | None:
+    """Where the place is; a place that is not there is noted, and control goes to `missing`."""
+    f, variable = c.f, write.place.variable
+    entry = c.layout.entries[variable.position]
+    offset: Operand = entry.offset
+    if write.slot is not None:
+        offset = offset_of(c, entry.offset, entry.stride, write.slot)
+    type_, positions = entry.type, list[Operand | Field]()
+    span = write.place.span or write.span
+    for key in write.keys:
+        if not f.reachable:
+            return None
+        here = read_value(c, step.out, offset, type_)
+        if isinstance(key, Field):
+            offset, type_ = _field_place(c, write, key, here, offset, span, step, missing)
+            positions.append(key)
+            continue
+        index, at, type_ = _key_place(c, write, key, here, type_, span, step, missing)
+        offset = f.add(offset, at)
+        positions.append(index)
+    return Target(offset, type_, tuple(positions))
+
+
+def _field_place(
+    c: Context,
+    write: Update,
+    field: Field,
+    here: Value,
+    offset: Operand,
+    span: Any,
+    step: Step,
+    missing: str,
+) -> tuple[Operand, Type]:
+    """Where the form has the field. With a field of another type nothing is noted: the update
+    is there for each type.
+    """
+    f, union = c.f, here.type
+    assert isinstance(union, Union)
+    tag = tag_of(c, here)
+    at: Operand = 0
+    for number, form in enumerate(union.forms):
+        place, is_here = form.position(field.name), f.icmp("eq", tag, number)
+        if place is None:
+            clause = no_field_clause(field.name, form.name)
+
+            def describe(_: Sequence[Any], clause: str = clause) -> str:
+                return clause
+
+            _note_if(c, is_here, write.order, "undefined", describe, span, (), step, missing)
+        elif form.fields[place].type != field.type:
+            bail_out_if(c, is_here, lambda: f.jump(missing))
+        else:
+            at = f.select(is_here, field_offsets(union, number)[place], at)
+    return f.add(offset, at), field.type
+
+
+def _key_place(
+    c: Context,
+    write: Update,
+    key: Value,
+    here: Value,
+    type_: Type,
+    span: Any,
+    step: Step,
+    missing: str,
+) -> tuple[Operand, Operand, Type]:
+    """The position of a key or index, how many bits further it is, and the type there."""
+    f = c.f
+    if isinstance(type_, Map):
+        key_type, keys = key.type, type_.key
+
+        def misfit(kind: str, number: Operand, explain: Explain) -> None:
+            defer_failure(c, write.order, "undefined",
+                lambda shown: no_key_clause(keys, shown[0], key_type), span, (key,), step,
+            )  # fmt: skip
+            f.jump(missing)
+
+        index = rank_of(c, coerce(c, key, keys, misfit))
+        return index, element_bit(c, type_, index), type_.value
+    assert isinstance(type_, Seq) and isinstance(key, Word)
+    length = length_of(c, here)
+    index = f.sub(key.operand, 1)
+    _note_if(c, f.icmp("uge", index, length), write.order, "undefined",
+        lambda shown: outside_clause(shown[0], shown[1]), span,
+        (Word(INT, key.operand), Word(INT, length)), step, missing,
+    )  # fmt: skip
+    return index, element_bit(c, type_, index), type_.element
+
+
+def element_bit(c: Context, type_: Map | Seq, index: Operand) -> Operand:
+    """From a container's first bit to that of a part."""
+    f = c.f
+    if isinstance(type_, Seq) and capacity(type_) == 0:
+        return 0
+    offset = entry_offset if isinstance(type_, Map) else element_offset
+    first = offset(type_, 0)  # type: ignore[arg-type]
+    bits = width(type_.value if isinstance(type_, Map) else type_.element)
+    step = f.mul(index, bits)
+    return f.sub(first, step) if width(type_) <= 64 else f.add(first, step)
+
+
+# --- failures that wait ---
+
+
+def defer_failure(
+    c: Context,
+    order: Operand,
+    kind: Literal["range", "capacity", "undefined", "two-writes"],
+    describe: Callable[[Sequence[Any]], str],
+    span: Any,
+    shown: Sequence[Value],
+    step: Step,
+    other: Any = None,
+    against: Operand = 0,
+) -> None:
+    """The step has failed, unless a failure that precedes this one was noted.
+
+    against  of two failures of one order, that with the lower number precedes
+    """
+    f = c.f
+    rank = f.add(order, MISFITS if kind in ("range", "capacity") else 0)
+    first, end = f.label("note"), f.label("noted")
+    precedes = f.icmp("slt", rank, f.load(step.noted))
+    if against != 0:
+        same = f.icmp("eq", rank, f.load(step.noted))
+        lower = f.icmp("slt", against, f.load(step.against))
+        precedes = f.any_of(precedes, f.both(same, lower))
+    f.branch(precedes, first, end)
+    f.begin(first)
+    f.store(rank, step.noted)
+    f.store(against, step.against)
+    f.store(ERROR_KINDS.index(kind), step.noted_kind)
+    record_failure(c, Site(kind, describe, span, other, tuple(v.type for v in shown)), shown)
+    f.begin(end)
+
+
+def _note_if(
+    c: Context,
+    wrong: Flag,
+    order: Operand,
+    kind: Literal["range", "capacity", "undefined", "two-writes"],
+    describe: Callable[[Sequence[Any]], str],
+    span: Any,
+    shown: Sequence[Value],
+    step: Step,
+    then: str,
+) -> None:
+    def happens() -> None:
+        defer_failure(c, order, kind, describe, span, shown, step)
+        c.f.jump(then)
+
+    bail_out_if(c, wrong, happens)
+
+
+# --- names of places ---
+
+
+def name_parts(c: Context, write: Update) -> list[Value]:
+    """The values that the name of the written place shows."""
+    parts = [] if write.member is None else [write.member]
+    return parts + [key for key in write.keys if not isinstance(key, Field)]
+
+
+def place_name(c: Context, write: Update, shown: Sequence[Any]) -> str:
+    """A written place as a trace names it: `n1.role`, `store.value`, `network.acks[n1]`."""
+    variable, values = write.place.variable, list(shown)
+    owner = variable.owner.name
+    if write.member is not None:
+        assert variable.owner.key is not None
+        owner = show(variable.owner.key, values.pop(0))
+    steps = []
+    for key in write.keys:
+        if isinstance(key, Field):
+            steps.append(f".{key.name}")
+        else:
+            steps.append(f"[{show(key.type, values.pop(0))}]")
+    return f"{owner}.{variable.name}{''.join(steps)}"

@@ -1,0 +1,419 @@
+"""What the updates of a step write to each place, where a loop may write one place again.
+
+A variable of which that may happen has a table for each depth at which it is written: the
+variable itself, the values of its keys, a field of these. A table has a row for each place: who
+wrote it first, and what has been written. An update is compared with the rows that its place
+covers, and with those that cover it, when it is executed. When the step is over, the rows are
+written into the successor.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from math import prod
+from typing import Any, TypeAlias
+
+from attrs import define, evolve, frozen
+
+from modelcheck.model.error_text import twice_clause
+from modelcheck.model.types import INT, NOTHING, Bag, Map, Seq, Set, Type
+from modelcheck.model.values import cardinality
+from modelcheck.native.ir import Flag, Operand
+from modelcheck.native.layout import WORD, Unsupported, capacity, is_bit_set, width
+from modelcheck.native.lower.bits import Cells, write_value, zero_words
+from modelcheck.native.lower.collections import (
+    LONGEST_LIST,
+    combine,
+    finish_list,
+    insert_sorted,
+    most_of,
+)
+from modelcheck.native.lower.context import Context, dry_run
+from modelcheck.native.lower.parts import bits_value
+from modelcheck.native.lower.ranks import unrank
+from modelcheck.native.lower.scope import OneOf, Value, Word
+from modelcheck.native.lower.values import are_equal, each_element, join, retype, set_type
+from modelcheck.native.lower.writes.apply import apply_update
+from modelcheck.native.lower.writes.conflicts import writes_agree
+from modelcheck.native.lower.writes.deferred import Field, Operator, Update
+from modelcheck.native.lower.writes.places import (
+    Step,
+    Target,
+    defer_failure,
+    name_parts,
+    place_name,
+    resolve_place,
+)
+from modelcheck.native.lower.writes.plan import Chain
+
+_MOST_WORDS = 1 << 17
+"""In the frame of a function, which is on the stack of a thread."""
+
+Path: TypeAlias = "tuple[Field | Map | Seq, ...]"
+"""Into a variable's value: a field, or what has a key or an index there."""
+
+
+@define(eq=False)
+class _Seen:
+    """An update before its code is written: the type of what it writes, and how many elements it
+    may add, or remove, in a step.
+    """
+
+    write: Update
+    type: Type = NOTHING
+    most: int = 0
+
+
+@frozen(eq=False)
+class Table:
+    """The writes of a step to the places at one depth of a variable.
+
+    path     to a place
+    writes   each update that stands in the text, as it may be executed; assignments come first
+    numbers  of these updates
+    rows     how many places there are
+    order    for each row a word: the order of its first write, 0 if there was none
+    who      for each row a word: the number of that update
+    written  by operator: what was assigned, or appended to a sequence, or changes together
+    """
+
+    path: Path
+    writes: Sequence[Update]
+    numbers: Mapping[Chain, int]
+    rows: int
+    order: str
+    who: str
+    written: Mapping[Operator, Cells | Sums]
+
+    @property
+    def assignments(self) -> int:
+        return sum(write.operator == ":=" for write in self.writes)
+
+
+# --- before the code of a step is written ---
+
+
+def prepare_tables(c: Context, write_updates: Callable[[Step], object], step: Step) -> None:
+    """Make the tables that a step needs.
+
+    What an update writes has a type once there is code for it. So the code is written
+    twice, and the first time thrown away.
+    """
+    if not step.plan.repeated:
+        return
+    seen: dict[tuple[int, Path], dict[Chain, _Seen]] = {}
+    with dry_run(c):
+        write_updates(evolve(step, waiting=[], cleared=[], seen=seen))
+    for (position, path), updates in seen.items():
+        step.tables.setdefault(position, []).append(_table(c, path, updates))
+
+
+def _see(c: Context, write: Update, chain: Chain, step: Step) -> None:
+    assert step.seen is not None
+    place, type_ = write.place, write.value.type
+    updates = step.seen.setdefault((place.variable.position, _path(write)), {})
+    seen = updates.setdefault(chain, _Seen(write))
+    seen.type = join(seen.type, type_)
+    if isinstance(type_, Set | Bag):
+        seen.most = max(seen.most, step.passes * most_of(type_))
+
+
+def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
+    f = c.f
+    chains = sorted(updates, key=lambda chain: updates[chain].write.operator != ":=")
+    writes = [updates[chain].write for chain in chains]
+    place = writes[0].place
+    key = place.variable.owner.key
+    rows = prod(map(_parts, path)) * (1 if key is None else cardinality(key))
+    words = 2
+    written: dict[Operator, Cells | Sums] = {}
+    for operator in {write.operator: None for write in writes}:
+        seen = [each for each in updates.values() if each.write.operator == operator]
+        type_: Type = NOTHING
+        for each in seen:
+            type_ = join(type_, each.type)
+        if operator == ":=" or isinstance(place.type, Seq):
+            room: Cells | Sums = Cells(c, type_, rows)
+        else:
+            room = Sums(c, type_, sum(each.most for each in seen), rows)
+        written[operator] = room
+        words += room.words
+    if rows * words > _MOST_WORDS:
+        raise Unsupported(f"a loop that may write {rows} places of a variable again")
+    order, who = f.alloca(rows, "order"), f.alloca(rows, "who")
+    zero_words(c, order, rows)
+    numbers = {chain: number for number, chain in enumerate(chains)}
+    return Table(path, writes, numbers, rows, order, who, written)
+
+
+# --- an update ---
+
+
+def enter_in_table(c: Context, write: Update, chain: Chain, step: Step) -> None:
+    """The update is executed: compare it with what was written, and note it."""
+    f = c.f
+    if step.seen is not None:
+        _see(c, write, chain, step)
+        return
+    end = f.label("entered")
+    target = resolve_place(c, write, step, end)
+    if target is None or not f.reachable:
+        f.begin(end)
+        return
+    tables = step.tables[write.place.variable.position]
+    own = next(table for table in tables if chain in table.numbers)
+    row = _row(c, own, write, target)
+    for table in tables:
+        if table is not own:
+            _meet_rows(c, write, own, row, table, step)
+
+    def first() -> None:
+        f.store(write.order, f.word(own.order, row))
+        f.store(own.numbers[chain], f.word(own.who, row))
+        for room in own.written.values():
+            if isinstance(room, Sums):
+                room.empty(row)
+        _put_down(c, write, own, row)
+
+    def again() -> None:
+        _again(c, write, own, row, step)
+
+    f.either(f.icmp("eq", f.fetch(own.order, row), 0), first, again)
+    f.begin(end)
+
+
+def _row(c: Context, table: Table, write: Update, target: Target) -> Operand:
+    """The number of a place: by its member, then by each key or index."""
+    f = c.f
+    row: Operand = 0 if write.slot is None else write.slot
+    for step, position in zip(table.path, target.positions, strict=True):
+        if not isinstance(position, Field):
+            row = f.add(f.mul(row, _parts(step)), position)
+    return row
+
+
+def _put_down(c: Context, write: Update, table: Table, row: Operand) -> None:
+    room = table.written[write.operator]
+    value = write.value if isinstance(room, Sums) else retype(c, write.value, room.type)
+    room.put(value, row)
+
+
+def _again(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
+    """An update of a place that was written before."""
+    f = c.f
+    same, fine, clash, end = (f.label(hint) for hint in ("same", "fine", "clash", "end"))
+    assigned = _is_assigned(c, table, row)
+    if write.operator == ":=":
+        f.branch(assigned, same, clash)
+        f.begin(same)
+        if f.reachable:
+            f.branch(are_equal(c, table.written[":="].get(row), write.value), end, clash)
+    elif isinstance(write.place.type, Seq):
+        f.jump(clash)
+    else:
+        f.branch(assigned, clash, fine)
+    f.begin(clash)
+    if f.reachable:
+        _note_clash(c, write, table, row, step)
+        f.jump(end)
+    f.begin(fine)
+    if f.reachable:
+        _put_down(c, write, table, row)
+    f.begin(end)
+
+
+def _is_assigned(c: Context, table: Table, row: Operand) -> Flag:
+    """Whether the first write of a row is an assignment."""
+    count = table.assignments
+    if count in (0, len(table.writes)):
+        return count > 0
+    return c.f.icmp("slt", c.f.fetch(table.who, row), count)
+
+
+def _meet_rows(
+    c: Context, write: Update, own: Table, row: Operand, other: Table, step: Step
+) -> None:
+    """The update with the rows of another depth that it covers, or the one that covers it."""
+    f, depth = c.f, min(len(own.path), len(other.path))
+    if own.path[:depth] != other.path[:depth] or len(own.path) == len(other.path):
+        return
+
+    def compare(at: Operand) -> None:
+        f.when(f.icmp("ne", f.fetch(other.order, at), 0), lambda: judge(at))
+
+    def judge(at: Operand) -> None:
+        clash, end = f.label("clash"), f.label("apart")
+        if write.operator == ":=" and other.assignments:
+            both = f.label("both")
+            f.branch(_is_assigned(c, other, at), both, clash)
+            f.begin(both)
+            met = _recalled(c, other, at, ":=")
+            outer, inner = (write, met) if depth == len(own.path) else (met, write)
+            f.branch(writes_agree(c, outer, inner), end, clash)
+        f.begin(clash)
+        _note_clash(c, write, other, at, step)
+        f.begin(end)
+
+    inside = prod(map(_parts, (*own.path[depth:], *other.path[depth:])))
+    if depth == len(own.path):
+        first = f.mul(row, inside)
+        f.loop(first, f.add(first, inside), compare)
+    else:
+        compare(f.udiv(row, inside))
+
+
+def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
+    """The place of a row was written, and now what does not go with that."""
+    first = _recalled(c, table, row, None)
+    left, right = name_parts(c, first), name_parts(c, write)
+
+    def describe(shown: Sequence[Any]) -> str:
+        name = place_name(c, first, shown[: len(left)])
+        return twice_clause(name, place_name(c, write, shown[len(left) :]))
+
+    shown = [*left, *right]
+    defer_failure(
+        c, write.order, "two-writes", describe, first.span, shown, step, write.span, first.order
+    )
+
+
+# --- rows ---
+
+
+def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None) -> Update:
+    """The first write of a row; with what all with the operator have written."""
+    f = c.f
+    order, who = f.fetch(table.order, row), f.fetch(table.who, row)
+    span = OneOf(who, tuple(write.span for write in table.writes))
+    value: Value = Word(NOTHING, 0) if operator is None else table.written[operator].get(row)
+    keys: list[Value | Field] = []
+    for step in reversed(table.path):
+        if isinstance(step, Field):
+            keys.append(step)
+            continue
+        position, row = f.urem(row, _parts(step)), f.udiv(row, _parts(step))
+        if isinstance(step, Map):
+            keys.append(unrank(c, step.key, position))
+        else:
+            keys.append(Word(INT, f.add(position, 1)))
+    place, member, slot = table.writes[0].place, None, None
+    if place.variable.owner.key is not None:
+        member, slot = unrank(c, place.variable.owner.key, row), row
+    return Update(
+        order, operator or ":=", place, span, True, member, slot, tuple(keys[::-1]), value
+    )
+
+
+def write_tables(c: Context, step: Step) -> None:
+    """At the end of the step, what was written into the successor, outer places first."""
+    f = c.f
+
+    def write(table: Table, row: Operand) -> None:
+        def assign() -> None:
+            recalled = _recalled(c, table, row, ":=")
+            apply_update(c, recalled, [recalled], step)
+
+        def change() -> None:
+            operators = [each for each in table.written if each != ":="]
+            group = [_recalled(c, table, row, operator) for operator in operators]
+            apply_update(c, group[0], group, step)
+
+        f.either(_is_assigned(c, table, row), assign, change)
+
+    for tables in step.tables.values():
+        for table in sorted(tables, key=lambda table: len(table.path)):
+
+            def one(row: Operand, table: Table = table) -> None:
+                written = f.icmp("ne", f.fetch(table.order, row), 0)
+                f.when(written, lambda: write(table, row))
+
+            if table.rows == 1:
+                one(0)
+            else:
+                f.loop(0, table.rows, one)
+
+
+def _path(write: Update) -> Path:
+    """The types on the way to a place, and the fields."""
+    path, type_ = list[Field | Map | Seq](), write.place.variable.type
+    for key in write.keys:
+        if isinstance(key, Field):
+            path.append(key)
+            type_ = key.type
+        else:
+            assert isinstance(type_, Map | Seq)
+            path.append(type_)
+            type_ = type_.value if isinstance(type_, Map) else type_.element
+    return tuple(path)
+
+
+def _parts(step: Field | Map | Seq) -> int:
+    """How many places there are at one step of a path."""
+    if isinstance(step, Field):
+        return 1
+    return cardinality(step.key) if isinstance(step, Map) else capacity(step)
+
+
+class Sums:
+    """A sum for each of so many places: numbers add up, sets are united, a bag keeps every
+    occurrence.
+    """
+
+    def __init__(self, c: Context, type_: Type, most: int, rows: int) -> None:
+        """For values of the type, which have at most so many elements together."""
+        self.c, self.type = c, _together(type_, most)
+        listed = isinstance(self.type, Bag)
+        listed = listed or (isinstance(self.type, Set) and not is_bit_set(self.type))
+        # A list begins with a word for its length.
+        self._head = int(listed)
+        self.words = self._head + (1 if self.type == INT else width(self.type) // WORD + 2)
+        self._base = c.f.alloca(rows * self.words, "pile")
+
+    def _row(self, row: Operand) -> str:
+        return self.c.f.word(self._base, self.c.f.mul(row, self.words))
+
+    def empty(self, row: Operand) -> None:
+        # What is behind the length of a list counts for nothing.
+        zero_words(self.c, self._row(row), self._head or self.words)
+
+    def put(self, value: Value, row: Operand) -> None:
+        """One value more."""
+        c, f, to, base = self.c, self.c.f, self.type, self._row(row)
+        if self._head:
+            assert isinstance(to, Set | Bag)
+            room, distinct = f.word(base, 1), isinstance(to, Set)
+
+            def insert(each: Value) -> None:
+                insert_sorted(c, room, base, to, retype(c, each, to.element), distinct=distinct)
+
+            each_element(c, value, insert)
+        elif isinstance(to, Set):
+            write_value(
+                c, base, 0, retype(c, combine(c, "union", bits_value(c, base, to), value), to)
+            )
+        else:
+            assert isinstance(value, Word)
+            f.store(f.add(f.load(base), value.operand), base)
+
+    def get(self, row: Operand) -> Value:
+        """All of them together."""
+        c, f, to, base = self.c, self.c.f, self.type, self._row(row)
+        if self._head:
+            assert isinstance(to, Set | Bag)
+            return finish_list(c, f.word(base, 1), base, to)
+        if isinstance(to, Set):
+            return bits_value(c, base, to)
+        return Word(to, f.load(base))
+
+
+def _together(type_: Type, most: int) -> Type:
+    """The type of values of a type together."""
+    match type_:
+        case Set(element):
+            return set_type(element, most)
+        case Bag(element):
+            if most > LONGEST_LIST:
+                raise Unsupported(f"a bag to which a step may add {most} values")
+            return Bag(element, most)
+        case _:
+            return INT
