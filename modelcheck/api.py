@@ -50,6 +50,33 @@ _DEEPEST_RECURSION = 20_000
 """Terms nest as deep as people write them; Python's own limit is meant for runaway recursion."""
 
 
+def allow_deep_recursion() -> None:
+    """Raise Python's recursion limit; never lower what a caller has set."""
+    if sys.getrecursionlimit() < _DEEPEST_RECURSION:
+        sys.setrecursionlimit(_DEEPEST_RECURSION)
+
+
+@contextmanager
+def _refusing_long_chains() -> Iterator[None]:
+    """Refuses a file in which names stand for names for thousands of levels.
+
+    Each text in it is shallow, so it is not the parser that can tell.
+    """
+    allow_deep_recursion()
+    try:
+        yield
+    except RecursionError:
+        raise Refused(
+            [
+                Diagnostic(
+                    "too-deep",
+                    "names stand for other names in a chain that is too long to follow",
+                    help=("let fewer `let`s, types or parameters build on one another",),
+                )
+            ]
+        ) from None
+
+
 @frozen
 class File:
     """A file that has been read and resolved; no instance of it has been made yet.
@@ -123,6 +150,7 @@ class File:
         """The check `name`, closed, as the file has it. Raises Refused."""
         return self.instance(name)
 
+    @_refusing_long_chains()
     def instance(
         self,
         name: str,
@@ -147,10 +175,8 @@ class File:
         self._info(name)
         given = _settings(settings)
         budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
-        allow_deep_recursion()
-        with _refusing_long_chains():
-            terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
-            return instantiate(self.resolved, name, Overrides(given, budgets, terms))
+        terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
+        return instantiate(self.resolved, name, Overrides(given, budgets, terms))
 
     def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
         """The parameters that span the file's matrix, without those that are set. Raises Refused.
@@ -253,14 +279,13 @@ def load_file(path: Path) -> File:
     return load_source(read_source(path))
 
 
+@_refusing_long_chains()
 def load_source(source: Source) -> File:
     """A file whose text is at hand; its imports are read from disk. Raises Refused."""
     from modelcheck.parse.parser import parse
     from modelcheck.resolve.file import resolve
 
-    allow_deep_recursion()
-    with _refusing_long_chains():
-        return File(source.path, resolve(source, parse(source), _read_import, shipped.importable))
+    return File(source.path, resolve(source, parse(source), _read_import, shipped.importable))
 
 
 def read_source(path: Path) -> Source:
@@ -283,6 +308,7 @@ def format_source(source: Source) -> str:
     return format_text(source)
 
 
+@_refusing_long_chains()
 def check(
     check: Check,
     limits: Limits | None = None,
@@ -318,7 +344,6 @@ def check(
     """
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
-    allow_deep_recursion()
     from modelcheck.model.conclude import broken_off
     from modelcheck.model.progress import Told
     from modelcheck.why.empty_check import nothing_to_judge
@@ -327,17 +352,16 @@ def check(
     wanted = limits or Limits()
     told = None if progress is None else Told(progress)
     try:
-        with _refusing_long_chains():
-            if engine == "referee":
-                from modelcheck.referee import engine as referee
+        if engine == "referee":
+            from modelcheck.referee import engine as referee
 
-                outcome = referee.check(check, wanted, keep_going, told, until)
-            else:
-                from modelcheck.combine import search
-                from modelcheck.native.search.engine import Settings
+            outcome = referee.check(check, wanted, keep_going, told, until)
+        else:
+            from modelcheck.combine import search
+            from modelcheck.native.search.engine import Settings
 
-                how = Settings(threads or processors(), keep_going, tuple(until), least, surprises)
-                outcome = search.native(check, wanted, how, told)
+            how = Settings(threads or processors(), keep_going, tuple(until), least, surprises)
+            outcome = search.native(check, wanted, how, told)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise
@@ -348,6 +372,7 @@ def check(
     return with_treatment(outcome)
 
 
+@_refusing_long_chains()
 def simulate(
     check: Check,
     settings: Settings | None = None,
@@ -365,14 +390,14 @@ def simulate(
     from modelcheck.native.budget import OutOfMemory
     from modelcheck.native.simulation import simulate as engine
 
-    allow_deep_recursion()
-    with _refusing_long_chains(), refusing_uncompiled():
+    with refusing_uncompiled():
         try:
             return engine.simulate(check, settings, progress)
         except OutOfMemory as error:
             raise MemoryError(str(error)) from None
 
 
+@_refusing_long_chains()
 def prove(
     file: File,
     name: str | None = None,
@@ -397,20 +422,19 @@ def prove(
         raise Refused([unknown_proof(name, names)])
     if not names:
         raise Refused([no_proofs(file.path)])
-    allow_deep_recursion()
     chosen = names if name is None else [name]
-    with _refusing_long_chains():
-        return tuple(
-            prove(
-                open_proof(file.resolved, each, others),
-                instances(file.resolved, each, others),
-                settings or ProofSettings(),
-                progress,
-            )
-            for each in chosen
+    return tuple(
+        prove(
+            open_proof(file.resolved, each, others),
+            instances(file.resolved, each, others),
+            settings or ProofSettings(),
+            progress,
         )
+        for each in chosen
+    )
 
 
+@_refusing_long_chains()
 def bounded(
     check: Check,
     steps: int,
@@ -424,11 +448,10 @@ def bounded(
     """
     from modelcheck.combine import bounded
 
-    allow_deep_recursion()
-    with _refusing_long_chains():
-        return bounded.check(check, steps, settings, progress)
+    return bounded.check(check, steps, settings, progress)
 
 
+@_refusing_long_chains()
 def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | Disagreement:
     """Whether a bounded search, and what has been proved, go with the outcome of a search.
 
@@ -440,9 +463,7 @@ def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | 
     """
     from modelcheck.combine.cross_check import cross_check
 
-    allow_deep_recursion()
-    with _refusing_long_chains():
-        return cross_check(outcome, proved)
+    return cross_check(outcome, proved)
 
 
 def sources(file: File) -> dict[str, Source]:
@@ -521,32 +542,6 @@ def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
     close = near(name, names)
     help = f"did you mean {listing(close, 'or')}?" if close else there_are(names)
     return Diagnostic("unknown-proof", f"no proof `{name}`", help=(help,) if names else ())
-
-
-def allow_deep_recursion() -> None:
-    """Raise Python's recursion limit; never lower what a caller has set."""
-    if sys.getrecursionlimit() < _DEEPEST_RECURSION:
-        sys.setrecursionlimit(_DEEPEST_RECURSION)
-
-
-@contextmanager
-def _refusing_long_chains() -> Iterator[None]:
-    """Refuses a file in which names stand for names for thousands of levels.
-
-    Each text in it is shallow, so it is not the parser that can tell.
-    """
-    try:
-        yield
-    except RecursionError:
-        raise Refused(
-            [
-                Diagnostic(
-                    "too-deep",
-                    "names stand for other names in a chain that is too long to follow",
-                    help=("let fewer `let`s, types or parameters build on one another",),
-                )
-            ]
-        ) from None
 
 
 def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:

@@ -14,13 +14,15 @@ Of several results the first of 70, 2, 1, 3 that occurs wins.
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
-from modelcheck.commands.console import (
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.options import Output, Seconds, shared
+from modelcheck.commands.terminal import (
     CLOSED,
     NOT_DECIDED,
     REFUSED,
@@ -31,13 +33,12 @@ from modelcheck.commands.console import (
     ensure_streams,
     give_up_output,
     report_bug,
-    worst,
 )
-from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Call, Output, Seconds, shared
 
 if TYPE_CHECKING:
-    from modelcheck.commands.session import Loaded
+    from modelcheck.api import File
+    from modelcheck.commands.console import Console
+    from modelcheck.commands.settings import Options
 
 _OUT = Output(dir_okay=False, path_type=Path)
 
@@ -91,11 +92,18 @@ def program() -> None:
 # --- check, trace ----------------------------------------------------------------------
 
 
-def _single(loaded: Loaded, otherwise: str) -> Loaded:
-    """The same, if it is not a whole directory."""
-    if len(loaded.files) > 1:
+def _load(out: Console, arguments: Sequence[str]) -> list[tuple[File, list[str]]]:
+    from modelcheck.commands.loader import Loader
+
+    return Loader(out).load(arguments)
+
+
+def _single(out: Console, argument: str, otherwise: str) -> list[File]:
+    """The file, if it can be loaded and is not a whole directory."""
+    files = [file for file, _ in _load(out, [argument])]
+    if len(files) > 1:
         raise click.UsageError(otherwise)
-    return loaded
+    return files
 
 
 def _only(checks: Iterable[str]) -> str:
@@ -130,7 +138,7 @@ def _only(checks: Iterable[str]) -> str:
     "to see it again is saved in a directory.",
 )  # fmt: skip
 @shared()
-def check(call: Call, arguments: tuple[str, ...], emit: str | None) -> int:
+def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str | None) -> None:
     """Run the checks of files, or those of the given names.
 
     A FILE is a path (`.model` may be left out), a directory with all its *.model
@@ -139,21 +147,13 @@ def check(call: Call, arguments: tuple[str, ...], emit: str | None) -> int:
     Exit code: 0 if everything came out as the files expect, 1 if not, 2 if a file or
     the call is wrong, 3 if a limit left something open.
     """
-    from modelcheck.commands.session import Session
+    from modelcheck.commands.check import Checking
 
-    session = Session(call.options, call.printer, call.as_json)
-    try:
-        loaded = session.load(arguments)
-        for file in loaded.files:
-            if not loaded.wants(file):
-                continue
-            if emit is not None:
-                session.emit(file, loaded.names, emit)
-            else:
-                session.check_file(file, loaded.names)
-    finally:
-        session.close()
-    return session.code
+    for file, names in _load(out, arguments):
+        if emit is None:
+            Checking(options, out).check_file(file, names)
+        else:
+            Checking(options, out).emit(file, names, emit)
 
 
 @program.command()
@@ -180,7 +180,7 @@ def check(call: Call, arguments: tuple[str, ...], emit: str | None) -> int:
     show_default=True, help="What is printed.",
 )  # fmt: skip
 @shared(but="--format")
-def trace(call: Call, file: str, check: str | None, properties: tuple[str, ...], **how: Any) -> int:
+def trace(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
     """Show how a check fails, expected or not.
 
     CHECK may be left out if the file has only one. Without PROPERTY: the first
@@ -191,14 +191,9 @@ def trace(call: Call, file: str, check: str | None, properties: tuple[str, ...],
 
     if how["svg"] and how["svg"] == how["html"]:
         raise click.UsageError("`--svg` and `--html` name the same file")
-    as_mermaid = call.format == "mermaid"
-    session = Tracing(call.options, call.printer, call.as_json, as_mermaid=as_mermaid, **how)
-    try:
-        for each in _single(session.load([file]), "a trace is of one file").files:
-            session.trace(each, check or _only(each), properties)
-    finally:
-        session.close()
-    return session.code
+    properties = how.pop("properties")
+    for each in _single(out, file, "a trace is of one file"):
+        Tracing(options, out, **how).trace(each, check or _only(each), properties)
 
 
 @program.command()
@@ -212,7 +207,7 @@ def trace(call: Call, file: str, check: str | None, properties: tuple[str, ...],
 )  # fmt: skip
 @click.option("--open/--no-open", "opens", default=True, help="Whether to open the browser.")
 @shared("-D", "--faults", "--seconds", "--memory", "-j", "--trace", "--color")
-def browse(call: Call, **where: Any) -> int:
+def browse(options: Options, out: Console, **where: Any) -> None:
     """Explore runs in the browser, step by step.
 
     Take any possible step, see what stops the others, change sizes and faults, run checks. The
@@ -221,9 +216,7 @@ def browse(call: Call, **where: Any) -> int:
     """
     from modelcheck.commands.browse import Browsing
 
-    session = Browsing(call.options, call.printer)
-    session.browse(**where)
-    return session.code
+    Browsing(options, out).browse(**where)
 
 
 # --- record, replay --------------------------------------------------------------------
@@ -240,7 +233,7 @@ def browse(call: Call, **where: Any) -> int:
     help="Where to write.",
 )
 @shared("-j", "--seconds", "--memory", "--color")
-def record(call: Call, arguments: tuple[str, ...], into: Path) -> int:
+def record(options: Options, out: Console, arguments: tuple[str, ...], into: Path) -> None:
     """Write down how the failing checks of files fail: traces to replay, and pages to read.
 
     Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
@@ -248,22 +241,19 @@ def record(call: Call, arguments: tuple[str, ...], into: Path) -> int:
     """
     from modelcheck.commands.record import Recording
 
-    recording = Recording(call.options, call.printer, into=into)
+    recording = Recording(options, out, into)
     if recording.prepare():
         try:
-            loaded = recording.load(arguments)
-            for file in loaded.files:
-                if loaded.wants(file):
-                    recording.record(file, loaded.names)
+            for file, names in _load(out, arguments):
+                recording.record(file, names)
         finally:
             recording.index()
-    return recording.code
 
 
 @program.command()
 @click.argument("traces", nargs=-1, required=True, metavar="TRACE...")
 @shared("--color")
-def replay(call: Call, traces: tuple[str, ...]) -> int:
+def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     """Compare recorded counterexamples with the protocols as they are now.
 
     A TRACE is a JSON file that `record` has written, or a directory of them. Where a run cannot
@@ -273,11 +263,10 @@ def replay(call: Call, traces: tuple[str, ...]) -> int:
     """
     from modelcheck.commands.replay import Replay
 
-    replaying = Replay(call.options, call.printer)
+    replaying = Replay(options, out)
     for each in traces:
         replaying.replay(each)
     replaying.close()
-    return replaying.code
 
 
 # --- matrix ----------------------------------------------------------------------------
@@ -296,28 +285,18 @@ def replay(call: Call, traces: tuple[str, ...]) -> int:
 )  # fmt: skip
 @click.option("--html", type=_OUT, metavar="OUT", help="Write a page with the run of each cell.")
 @shared("-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color")
-def matrix(call: Call, file: str, check: str | None, traces: bool, html: Path | None) -> int:
+def matrix(
+    options: Options, out: Console, file: str, check: str | None, traces: bool, html: Path | None
+) -> None:
     """Try every combination of what the axes of a file can be, and show the verdicts as a table.
 
     An axis is a parameter declared with `axis`. Everything else is as in CHECK, or in the first
     check of the file. Where the file has a check for a combination, what it expects applies.
     """
-    from modelcheck.commands.matrix import MatrixSession
+    from modelcheck.commands.matrix import MatrixSearch
 
-    session = MatrixSession(
-        call.options,
-        call.printer,
-        call.as_json,
-        markdown=call.format == "markdown",
-        traces=traces and not html,
-        html=html,
-    )
-    try:
-        for each in _single(session.load([file]), "a matrix is of one file").files:
-            session.span(each, check)
-    finally:
-        session.close()
-    return session.code
+    for each in _single(out, file, "a matrix is of one file"):
+        MatrixSearch(options, out, traces and not html, html).span(each, check)
 
 
 # --- simulate --------------------------------------------------------------------------
@@ -354,26 +333,17 @@ def matrix(call: Call, file: str, check: str | None, traces: bool, html: Path | 
     help="Walk all runs, even when all that the check lists was met, or a surprise.",
 )
 @shared("-D", "--faults", "--seconds", "-j", "--format", "--color")
-def simulate(
-    call: Call, file: str, check: str | None, runs: int | None, seed: int, steps: int
-) -> int:
+def simulate(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
     """Walk random runs of a check, where there are too many states to visit.
 
     CHECK may be left out if the file has only one. The walking ends when all that the check
     lists was met, or something it does not expect. A violation is shown with its trace,
     shortened. That nothing was met proves nothing: the exit code is then 3.
     """
-    from modelcheck.commands.simulate import simulation as simulation_of
+    from modelcheck.commands.simulate import simulate
 
-    simulation = simulation_of(
-        call.options, call.printer, as_json=call.as_json, runs=runs, seed=seed, steps=steps
-    )
-    try:
-        for each in _single(simulation.load([file]), "a simulation is of one file").files:
-            simulation.simulate(each, check or _only(each))
-    finally:
-        simulation.close()
-    return simulation.code
+    for each in _single(out, file, "a simulation is of one file"):
+        simulate(options, out, each, check or _only(each), **how)
 
 
 # --- why-not ---------------------------------------------------------------------------
@@ -392,21 +362,13 @@ def simulate(
     "[default: the initial state, or with --trace the trace's last]",
 )
 @click.option(
-    "--trace", "property_", metavar="PROPERTY",
+    "--trace", metavar="PROPERTY",
     help="Of whose trace; by default that of the first violation.",
 )  # fmt: skip
 @shared(
     "-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--format", "--color"
 )
-def why_not(
-    call: Call,
-    file: str,
-    check: str,
-    action: str,
-    arguments: tuple[str, ...],
-    at: int | None,
-    property_: str | None,
-) -> int:
+def why_not(options: Options, out: Console, file: str, check: str, **question: Any) -> None:
     """Say what disables an action, and where the nearest state is in which it can be taken.
 
     An ARGUMENT is a value as traces show it, or `_` for any; without one, all choices
@@ -414,13 +376,9 @@ def why_not(
     """
     from modelcheck.commands.why_not import Question, WhyNot
 
-    session = WhyNot(call.options, call.printer, call.as_json)
-    try:
-        for each in _single(session.load([file]), "the question is about one file").files:
-            session.ask(each, check, Question(action, arguments, at, property_))
-    finally:
-        session.close()
-    return session.code
+    out.answer["why_not"] = None
+    for each in _single(out, file, "the question is about one file"):
+        WhyNot(options, out).ask(each, check, Question(**question))
 
 
 # --- prove -----------------------------------------------------------------------------
@@ -452,14 +410,7 @@ def why_not(
     help="Instead of proofs: search CHECKs from their initial states, K steps far.",
 )  # fmt: skip
 @shared("-D", "--faults", "-j", "--format", "--color")
-def prove(
-    call: Call,
-    arguments: tuple[str, ...],
-    patience: float | None,
-    seed: int | None,
-    certificate: Path | None,
-    bound: int | None,
-) -> int:
+def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
     """Carry out the proofs of files, or those of the given names.
 
     A proof holds for every size of the sorts and every value of the parameters that it leaves
@@ -470,30 +421,18 @@ def prove(
     file or the call is wrong, 3 if the solver has no answer. A bounded search that finds no
     violation has decided nothing: 3.
     """
-    from modelcheck.commands.prove import Bounded, How, Proving
+    from modelcheck.commands.prove import Proving
 
-    if bound is None and call.options.faults is not None:
+    bound, how["seconds"] = how.pop("bound"), how.pop("patience")
+    if bound is None and options.faults is not None:
         raise click.UsageError("`--faults` is for checks: a proof allows every fault")
-    if bound is not None and certificate is not None:
+    if bound is not None and how["certificate"] is not None:
         raise click.UsageError("`--certificate` is for proofs")
-    how = How(patience, call.options.threads, seed, certificate)
+    proving = Proving(options, out, {k: v for k, v in how.items() if v is not None})
     if bound is None:
-        proving = Proving(call.options, call.printer, as_json=call.as_json, how=how)
-        try:
-            loaded = proving.load(arguments)
-            for file in loaded.files:
-                proving.prove_file(file, loaded)
-        finally:
-            proving.close()
-        return proving.code
-    searching = Bounded(call.options, call.printer, as_json=call.as_json, how=how, bound=bound)
-    try:
-        loaded = searching.load(arguments)
-        for file in loaded.files:
-            searching.search_file(file, loaded)
-    finally:
-        searching.close()
-    return searching.code
+        proving.prove(arguments)
+    else:
+        proving.search(arguments, bound)
 
 
 # --- format, explain, list -------------------------------------------------------------
@@ -549,14 +488,12 @@ def list_(files: tuple[str, ...]) -> int:
     which `check` and `trace` find them.
     """
     from modelcheck import shipped
-    from modelcheck.commands.session import Options, Session
-    from modelcheck.model.limits import Limits
+    from modelcheck.commands.console import Console
     from modelcheck.report.overview import overview
 
-    printer = Printer("never")
-    session = Session(Options(Limits()), printer)
-    for file in session.load(files or shipped.shipped_names()).files:
+    out = Console(Printer("never"))
+    for file, _ in _load(out, files or shipped.shipped_names()):
         checks = [(each.name, each.expectations, each.settings) for each in file.checks]
         proofs = [(each.name, each.general, each.settings) for each in file.proofs]
-        printer.show(overview(shipped.called(file.path), file.protocol, checks, proofs))
-    return worst([session.code])
+        out.printer.show(overview(shipped.called(file.path), file.protocol, checks, proofs))
+    return out.code

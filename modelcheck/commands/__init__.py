@@ -1,1 +1,1 @@
-"""What the commands do; `cli` says how they are called. Only `console` prints."""
+"""What the commands do; `cli` says how they are called. Only `terminal` prints."""

@@ -8,13 +8,14 @@ from urllib.parse import urlencode
 
 from attrs import define, evolve
 
-from modelcheck import api, shipped
+from modelcheck import shipped
 from modelcheck.browse.page import page
 from modelcheck.browse.server import Server
 from modelcheck.browse.site import Site
-from modelcheck.commands.console import progress
+from modelcheck.commands.check import search
+from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.session import Session
+from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import Outcome
@@ -25,8 +26,11 @@ _SECONDS = 30.0
 
 
 @define
-class Browsing(Session):
+class Browsing:
     """Serves the user's files and the shipped protocols."""
+
+    options: Options
+    out: Console
 
     def browse(
         self,
@@ -38,7 +42,7 @@ class Browsing(Session):
         opens: bool,
     ) -> None:
         """Begin with the run of a check's property at a step, or else with the list of files."""
-        with self._guarded("browse"):
+        with self.out.guarded("browse"):
             own = [] if file is None else shipped.files(file)
             site = Site([*own, *shipped.protocols()], self._search)
             server = _listening(port)
@@ -53,13 +57,13 @@ class Browsing(Session):
                 }
                 address += f"run?{urlencode({key: value for key, value in keys.items() if value})}"
                 address += "" if at is None else f"#{at}"
-            self._say(f"{address}\nCtrl-C ends the server.")
+            self.out.say(f"{address}\nCtrl-C ends the server.")
             if opens:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
             server.serve(lambda *asked: self._answer(site, *asked), lambda: interruption.came)
 
     def _answer(self, site: Site, route: str, query: str) -> str | None:
-        with self._guarded(f"page {route}?{query}"):
+        with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
         text = "The terminal says what went wrong."
         return page({"kind": "refusal", "title": "No answer", "text": text, "live": {}})
@@ -69,10 +73,7 @@ class Browsing(Session):
         options, limits = self.options, self.options.limits
         if limits.seconds is None:
             limits = evolve(limits, seconds=_SECONDS)
-        with progress(check.name) as advance:
-            return api.check(
-                check, limits, threads=options.threads, least=options.least, progress=advance
-            )
+        return search(evolve(options, limits=limits), check, check.name)
 
 
 def _listening(port: int) -> Server:

@@ -1,251 +1,136 @@
-"""Where the tool meets the terminal: printing, progress, exit codes."""
+"""What a command says, as text or as JSON, and the exit code that follows from it."""
 
 from __future__ import annotations
 
-import contextlib
-import errno
-import os
-import sys
-import time
-import traceback
-from collections.abc import Callable, Iterable, Iterator
+import json
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import IO, TYPE_CHECKING, Any
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from attrs import Factory, define
 
 from modelcheck.commands.interruption import interruption
-
-if TYPE_CHECKING:
-    from modelcheck.model.progress import Progress, Snapshot
-    from modelcheck.report.render import Color
-
-AS_EXPECTED = 0
-NOT_AS_EXPECTED = 1
-REFUSED = 2
-NOT_DECIDED = 3
-BUG = 70
-CLOSED = 141
-"""As a shell reports a program that wrote into a closed pipe."""
-
-_QUIET_SECONDS = 1.0
-"""For so long a search tells nothing of itself: most are over by then."""
-
-NARROWEST = 40
-"""Columns to which a report is laid out at least."""
-
-_BY_WEIGHT = (AS_EXPECTED, NOT_DECIDED, NOT_AS_EXPECTED, REFUSED, BUG)
+from modelcheck.commands.terminal import (
+    AS_EXPECTED,
+    NOT_AS_EXPECTED,
+    NOT_DECIDED,
+    REFUSED,
+    OutputClosed,
+    OutputLost,
+    Printer,
+    complain,
+    report_bug,
+    terminal_width,
+    worst,
+)
+from modelcheck.diagnostics import Diagnostic, Refused, Severity
+from modelcheck.model.outcome import Found, Outcome
+from modelcheck.report import records, snippet, violation
 
 
-def worst(codes: Iterable[int]) -> int:
-    """The exit code of several results: a bug, a refusal, a surprise, an open end, success."""
-    return max(codes, key=_BY_WEIGHT.index, default=AS_EXPECTED)
+@define
+class Console:
+    """The output of one command. As JSON, nothing is printed before `close`.
 
-
-class OutputClosed(Exception):
-    """Nobody reads our output any more: `| head`."""
-
-
-class OutputLost(Exception):
-    """The output cannot be written: the disk is full."""
-
-
-def ensure_streams() -> None:
-    """A program started without standard streams has them all the same."""
-    for name, mode in (("stdin", "r"), ("stdout", "w"), ("stderr", "w")):
-        if getattr(sys, name) is None:
-            setattr(sys, name, open(os.devnull, mode, encoding="utf-8"))  # noqa: SIM115
-
-
-class Printer:
-    """Writes reports to the standard output, each at once and whole."""
-
-    def __init__(self, color: Color = "auto") -> None:
-        from modelcheck.report.render import wants_color
-
-        # What the terminal cannot show comes as an escape, never as an exception.
-        reconfigure = getattr(sys.stdout, "reconfigure", None)
-        if reconfigure is not None:
-            reconfigure(errors="backslashreplace")
-        self._color = wants_color(sys.stdout, color)
-
-    def show(self, text: str) -> None:
-        """Print a report and a line end."""
-        if self._color:
-            from modelcheck.report.render import paint
-
-            text = paint(text)
-        write(text + "\n")
-
-
-def write(text: str) -> None:
-    """Write to the standard output. Raises OutputClosed, OutputLost."""
-    try:
-        sys.stdout.write(text)
-        sys.stdout.flush()
-    except BrokenPipeError:
-        raise OutputClosed from None
-    except OSError as error:  # Windows has another number for it
-        if error.errno == errno.EINVAL and os.name == "nt":
-            raise OutputClosed from None
-        raise OutputLost((error.strerror or type(error).__name__).lower()) from None
-
-
-def give_up_output() -> None:
-    """Let the interpreter's last flush of a closed standard output succeed."""
-    with contextlib.suppress(OSError, ValueError):
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-
-
-def terminal_width() -> int:
-    """Columns of the terminal, or what COLUMNS says; 100 if the output is no terminal."""
-    from shutil import get_terminal_size
-
-    from modelcheck.text import WIDTH
-
-    return max(get_terminal_size((WIDTH, 24)).columns, NARROWEST)
-
-
-def line_width() -> int | None:
-    """Where a terminal breaks a line; None elsewhere: what a program reads is not broken."""
-    return terminal_width() if sys.stdout.isatty() else None
-
-
-@contextmanager
-def progress(label: str) -> Iterator[Progress]:
-    """A callback that tells on the standard error what is violated, while a search goes on; on a
-    terminal also the counts so far. It ends the search when the process is interrupted.
+    codes     the exit codes of the results so far
+    outcomes  by path, the checks in the JSON document
+    files     by path, what that document has of files whose checks were not searched
+    answer    what it has instead of files
     """
-    told: set[str] = set()
-    if not sys.stderr.isatty():
 
-        def listen(so_far: Snapshot) -> bool:
-            for line in _news(label, so_far, told):
-                complain(line)
-            return interruption.came
+    printer: Printer
+    format: str = "text"
+    codes: list[int] = Factory(list)
+    outcomes: dict[str, list[Outcome]] = Factory(dict)
+    files: dict[str, dict[str, Any]] = Factory(dict)
+    answer: dict[str, Any] = Factory(dict)
+    _diagnostics: dict[str, Diagnostic] = Factory(dict)
+    _begun: bool = False
+    _said: bool = False
+    _apart: bool = False
 
-        yield listen
-        return
-    from tqdm import tqdm  # type: ignore[import-untyped]
+    @property
+    def as_json(self) -> bool:
+        return self.format == "json"
 
-    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    with tqdm(desc=label, unit=" states", **how) as bar:
+    @property
+    def code(self) -> int:
+        return worst(self.codes)
 
-        def advance(so_far: Snapshot) -> bool:
-            for line in _news(label, so_far, told):
-                bar.write(line, file=sys.stderr)
-            bar.set_postfix(_counts(so_far), refresh=False)
-            bar.update(so_far.distinct - bar.n)
-            return interruption.came
+    def count(self, outcome: Outcome) -> None:
+        """Let the exit code say whether the outcome is as expected."""
+        codes = {True: AS_EXPECTED, False: NOT_AS_EXPECTED, None: NOT_DECIDED}
+        self.codes.append(codes[outcome.as_expected])
 
-        yield advance
+    def close(self) -> None:
+        """Print the JSON document, if any work was begun: whole, even if interrupted now."""
+        if not (self.as_json and self._begun):
+            return
+        document = records.document(self._diagnostics.values(), self.outcomes.items())
+        files = document.pop("files") + [{"path": p, **said} for p, said in self.files.items()]
+        with interruption.held():
+            self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
 
+    def say(self, text: str, *, blank_after: bool = False) -> None:
+        if not self.as_json:
+            self.printer.show(f"\n{text}" if self._apart else text)
+        self._apart, self._said = blank_after, True
 
-def _news(label: str, so_far: Snapshot, told: set[str]) -> Iterator[str]:
-    """A line for each violation that was not told; nothing while a search may soon be over."""
-    if so_far.seconds < _QUIET_SECONDS:
-        return
-    from modelcheck.report.words import finding
+    def say_apart(self, text: str) -> None:
+        """Say it with an empty line before and after."""
+        self._apart = self._said
+        self.say(text, blank_after=True)
 
-    for found in so_far.violated:
-        if found.name not in told:
-            told.add(found.name)
-            yield f"violated    {label}  {finding(found)}; the search goes on"
+    def tell(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+        """Show diagnostics, each once. An error counts with this exit code."""
+        for diagnostic in diagnostics:
+            if diagnostic.severity is Severity.ERROR:
+                self.codes.append(code)
+            text = snippet.diagnostic(diagnostic, terminal_width())
+            if text not in self._diagnostics:  # a wrong call is wrong for every check
+                self._diagnostics[text] = diagnostic
+                self.say_apart(text)
 
+    def show_findings(
+        self,
+        outcome: Outcome,
+        findings: Sequence[Found],
+        command: Callable[[str], str],
+        notes: Callable[[Found], Sequence[str]] = lambda _: (),
+        **how: Any,
+    ) -> None:
+        """Show findings, a shared trace once. `command` shows the one of that name again."""
+        report = partial(violation.report, outcome, width=terminal_width())
+        for group in violation.by_trace(findings):
+            for number, each in enumerate(group):
+                how |= {"command": command(each.name), "notes": notes(each)}
+                self.say_apart(report(each, with_trace=number == 0, **how))
 
-def _counts(so_far: Snapshot) -> dict[str, str]:
-    """What stands behind the number of states on the progress line."""
-    shown = {"depth": str(so_far.depth)}
-    if so_far.violated:
-        shown["violated"] = ", ".join(found.name for found in so_far.violated)
-    if so_far.judging is not None:
-        done = so_far.expanded / max(1, so_far.frontier)
-        return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
-    shown["frontier"] = f"{so_far.frontier:,}"
-    if so_far.bytes:
-        shown["memory"] = size_text(so_far.bytes)
-    rate = so_far.distinct / so_far.seconds if so_far.seconds > 0 else 0.0
-    if rate > 0:
-        # Of this level: nobody knows how many more there are.
-        left = max(0, so_far.frontier - so_far.expanded)
-        shown["level left"] = f"{left / rate:.0f} s"
-    return shown
-
-
-@contextmanager
-def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None] | None]:
-    """As `progress`, for random runs: how many, and their steps."""
-    if not sys.stderr.isatty():
-        yield None
-        return
-    from tqdm import tqdm
-
-    with tqdm(desc=label, total=runs, unit=" runs", delay=1.0, leave=False, file=sys.stderr) as bar:
-
-        def advance(done: int, steps: int) -> None:
-            bar.set_postfix({"steps": f"{steps:,}"}, refresh=False)
-            bar.update(done - bar.n)
-
-        yield advance
-
-
-@contextmanager
-def asking(label: str) -> Iterator[Callable[[int, int], None] | None]:
-    """As `progress`, for the queries of a proof: how many are answered, and how many there are."""
-    if not sys.stderr.isatty():
-        yield None
-        return
-    from tqdm import tqdm
-
-    with tqdm(desc=label, unit=" queries", delay=1.0, leave=False, file=sys.stderr) as bar:
-
-        def advance(answered: int, total: int) -> None:
-            bar.total = total
-            bar.update(answered - bar.n)
-
-        yield advance
+    @contextmanager
+    def guarded(self, stage: str) -> Iterator[None]:
+        """Report whatever goes wrong in the block, and go on behind it."""
+        self._begun = True
+        try:
+            yield
+        except Refused as refused:
+            self.tell(refused.diagnostics)
+        except MemoryError:
+            self.codes.append(NOT_DECIDED)
+            complain(f"out of memory: {stage}")
+        except (OutputClosed, OutputLost):
+            raise
+        except Exception as error:
+            self.codes.append(report_bug(stage, error))
 
 
-def size_text(size: int) -> str:
-    """Bytes for people: "7.3 GiB"."""
-    for unit, exponent in (("GiB", 30), ("MiB", 20), ("KiB", 10)):
-        if size >= 1 << exponent:
-            return f"{size / (1 << exponent):.1f} {unit}"
-    return f"{size} B"
-
-
-@contextmanager
-def timed(what: str) -> Iterator[None]:
-    """Says on the standard error, if that is a terminal, how long it took."""
-    started = time.monotonic()
-    yield
-    if sys.stderr.isatty():
-        complain(f"{what} took {time.monotonic() - started:.1f} s")
-
-
-def complain(text: str) -> None:
-    """A line on the standard error, lost if nobody listens."""
-    with contextlib.suppress(OSError, ValueError):
-        print(text, file=_stderr(), flush=True)
-
-
-def _stderr() -> IO[Any]:
-    reconfigure = getattr(sys.stderr, "reconfigure", None)
-    if reconfigure is not None:
-        reconfigure(errors="backslashreplace")
-    return sys.stderr
-
-
-def report_bug(stage: str, error: BaseException) -> int:
-    """Say that something of ours broke; the exit code."""
-    complain(f"this is a bug in modelcheck, not in the specification: {_short(error)}")
-    complain(f"  stage: {stage}")
-    if os.environ.get("MODELCHECK_DEBUG") == "1":
-        complain("".join(traceback.format_exception(error, limit=-12)).rstrip())
-    else:
-        complain("  set MODELCHECK_DEBUG=1 to see where it happened")
-    complain("  please report it, with the file, the command line and these lines")
-    return BUG
-
-
-def _short(error: BaseException) -> str:
-    text = str(error).split("\n", 1)[0]
-    return f"{type(error).__name__}: {text[:200]}" if text else type(error).__name__
+def write_file(path: Path, text: str) -> None:
+    """Write a file, and the directories it lies in. Raises Refused."""
+    try:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text, encoding="utf-8")
+    except OSError as error:
+        reason = (error.strerror or type(error).__name__).lower()
+        headline = f"cannot write `{path.as_posix()}`: {reason}"
+        raise Refused([Diagnostic("unwritable-file", headline)]) from None

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from modelcheck import api, shipped
-from modelcheck.commands.console import (
+from modelcheck.commands.terminal import (
     AS_EXPECTED,
     NOT_AS_EXPECTED,
     REFUSED,

@@ -5,17 +5,15 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Callable
+from contextlib import closing
 from functools import wraps
-from typing import TYPE_CHECKING, Any, ClassVar, Literal, NamedTuple, TypeAlias
+from typing import Any, ClassVar, TypeAlias
 
 import click
 
-from modelcheck.commands.console import Printer
+from modelcheck.commands.terminal import Printer
 
-if TYPE_CHECKING:
-    from modelcheck.commands.session import Options
-
-Command: TypeAlias = Callable[..., int]
+Command: TypeAlias = Callable[..., object]
 
 
 def _settings(
@@ -129,45 +127,6 @@ _SHARED = (
 )  # fmt: skip
 
 
-_LIMITS = ("states", "depth", "seconds", "memory")
-_OF_CHECKS = (
-    "settings", "faults", "keep_going", "engine", "threads", "stats", "vacuity",
-    "explain_fairness", "cross_check", "shown",
-)  # fmt: skip
-
-
-class Call(NamedTuple):
-    """What a call says by the options that commands share.
-
-    options  about every check
-    printer  shows results, in colour where that is wanted
-    format   of what is printed; "markdown" for tables
-    """
-
-    options: Options
-    printer: Printer
-    format: Literal["text", "markdown", "mermaid", "json"]
-
-    @property
-    def as_json(self) -> bool:
-        return self.format == "json"
-
-    @classmethod
-    def take(cls, given: dict[str, Any]) -> Call:
-        """Take out of a command's arguments what is said here. Raises UsageError."""
-        from modelcheck.commands.session import Options
-        from modelcheck.model.limits import Limits
-
-        limits = Limits(**{name: given.pop(name) for name in _LIMITS if name in given})
-        said = {name: given.pop(name) for name in _OF_CHECKS if name in given}
-        options = Options(limits, least=given.pop("trace_order", None) == "least", **said)
-        if options.least and options.engine == "referee":
-            raise click.UsageError("`--trace least` is for the native engine")
-        format_ = given.pop("format_", "text")
-        color = given.pop("color", "auto")
-        return cls(options, Printer(color if format_ == "text" else "never"), format_)
-
-
 def _name(option: Callable[[Any], Any]) -> str:
     """As it is written in a call."""
     added: Any = option(lambda: None)
@@ -177,15 +136,28 @@ def _name(option: Callable[[Any], Any]) -> str:
 
 
 def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
-    """Give a command the shared options of these names, or all but one; it gets a `Call` first.
+    """Give a command the shared options of these names, or all but one.
 
-    Further options of the command are part of the `Call` if they are named like a part of it.
+    It is called with `Options` and a `Console` first. An option of its own goes into `Options` if
+    that has a field of its name.
     """
 
     def add(command: Command) -> Command:
         @wraps(command)
         def run(**given: Any) -> int:
-            return command(Call.take(given), **given)
+            from modelcheck.commands.console import Console
+            from modelcheck.commands.settings import Options, take_fields
+            from modelcheck.model.limits import Limits
+
+            least = given.pop("trace_order", None) == "least"
+            limits = Limits(**take_fields(Limits, given))
+            options = Options(limits, least=least, **take_fields(Options, given))
+            if least and options.engine == "referee":
+                raise click.UsageError("`--trace least` is for the native engine")
+            format_, color = given.pop("format_", "text"), given.pop("color", "auto")
+            with closing(Console(Printer(color if format_ == "text" else "never"), format_)) as out:
+                command(options, out, **given)
+            return out.code
 
         for option in reversed(_SHARED):
             if _name(option) in names if names else _name(option) != but:

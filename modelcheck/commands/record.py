@@ -6,12 +6,14 @@ import re
 from collections.abc import Collection, Sequence
 from pathlib import Path, PurePath
 
-from attrs import define, field
+from attrs import define
 
 from modelcheck import api, shipped
-from modelcheck.commands.console import line_width
+from modelcheck.commands.check import Checking
+from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.session import Session, write_file
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.expectations import is_listed
 from modelcheck.model.outcome import VIOLATED, Found, Outcome
@@ -23,21 +25,23 @@ INDEX = "README.md"
 
 
 @define
-class Recording(Session):
-    """Loads files, searches their checks, and writes; `code` is the exit code so far.
+class Recording:
+    """Loads files, searches their checks, and writes.
 
     into  the directory, in which a file's records lie under the file's name
     """
 
-    into: Path = field(kw_only=True)
+    options: Options
+    out: Console
+    into: Path
 
     def prepare(self) -> bool:
         """Whether the directory can be written to without spoiling what is not ours."""
-        with self._guarded(f"looking into {self.into.as_posix()}") as failed:
+        with self.out.guarded(f"looking into {self.into.as_posix()}"):
             index = self.into / INDEX
             if index.exists() and not _read(index).startswith(page.TITLE):
                 raise Refused([_not_ours(index)])
-        return not failed
+        return not self.out.codes
 
     def record(self, file: api.File, names: Sequence[str] = ()) -> None:
         """Record the failing checks of the file, or those of the given names.
@@ -52,12 +56,12 @@ class Recording(Session):
         for name in [each for each in file if not names or each in names]:
             if interruption.came:
                 break
-            outcome = self.run(file, name)
+            outcome = Checking(self.options, self.out).run(file, name)
             if outcome is None:
                 continue
             if not outcome.as_expected:
                 if interruption.came:
-                    self._say(summary.line(outcome, summary.Columns.of([]), line_width()))
+                    self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
                 why = "not decided" if outcome.as_expected is None else "not as expected"
                 others.append(f"{name} ({why})")
                 continue
@@ -65,7 +69,7 @@ class Recording(Session):
             if not violated:
                 left.remove(name)
                 continue
-            with self._guarded(f"record of {name} of {file.path}"):
+            with self.out.guarded(f"record of {name} of {file.path}"):
                 data = recorded.write(called, file.about, outcome, violated)
                 made = {f"{name}.json": data, **page.pages(called, file.about, outcome, violated)}
                 for each_name, text in made.items():
@@ -79,12 +83,12 @@ class Recording(Session):
         said = [plural(written, "counterexample")] if written or not others else []
         if others:
             said.append(f"not recorded: {', '.join(others)}")
-        self._say(f"{called}: {'; '.join(said)}")
+        self.out.say(f"{called}: {'; '.join(said)}")
         interruption.leave()
 
     def index(self) -> None:
         """Write the index of everything that is recorded in the directory, if there is anything."""
-        with self._guarded(f"index of {self.into.as_posix()}"):
+        with self.out.guarded(f"index of {self.into.as_posix()}"):
             found = [each for _, each in known(self.into)]
             if found:
                 write_file(self.into / INDEX, page.index(found))

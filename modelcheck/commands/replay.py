@@ -16,8 +16,9 @@ from typing import Any
 from attrs import define, field
 
 from modelcheck import api, shipped
-from modelcheck.commands.console import AS_EXPECTED, NOT_AS_EXPECTED, terminal_width
-from modelcheck.commands.session import Session
+from modelcheck.commands.console import Console
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import AS_EXPECTED, NOT_AS_EXPECTED, terminal_width
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.model import Action, Check, Model
@@ -51,25 +52,27 @@ class Departure(Exception):
 
 
 @define
-class Replay(Session):
-    """Reads records and replays them; `code` is the exit code so far."""
+class Replay:
+    """Reads records and replays them."""
 
+    options: Options
+    out: Console
     fitting: int = field(default=0, init=False)
     gone: int = field(default=0, init=False)
     _files: dict[str, api.File] = field(factory=dict, init=False)
 
     def replay(self, argument: str) -> None:
         """Replay the record at a path, or all below a directory."""
-        with self._guarded(f"finding {argument}"):
+        with self.out.guarded(f"finding {argument}"):
             for path in _records(Path(argument)):
-                with self._guarded(f"replay of {path.as_posix()}"):
+                with self.out.guarded(f"replay of {path.as_posix()}"):
                     self._replay_one(path)
 
     def close(self) -> None:
         """Say how many there were, if several."""
         total = self.fitting + self.gone
         if total > 1:
-            self._say_apart(f"{self.fitting} of {plural(total, 'counterexample')} as recorded")
+            self.out.say_apart(f"{self.fitting} of {plural(total, 'counterexample')} as recorded")
 
     def _replay_one(self, path: Path) -> None:
         try:
@@ -86,16 +89,16 @@ class Replay(Session):
                 follow(check, run)
         except Departure as departure:
             self.gone += 1
-            self._codes.append(NOT_AS_EXPECTED)
+            self.out.codes.append(NOT_AS_EXPECTED)
             where = f"step {departure.step}: " if departure.step else ""
-            self._say(f"differs  {name}: {where}{departure.reason}")
+            self.out.say(f"differs  {name}: {where}{departure.reason}")
             if departure.more:
-                self._say_apart(departure.more)
+                self.out.say_apart(departure.more)
             return
         self.fitting += 1
-        self._codes.append(AS_EXPECTED)
+        self.out.codes.append(AS_EXPECTED)
         steps = ", ".join(f"{run.name} {run.verdict}" for run in recorded.runs)
-        self._say(f"fits     {name}: {steps}")
+        self.out.say(f"fits     {name}: {steps}")
 
     def _check(self, recorded: Recorded, path: Path) -> Check:
         """The check as the file has it now; `path` is where it was recorded."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 from attrs import define
@@ -10,8 +11,10 @@ from attrs import define
 from modelcheck import api, shipped
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.page import page
-from modelcheck.commands.console import line_width
-from modelcheck.commands.session import Session, remarks, write_file
+from modelcheck.commands.check import Checking, remarks
+from modelcheck.commands.console import Console, write_file
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Refused
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import Found, Outcome
@@ -23,49 +26,50 @@ from modelcheck.report.picture.svg import Theme, svg
 from modelcheck.report.refusals import unknown_lanes, unknown_property
 
 
-@define(kw_only=True)
-class Tracing(Session):
-    """Shows traces; `code` is the exit code so far.
+@define
+class Tracing:
+    """Shows traces.
 
     full        whole states, and every step of a long picture
     only        the lanes and variables to be shown; all if there are none
     svg, html   where the first trace is written as a picture, and as a page
-    as_mermaid  whether diagrams are printed instead of tables
     """
 
+    options: Options
+    out: Console
     full: bool = False
     only: Sequence[str] = ()
     svg: Path | None = None
     html: Path | None = None
     theme: Theme = "auto"
-    as_mermaid: bool = False
 
     def trace(self, file: api.File, name: str, wanted: Sequence[str]) -> None:
         """Show the wanted properties as soon as all are violated, else the first trace there is."""
-        outcome = self.run(file, name, until=wanted)
+        outcome = Checking(self.options, self.out).run(file, name, until=wanted)
         if outcome is None:
             return
-        self._results.setdefault(file.path, []).append(outcome)
+        self.out.outcomes.setdefault(file.path, []).append(outcome)
         line = summary.line(outcome, summary.Columns.of([]), line_width())
-        self._say("\n".join([line, *remarks(outcome)]))
-        with self._guarded(f"report of {name} of {file.path}"):
+        self.out.say("\n".join([line, *remarks(outcome)]))
+        with self.out.guarded(f"report of {name} of {file.path}"):
             chosen = self._findings(outcome, wanted) if wanted else words.most_telling(outcome)
             if unknown := unknown_lanes(outcome, self.only):
                 raise Refused(unknown)
             traced = [each for each in chosen if each.trace is not None]
-            if self.as_mermaid:
+            if self.out.format == "mermaid":
                 for each in traced:
-                    self._say_apart(mermaid(self._picture(outcome.check, each)))
+                    self.out.say_apart(mermaid(self._picture(outcome.check, each)))
             elif not (traced and (self.svg or self.html)):
-                self._show_findings(file, outcome, chosen, full=self.full, only=self.only)
+                command = partial(self.options.command, shipped.called(file.path), name)
+                self.out.show_findings(outcome, chosen, command, full=self.full, only=self.only)
             if self.svg or self.html:
                 self._write(file, outcome.check, traced)
             elif not chosen and not wanted:
-                self._say_apart("there is no trace to show")
+                self.out.say_apart("there is no trace to show")
 
     def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[Found]:
         known = {each.name: each for each in outcome.found}
-        self.tell(unknown_property(outcome, name) for name in wanted if name not in known)
+        self.out.tell(unknown_property(outcome, name) for name in wanted if name not in known)
         return [known[name] for name in wanted if name in known]
 
     def _picture(self, check: Check, found: Found) -> Picture:
@@ -73,7 +77,7 @@ class Tracing(Session):
 
     def _write(self, file: api.File, check: Check, traced: Sequence[Found]) -> None:
         if not traced or (trace := traced[0].trace) is None:
-            self._say("there is no trace, so nothing was written")
+            self.out.say("there is no trace, so nothing was written")
             return
         called, picture = shipped.called(file.path), self._picture(check, traced[0])
         if self.svg:
@@ -84,4 +88,4 @@ class Tracing(Session):
             document = run_document(file, check, trace, picture)
             write_file(self.html, page({**document, "command": command}))
         paths = " and ".join(each.as_posix() for each in (self.svg, self.html) if each)
-        self._say(f"wrote {paths}: {words.finding(traced[0])}")
+        self.out.say(f"wrote {paths}: {words.finding(traced[0])}")

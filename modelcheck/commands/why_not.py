@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from attrs import define, field, frozen
+from attrs import define, frozen
 
 from modelcheck import api
 from modelcheck.combine.nearest_enabled import (
@@ -17,15 +17,17 @@ from modelcheck.combine.nearest_enabled import (
     fits,
     nearest_from,
 )
-from modelcheck.commands.console import (
+from modelcheck.commands.check import search
+from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import (
     AS_EXPECTED,
     NOT_DECIDED,
     line_width,
     progress,
     terminal_width,
 )
-from modelcheck.commands.interruption import interruption
-from modelcheck.commands.session import Session
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 from modelcheck.model.model import Action, Check
 from modelcheck.model.outcome import VIOLATED, Found, Outcome
@@ -88,22 +90,15 @@ class _Place:
 
 
 @define
-class WhyNot(Session):
-    """Loads a file, answers the question, and shows; `code` is the exit code so far."""
+class WhyNot:
+    """Loads a file, answers the question, and shows."""
 
-    _answered: dict[str, Any] | None = field(default=None, init=False)
-
-    def close(self) -> None:
-        """Show what is shown at the end: the JSON document."""
-        if self.as_json:
-            document = records.document(self._diagnostics, ())
-            del document["files"]
-            document["why_not"] = self._answered
-            self._show_document(document)
+    options: Options
+    out: Console
 
     def ask(self, file: api.File, name: str, question: Question) -> None:
         """Answer for one check of the file."""
-        with self._guarded(f"why-not of {name} of {file.path}"):
+        with self.out.guarded(f"why-not of {name} of {file.path}"):
             check = file.instance(name, self.options.settings, self.options.faults)
             action = _action(check, question.action)
             wanted = _wanted(action, question.arguments)
@@ -124,12 +119,9 @@ class WhyNot(Session):
             said = "in the first of the initial states" if more else "in the initial state"
             return _Place(first, said, True)
         # Not `run`: whether the check comes out as expected is not what is asked.
-        with progress(check.name) as advance:
-            outcome = api.check(
-                check, self.options.limits, threads=self.options.threads, progress=advance
-            )
+        outcome = search(self.options, check, check.name)
         if interruption.came:
-            self._say(summary.line(outcome, summary.Columns.of([]), line_width()))
+            self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             interruption.leave()
         found = _traced(outcome, question.trace)
         assert found.trace is not None
@@ -148,8 +140,8 @@ class WhyNot(Session):
         name = _shown(action, wanted)
         enabled = [each for each in tried if each.enabled]
         word = "can be taken" if enabled else "cannot be taken"
-        self._codes.append(AS_EXPECTED)
-        self._answered = {
+        self.out.codes.append(AS_EXPECTED)
+        self.out.answer["why_not"] = {
             "check": check.name,
             "action": action.name,
             "trace": place.trace,
@@ -162,8 +154,8 @@ class WhyNot(Session):
             "never": None,
             "undecided": None,
         }
-        self._say(f"{name} {word} {place.said}")
-        self._say_apart(
+        self.out.say(f"{name} {word} {place.said}")
+        self.out.say_apart(
             reasons(action, place.state, enabled or tried, terminal_width())
             if tried
             else _not_offered(action, wanted)
@@ -186,7 +178,7 @@ class WhyNot(Session):
             with progress(check.name) as advance:
                 found = first_taken(check, action, wanted, limits, threads, advance)
         except Unnameable:
-            self._say_apart("an argument that holds a map cannot be searched for")
+            self.out.say_apart("an argument that holds a map cannot be searched for")
             return
         if found.trace is None:
             self._never(semantics, action, wanted, found, name)
@@ -198,28 +190,28 @@ class WhyNot(Session):
                 steps = plural(len(after.steps) - 1, "step")
                 self._show_way(check, after, f"after {steps} from there", "there")
             elif sure:
-                self._say_apart("from there on it can never be taken")
+                self.out.say_apart("from there on it can never be taken")
             else:
                 first = f"the first {_MOST_FROM_STATE:,} states"
-                self._say_apart(f"from there on it is taken in none of {first}")
+                self.out.say_apart(f"from there on it is taken in none of {first}")
         self._record("from_start", records.run_of(check.model, found.trace))
         count = len(found.trace.steps) - 1
         where = f"after {plural(count, 'step')} from the start" if count else "at the start"
         self._show_way(check, found.trace, where, "init")
 
     def _record(self, key: str, value: Any) -> None:
-        assert self._answered is not None
-        self._answered[key] = value
+        assert self.out.answer["why_not"] is not None
+        self.out.answer["why_not"][key] = value
 
     def _show_way(self, check: Check, trace: Trace, where: str, start: str) -> None:
-        self._say_apart(f"{step_name(trace.steps[-1])} can be taken {where}:")
-        self._say_apart(table(check.model, trace, width=terminal_width(), start=start))
+        self.out.say_apart(f"{step_name(trace.steps[-1])} can be taken {where}:")
+        self.out.say_apart(table(check.model, trace, width=terminal_width(), start=start))
 
     def _never(
         self, semantics: Semantics, action: Action, wanted: Wanted, found: Enabling, name: str
     ) -> None:
         if found.why_open is not None:
-            self._codes.append(NOT_DECIDED)
+            self.out.codes.append(NOT_DECIDED)
             said = f"{name} is taken in no state visited: {found.why_open}"
         else:
             said = f"{name} can be taken in no reachable state"
@@ -236,7 +228,7 @@ class WhyNot(Session):
         self._record("undecided", found.why_open)
         stops = [{"reason": text, "states": count} for text, count in ordered]
         self._record("never", {"complete": complete, "states": len(states), "stops": stops})
-        self._say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
+        self.out.say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
 
 
 def _about(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.commands.console import progress
+from modelcheck.commands.terminal import progress
 from modelcheck.model.outcome import Found, Verdict
 from modelcheck.model.progress import Snapshot
 
@@ -255,7 +255,7 @@ def test_a_violation_is_told_once(
 
 def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "stderr", Terminal())
-    monkeypatch.setattr("modelcheck.commands.console._QUIET_SECONDS", 0.0)
+    monkeypatch.setattr("modelcheck.commands.terminal._QUIET_SECONDS", 0.0)
     with progress("it") as advance:
         for done in (25, 50):
             time.sleep(0.11)  # it is not written more often

@@ -1,0 +1,217 @@
+"""One call of `check`: checks are run, and results shown as they come.
+
+Whatever goes wrong with one file or check is told, and the others still run.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from attrs import Factory, define, evolve
+
+from modelcheck import api, shipped
+from modelcheck.combine.fairness_needed import with_needs
+from modelcheck.commands import bug_report
+from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.loader import instance
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import (
+    NOT_AS_EXPECTED,
+    complain,
+    line_width,
+    progress,
+    report_bug,
+    timed,
+)
+from modelcheck.diagnostics import Severity
+from modelcheck.model.agreement import Agreement
+from modelcheck.model.conclude import without_fairness
+from modelcheck.model.model import ERROR_KINDS, Check
+from modelcheck.model.outcome import Outcome
+from modelcheck.report import crossed, fairness, summary
+from modelcheck.report.refusals import no_checks
+from modelcheck.report.words import surprises
+from modelcheck.why import vacuity
+from modelcheck.why.lint import no_fairness
+
+if TYPE_CHECKING:
+    from modelcheck.model.proof import Proved
+
+
+class _Disagree(Exception):
+    """Search, bounded search and proofs do not say the same."""
+
+
+@define
+class Checking:
+    """Runs checks, and shows what comes of them."""
+
+    options: Options
+    out: Console
+    _carried_out: dict[str, tuple[Proved, ...]] = Factory(dict)
+
+    def check_file(self, file: api.File, names: Sequence[str] = ()) -> None:
+        """Run the file's checks, or those of the given names, and show a line for each."""
+        chosen = [each for each in file.checks if not names or each.name in names]
+        self.out.outcomes.setdefault(file.path, [])
+        if not file.checks:
+            self.out.tell([*file.warnings, no_checks(file.path, library=file.protocol is None)])
+            return
+        columns = summary.Columns.of(
+            ((each.name, each.expectations) for each in chosen), file.reachable
+        )
+        try:
+            with timed(shipped.called(file.path)):
+                for each in chosen:
+                    interruption.leave()
+                    self._check_one(file, each.name, columns)
+        except KeyboardInterrupt:
+            self._sum_up(file, len(chosen), interrupted=True)
+            raise
+        self._sum_up(file, len(chosen))
+
+    def _check_one(self, file: api.File, name: str, columns: summary.Columns) -> None:
+        """Run a check and show its line."""
+        outcomes = self.out.outcomes[file.path]
+        # Others want the traces; here only those of surprises are shown.
+        brief = not self.out.as_json and not self.options.cross_check
+        outcome = self.run(file, name, surprises=brief)
+        if outcome is not None:
+            outcomes.append(outcome)
+            self._show_line(file, outcome, columns)
+            if self.options.cross_check:
+                outcomes[-1] = self._cross_check(file, outcome)
+
+    def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
+        """Say what came of the file's checks, of which so many were to run."""
+        outcomes = self.out.outcomes[file.path]
+        self.out.tell(file.warnings)
+        vacuous = 0
+        with self.out.guarded(f"looking over {file.path}"):
+            vacuous = self._look_over(file, outcomes)
+        results = [outcome.as_expected for outcome in outcomes]
+        if self.options.stats:
+            self.out.say(f"{shipped.called(file.path)}: {summary.spent(outcomes)}")
+        closing = summary.closing(shipped.called(file.path), total, results, vacuous, interrupted)
+        self.out.say(closing, blank_after=True)
+
+    def _look_over(self, file: api.File, outcomes: Sequence[Outcome]) -> int:
+        """Tell what never came up in any of the checks that ran; how much of it is an error."""
+        wanted = self.options.vacuity
+        whole = len(outcomes) == len(file.checks) and self.options.as_written
+        if wanted == "off" or (wanted is None and not whole):
+            return 0
+        found = vacuity.file_warnings(outcomes, error=wanted == "error")
+        errors = [each for each in found if each.severity is Severity.ERROR]
+        self.out.tell([each for each in found if each.severity is Severity.WARNING])
+        self.out.tell(errors, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
+        return len(errors)
+
+    def run(
+        self, file: api.File, name: str, *, surprises: bool = False, until: Sequence[str] = ()
+    ) -> Outcome | None:
+        """The outcome of one check; None if it could not be run, which has then been told.
+
+        surprises  whether the traces of what the check expects may be missing
+        until      properties and errors; once all were seen violated, the rest may be left open
+        """
+        if (check := instance(self.options, self.out, file, name)) is None:
+            return None
+        unfair = no_fairness(check)
+        if unfair is not None:
+            self.out.tell([unfair])
+        keep_going = self.options.keep_going
+        until = until if _are_known(check, until) and not keep_going else ()
+        with self.out.guarded(f"search of {name} of {file.path}"):
+            outcome = search(
+                self.options, check, name, keep_going=keep_going, until=until, surprises=surprises
+            )
+            self.out.count(outcome)
+            return self._explained(outcome)
+        return None
+
+    def _explained(self, outcome: Outcome) -> Outcome:
+        """With what its liveness rests on, if that is asked."""
+        if not self.options.explain_fairness:
+            return outcome
+
+        def decide(check: Check) -> Outcome:
+            interruption.leave()
+            return search(self.options, check, f"{check.name}, other fairness")
+
+        try:
+            return with_needs(outcome, decide)
+        except KeyboardInterrupt:
+            if interruption.came:
+                return outcome
+            raise
+
+    def _show_line(self, file: api.File, outcome: Outcome, columns: summary.Columns) -> None:
+        with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
+            line = summary.line(outcome, columns, line_width())
+            self.out.say("\n".join([line, *remarks(outcome)]))
+            if outcome.needs:
+                self.out.say("\n".join(fairness.needs(outcome)))
+            if self.options.stats:
+                self.out.say("\n".join(summary.measured(outcome)))
+            command = partial(self.options.command, shipped.called(file.path), outcome.check.name)
+            self.out.show_findings(outcome, surprises(outcome), command)
+
+    def _cross_check(self, file: api.File, outcome: Outcome) -> Outcome:
+        """Say what the outcome was compared with; where something disagrees, save that."""
+        name = outcome.check.name
+        stage = f"cross-check of {name} of {file.path}"
+        with self.out.guarded(stage):
+            compared = api.cross_check(outcome, self._proofs(file))
+            outcome = evolve(outcome, compared=compared)
+            if isinstance(compared, Agreement):
+                self.out.say(f"  {crossed.remark(compared)}")
+                return outcome
+            command = ["modelcheck", "check", "{}", name, "--cross-check"]
+            command += map(shlex.quote, self.options.words)
+            directory = bug_report.save(file, command, str(compared), Path.cwd())
+            self.out.codes.append(report_bug(stage, _Disagree(str(compared))))
+            complain(f"  saved in {directory.name}")
+        return outcome
+
+    def _proofs(self, file: api.File) -> tuple[Proved, ...]:
+        """What comes of the file's proofs, carried out once."""
+        if file.path not in self._carried_out:
+            self._carried_out[file.path] = api.prove(file) if file.proofs else ()
+        return self._carried_out[file.path]
+
+    def emit(self, file: api.File, names: Sequence[str], what: str) -> None:
+        """Show what the native engine makes of the file's checks: "ir" or "layout"."""
+        show = api.emit_ir if what == "ir" else api.emit_layout
+        for each in file.checks:
+            if names and each.name not in names:
+                continue
+            with self.out.guarded(f"code of {each.name} of {file.path}"):
+                check = file.instance(each.name, self.options.settings, self.options.faults)
+                comment = ";" if what == "ir" else "#"
+                self.out.printer.show(f"{comment} {shipped.called(file.path)} {each.name}")
+                self.out.printer.show(show(check))
+
+
+def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
+    """A search within the limits of the call, with a progress line. Raises Refused."""
+    how |= {"threads": options.threads, "least": options.least}
+    with progress(label) as advance:
+        return api.check(check, options.limits, options.engine, progress=advance, **how)
+
+
+def _are_known(check: Check, names: Sequence[str]) -> bool:
+    """Whether each is a property of the check, `deadlock` or an error."""
+    known = [*(each.name for each in check.model.properties), "deadlock", *ERROR_KINDS]
+    return all(name in known for name in names)
+
+
+def remarks(outcome: Outcome) -> list[str]:
+    """The notes below a check, without what was told before its search."""
+    told = no_fairness(outcome.check) is not None
+    return summary.remarks(outcome, without_fairness(outcome.check.model).values() if told else ())

@@ -1,0 +1,58 @@
+"""What the command line says about every check. Apart from `options`, which `--help` loads."""
+
+from __future__ import annotations
+
+import shlex
+from typing import Any, Literal, TypeAlias
+
+from attrs import fields_dict, frozen
+
+from modelcheck.model.limits import Limits
+
+Vacuity: TypeAlias = Literal["error", "warn", "off"]
+
+
+@frozen
+class Options:
+    """What the command line says about every check.
+
+    settings  replaced parameters and sorts, as written: ("Node", "3")
+    faults    replaced fault budgets, as written, None if the file's stand
+    vacuity   what to do about what never came up in the checks that ran; None: warn, if these are
+              all checks of the file as it is written
+    shown     terms that traces show beside the state
+    """
+
+    limits: Limits
+    settings: tuple[tuple[str, str], ...] = ()
+    faults: str | None = None
+    keep_going: bool = False
+    engine: str = "native"
+    threads: int | None = None
+    least: bool = False
+    stats: bool = False
+    vacuity: Vacuity | None = None
+    explain_fairness: bool = False
+    cross_check: bool = False
+    shown: tuple[str, ...] = ()
+
+    @property
+    def as_written(self) -> bool:
+        """Whether checks run with the settings and faults that the file gives them."""
+        return not self.settings and self.faults is None
+
+    @property
+    def words(self) -> list[str]:
+        """The settings and faults, as on a command line."""
+        words = [word for name, value in self.settings for word in ("-D", f"{name}={value}")]
+        return words if self.faults is None else [*words, "--faults", self.faults]
+
+    def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
+        """The command that shows a trace again."""
+        least = ["--trace", "least"] if self.least else []
+        return shlex.join(["modelcheck", verb, path, check, name, *self.words, *least])
+
+
+def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:
+    """Remove from a command's arguments those that are fields of the class."""
+    return {name: given.pop(name) for name in fields_dict(kind) if name in given}
