@@ -18,14 +18,10 @@ from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import (
     Assign,
     Change,
-    Choice,
-    Guard,
-    Invoke,
     Lose,
-    Repeat,
-    Statement,
 )
 from modelcheck.model.values import State, Value
+from modelcheck.model.visit import walk
 
 Effect: TypeAlias = "tuple[State, Answer] | None"
 """The state after an operation, and its answer; None where it cannot take effect."""
@@ -50,16 +46,15 @@ class Sequential:
 
     def writes(self, operation: int) -> bool:
         """Whether the operation has an update at all."""
-        return _has_update(self.declared.operations[operation].body)
+        body = self.declared.operations[operation].body
+        return any(isinstance(each, Assign | Change | Lose) for each in walk(body))
 
 
 class _Operation:
     def __init__(self, operation: Operation, meanings: Meanings) -> None:
         self.names = [name for name, _ in operation.parameters]
-        body = operation.body
-        last = max((i for i, s in enumerate(body) if isinstance(s, Guard)), default=-1)
-        self.guards = [guard_meaning(each, meanings) for each in body[: last + 1]]
-        self.updates = Statements(meanings).block(body[last + 1 :])
+        self.guards = [guard_meaning(each, meanings) for each in operation.guards]
+        self.updates = Statements(meanings).block(operation.updates)
         self.fits = None
         if operation.result is not None:
             what = f"the result of `{operation.name}`"
@@ -85,25 +80,6 @@ def _first_values(first: Initial, meanings: Meanings) -> list[Value]:
     assert first.choice is not None, "a variable has an initial value"
     domain: Meaning = domain_values(first.choice, meanings.of)
     return sorted(domain(frame))
-
-
-def _has_update(body: tuple[Statement, ...]) -> bool:
-    for statement in body:
-        match statement:
-            case Assign() | Change() | Lose():
-                return True
-            case Choice(_, then, otherwise):
-                if _has_update(then) or _has_update(otherwise):
-                    return True
-            case Repeat(_, inner):
-                if _has_update(inner):
-                    return True
-            case Invoke(effect, _):
-                if _has_update(effect.body):
-                    return True
-            case _:
-                pass
-    return False
 
 
 class Effects:

@@ -3,50 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeAlias, assert_never
+from typing import TypeAlias
 
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.error_text import misfit_clause
 from modelcheck.model.outcome import Failure
+from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import (
-    Bag,
-    Bool,
-    Int,
-    Map,
-    Nothing,
-    Option,
     Range,
-    Seq,
-    Set,
-    Sort,
     Type,
-    Union,
 )
 from modelcheck.model.values import Value, misfit
 from modelcheck.source import Span
 
 Judge: TypeAlias = Callable[[Value], None]
-
-
-def always_fits(type_: Type) -> bool:
-    """Whether every value of the type's form is a value of the type."""
-    match type_:
-        case Bool() | Nothing() | Sort():
-            return True
-        case Int(low, high):
-            return low is None and high is None
-        case Range():
-            return False
-        case Union():
-            return all(always_fits(f.type) for form in type_.forms for f in form.fields)
-        case Option():
-            return always_fits(type_.item)
-        case Set() | Bag() | Seq():
-            return type_.bound is None and always_fits(type_.element)
-        case Map():
-            return always_fits(type_.value)
-        case _:
-            assert_never(type_)
 
 
 def judge(type_: Type, what: str, verb: str, span: Span | None) -> Judge | None:

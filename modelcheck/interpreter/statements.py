@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, assert_never
 
-from modelcheck.interpreter.bounds import always_fits, judge
+from modelcheck.interpreter.bounds import judge
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame, Meaning, Of, slot
 from modelcheck.interpreter.markers import Tracker, marker_execution
@@ -33,6 +33,7 @@ from modelcheck.model.statements import (
     ReturnOperation,
     Statement,
 )
+from modelcheck.model.subtypes import always_fits
 from modelcheck.model.terms import Term
 from modelcheck.source import Span
 

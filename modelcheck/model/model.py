@@ -5,13 +5,15 @@ Data only; its meaning is in `semantics`.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Literal, TypeAlias
 
 from attrs import field, frozen
 
-from modelcheck.model.statements import Statement
+from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term
 from modelcheck.model.types import Type
+from modelcheck.model.values import Value, show
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.source import Documented, Spanned
 
@@ -32,8 +34,24 @@ class Fairness:
     per: tuple[int, ...]
 
 
+class _Guarded:
+    """A body of guards, then updates. A `let` before the last guard belongs to the guards."""
+
+    __slots__ = ()
+    body: tuple[Statement, ...]
+
+    @property
+    def guards(self) -> tuple[Statement, ...]:
+        ends = (i + 1 for i, each in enumerate(self.body) if isinstance(each, Guard))
+        return self.body[: max(ends, default=0)]
+
+    @property
+    def updates(self) -> tuple[Statement, ...]:
+        return self.body[len(self.guards) :]
+
+
 @frozen
-class Action(Documented):
+class Action(Documented, _Guarded):
     """A named choice, guards and updates.
 
     binders   all its nondeterminism, in order
@@ -54,6 +72,11 @@ class Action(Documented):
     counter: int | None = None
     process: int | None = None
     group: str | None = None
+
+    def call(self, arguments: Sequence[Value]) -> str:
+        """With those of its arguments that are chosen: `accept(Write(n1, 1, 1))`."""
+        shown = ", ".join(map(show, (binder.type for binder in self.binders), arguments))
+        return f"{self.name}({shown})" if shown else self.name
 
 
 # --- properties --------------------------------------------------------------------
@@ -147,7 +170,7 @@ class Refinement(Documented):
 
 
 @frozen
-class Operation(Documented):
+class Operation(Documented, _Guarded):
     """What an object does for a caller, all at once.
 
     body  guards, then updates; a ReturnOperation in it, without a caller, is the answer

@@ -17,7 +17,8 @@ from typing import Literal, TypeAlias
 
 from attrs import field, frozen
 
-from modelcheck.model.types import BOOL, NOTHING, Type, Union, within
+from modelcheck.model.subtypes import within
+from modelcheck.model.types import BOOL, NOTHING, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.source import Spanned
 

@@ -168,32 +168,3 @@ def identity(type_: Type) -> object:
 BOOL = Bool()
 INT = Int()
 NOTHING = Nothing()
-
-
-def within(inner: Type, outer: Type) -> bool:
-    """Whether each value of the one type is one of the other; numbers of open bounds are."""
-    if inner == outer or isinstance(inner, Nothing):
-        return True
-    match inner, outer:
-        case Range(), Range():
-            return outer.low <= inner.low and inner.high <= outer.high
-        case ((Int() | Range()), (Int() | Range())):
-            return True
-        case Option(a), Option(b):
-            return within(a, b)
-        case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
-            return within(a, b) and (n is None or (m is not None and m <= n))
-        case Map(key, a), Map(other, b):
-            return key == other and within(a, b)
-        case Union(), Union():
-            return len(inner.forms) == len(outer.forms) and all(
-                _form_within(a, b) for a, b in zip(inner.forms, outer.forms, strict=True)
-            )
-        case _:
-            return False
-
-
-def _form_within(inner: Form, outer: Form) -> bool:
-    return [f.name for f in inner.fields] == [f.name for f in outer.fields] and all(
-        within(a.type, b.type) for a, b in zip(inner.fields, outer.fields, strict=True)
-    )

@@ -1,33 +1,51 @@
-"""What terms are made of, and what they depend on: variables, and what a proof leaves open."""
+"""Walks and rebuilds terms and statements, and finds what they depend on."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from typing import Any
 
-from attrs import fields, has
+from attrs import evolve, fields, has
 
 from modelcheck.model.terms import Parameter, Read
 from modelcheck.model.types import Sort
 
-_ASIDE = ("span", "doc")
 
+def children(part: Any, *, called: bool = True) -> Sequence[Any]:
+    """What a term, statement, binder or tuple directly consists of; not its type or variable.
 
-def walk(part: object, *, called: bool = True) -> Iterator[object]:
-    """The terms, statements and binders in a part, each once, outer ones first.
-
-    called  whether the `let`s and effects that it calls are looked into
+    called  whether a call consists of its `let` or effect too
     """
-    aside = (*_ASIDE, "type", "variable", *(() if called else ("function", "effect")))
+    if isinstance(part, tuple):
+        return part
+    aside = ("type", "variable") if called else ("type", "variable", "function", "effect")
+    return [getattr(part, name) for name in _fields(part.__class__) if name not in aside]
+
+
+def walk(part: object, *, called: bool = True) -> Iterator[Any]:
+    """The terms, statements and binders in a part, each once, outer ones first."""
     seen, waiting = set[int](), [part]
     while waiting:
         node = waiting.pop()
-        kind = type(node)
-        if isinstance(node, tuple):
-            waiting += reversed(node)
-        elif has(kind) and id(node) not in seen:
+        if id(node) not in seen:
             seen.add(id(node))
-            yield node
-            waiting += [getattr(node, f.name) for f in fields(kind)[::-1] if f.name not in aside]
+            waiting += reversed(children(node, called=called))
+            if has(type(node)):
+                yield node
+
+
+def rebuilt(part: Any, put: Callable[[Any], Any]) -> Any:
+    """The part with `put` applied to all that it directly consists of, types included."""
+    if isinstance(part, tuple):
+        return tuple(map(put, part))
+    changes = {name: put(getattr(part, name)) for name in _fields(part.__class__)}
+    return evolve(part, **changes) if changes else part
+
+
+@cache
+def _fields(kind: Any) -> list[str]:
+    return [f.name for f in fields(kind) if f.name not in ("span", "doc")] if has(kind) else []
 
 
 def dependence(part: object) -> str | None:
@@ -46,7 +64,7 @@ def read_in(part: object) -> str | None:
     return next((each.variable.name for each in reads), None)
 
 
-def _open_parts(part: object) -> Iterator[Parameter | Sort | Read]:
+def _open_parts(part: Any) -> Iterator[Parameter | Sort | Read]:
     match part:
         case Parameter() | Sort(_, None) | Read():
             yield part
@@ -54,8 +72,5 @@ def _open_parts(part: object) -> Iterator[Parameter | Sort | Read]:
             for each in part:
                 yield from _open_parts(each)
         case _:
-            kind = type(part)
-            names = (f.name for f in fields(kind)) if has(kind) else ()
-            for name in names:
-                if name not in _ASIDE:
-                    yield from _open_parts(getattr(part, name))
+            for name in _fields(part.__class__):
+                yield from _open_parts(getattr(part, name))

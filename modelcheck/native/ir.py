@@ -204,12 +204,12 @@ class Function:
 
     # --- structure ---
 
-    def when(self, condition: Flag, then: Callable[[], None]) -> None:
+    def when(self, condition: Flag, then: Callable[[], object]) -> None:
         """`if` without `else`."""
         self.either(condition, then, lambda: None)
 
     def either(
-        self, condition: Flag, then: Callable[[], None], otherwise: Callable[[], None]
+        self, condition: Flag, then: Callable[[], object], otherwise: Callable[[], object]
     ) -> None:
         if isinstance(condition, bool):
             (then if condition else otherwise)()

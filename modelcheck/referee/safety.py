@@ -25,7 +25,7 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.terms import Term
-from modelcheck.model.values import State, Value, show
+from modelcheck.model.values import State, Value
 from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.referee.targets import Target, Targets
 
@@ -157,7 +157,7 @@ class Safety:
             fault = int(instance.action.fault)
             step = Edge(action, instance.arguments, fault, instance.process, NOT_TAKEN)
         else:
-            where = f"in a guard of `{_shown(instance)}`"
+            where = f"in a guard of `{instance.action.call(instance.arguments)}`"
         self.errors.add(graph.depths[source], Target(source, step, instance.failure, where))
 
     def see_rest(self, graph: Graph, number: int) -> None:
@@ -168,13 +168,6 @@ class Safety:
             if answer is not False:
                 return
         self.deadlocks.add(graph.depths[number], Target(number))
-
-
-def _shown(instance: Instance) -> str:
-    """The instance as a trace names it, with the arguments it has: `accept(Write(n1, 1, 1))`."""
-    pairs = zip(instance.action.binders, instance.arguments, strict=False)
-    arguments = ", ".join(show(binder.type, value) for binder, value in pairs)
-    return f"{instance.action.name}({arguments})" if arguments else instance.action.name
 
 
 def step_frame(before: State, edge: Edge, after: State, event: Event | None) -> Frame:

@@ -28,7 +28,6 @@ from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.events import Event
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
-from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Process, Step
 from modelcheck.model.values import State, Value, cardinality, key_positions
@@ -201,10 +200,8 @@ class _Steps:
             (binder.name, domain_values(binder.domain, of), acceptance(binder, of))
             for binder in action.binders
         ]
-        last = max((i for i, s in enumerate(action.body) if isinstance(s, Guard)), default=-1)
-        guards = action.body[: last + 1]
-        self.guards = [guard_meaning(each, semantics.meanings) for each in guards]
-        self.updates = semantics.statements.block(action.body[last + 1 :])
+        self.guards = [guard_meaning(each, semantics.meanings) for each in action.guards]
+        self.updates = semantics.statements.block(action.updates)
         self.lane = semantics.model.lane(action)
         keys = {o.name: o.key for o in semantics.model.owners if o.key is not None}
         self.members: Container[Value] = key_positions(keys[self.lane]) if self.lane in keys else ()

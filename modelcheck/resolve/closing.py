@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from attrs import define, evolve, field
 
 from modelcheck.diagnostics import Collector, Diagnostic, Label
-from modelcheck.interpreter.bounds import always_fits
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
+from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Set, Sort, Type
 from modelcheck.model.values import Value, misfit
 from modelcheck.model.variables import Owner, Variable

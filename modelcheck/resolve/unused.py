@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Final
-
-from attrs import fields, has
 
 from modelcheck.diagnostics import Severity
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.model import Refinement
 from modelcheck.model.variables import Variable
+from modelcheck.model.visit import children
 from modelcheck.parse import tree
 from modelcheck.resolve.names import (
     FormEntity,
@@ -51,9 +49,6 @@ def warn_of_unused(protocol: Protocol) -> None:
                 help=("remove it with its updates, or read it in a guard or a property",),
                 severity=Severity.WARNING,
             )
-
-
-_ASIDE: Final = frozenset(["span", "doc", "type"])
 
 
 # --- names ---------------------------------------------------------------------------
@@ -155,8 +150,6 @@ def _read(protocol: Protocol) -> set[Variable]:
     while stack:
         part, updated = stack.pop()
         match part:
-            case tuple():
-                stack += [(each, updated) for each in part]
             case core.Read(variable, index):
                 if variable != updated:
                     found.add(variable)
@@ -170,7 +163,5 @@ def _read(protocol: Protocol) -> set[Variable]:
                     seen.add(id(part))
                     stack.append((part.body, None))
             case _:
-                kind = type(part)
-                names = (each.name for each in fields(kind)) if has(kind) else ()
-                stack += [(getattr(part, n), updated) for n in names if n not in _ASIDE]
+                stack += [(each, updated) for each in children(part)]
     return found

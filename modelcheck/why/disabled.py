@@ -155,9 +155,8 @@ def _guards(
     semantics: Semantics, action: Action, frame: Frame, arguments: tuple[Value, ...]
 ) -> Attempt:
     of, passed = semantics.meanings.of, len(arguments)
-    last = max((i for i, s in enumerate(action.body) if isinstance(s, Guard)), default=-1)
     try:
-        for statement in action.body[: last + 1]:
+        for statement in action.guards:
             match statement:
                 case Bind(name, value):
                     frame.names[name] = of(value)(frame)

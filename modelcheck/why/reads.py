@@ -71,7 +71,7 @@ class Observer(Meanings):
         seen, frame, body = Observed(), Frame(state, {}), step.action.body
         asks = [isinstance(each, stmt.Guard | stmt.Bind) for each in body]
         first_update = [*asks, False].index(False)
-        guards = max((i + 1 for i, s in enumerate(body) if isinstance(s, stmt.Guard)), default=0)
+        guards = len(step.action.guards)
         self._notes = seen.guards
         with contextlib.suppress(Failed):
             for binder, value in zip(step.action.binders, step.arguments, strict=False):

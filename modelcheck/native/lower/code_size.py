@@ -7,10 +7,22 @@ from typing import Any
 import attrs
 
 from modelcheck.model.statements import Invoke, Repeat
-from modelcheck.model.terms import Call, Collect, Count, Exists, Forall, MapOf, Sum
-from modelcheck.model.types import Bag, Map, Seq, Set, Type
+from modelcheck.model.terms import (
+    Call,
+    Collect,
+    Count,
+    Exists,
+    Forall,
+    Interval,
+    MapOf,
+    Subsets,
+    Sum,
+    Universe,
+    Values,
+)
+from modelcheck.model.types import Bag, Map, Range, Seq, Set, Type
 from modelcheck.model.values import cardinality
-from modelcheck.source import Span
+from modelcheck.model.visit import children
 
 _MANY = 1 << 40
 
@@ -32,7 +44,7 @@ class Weights:
     def _weigh(self, node: Any) -> int:
         if isinstance(node, tuple):
             return sum(self.of(each) for each in node)
-        if not attrs.has(type(node)) or isinstance(node, Span) or _is_type(node):
+        if not attrs.has(type(node)) or isinstance(node, Type):
             return 0
         match node:
             case Forall(binders, body) | Exists(binders, body) | Count(binders, body):
@@ -48,9 +60,7 @@ class Weights:
             case Invoke():
                 return 2 + self.of(node.arguments) + self.of(node.effect.body)
             case _:
-                parts = attrs.fields(type(node))
-                names = (a.name for a in parts if a.name not in ("span", "type", "variable"))
-                return 1 + sum(self.of(getattr(node, name)) for name in names)
+                return 1 + sum(map(self.of, children(node)))
 
     def chosen(self, binders: Any, inside: int) -> int:
         """The weight of what is done for every choice of the binders."""
@@ -65,8 +75,6 @@ class Weights:
 
 def most_values(domain: Any) -> int:
     """The most values that a domain can go through; _MANY where that is not known."""
-    from modelcheck.model.terms import Interval, Subsets, Universe, Values
-    from modelcheck.model.types import Range
 
     match domain:
         case Values(Universe(of)):
@@ -96,7 +104,3 @@ def most_elements(type_: Type) -> int:
             return _MANY if bound is None else bound
         case _:
             return _MANY
-
-
-def _is_type(node: Any) -> bool:
-    return type(node).__module__ == "modelcheck.model.types"

@@ -11,16 +11,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-import attrs
 from attrs import frozen
 
 from modelcheck.model.model import Action
 from modelcheck.model.statements import Guard, Statement
+from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import (
     And,
     Arithmetic,
     At,
-    Binder,
     Call,
     End,
     Extreme,
@@ -36,8 +35,8 @@ from modelcheck.model.terms import (
     Term,
     The,
 )
-from modelcheck.model.types import Map, Option, Range, Type, Union
-from modelcheck.source import Span
+from modelcheck.model.types import Map, Range, Type, Union
+from modelcheck.model.visit import children, walk
 
 
 @frozen(eq=False)
@@ -56,7 +55,7 @@ def hoist_guards(action: Action, guards: Sequence[Statement]) -> Hoisted:
     binders = action.binders
     before: list[list[Term]] = [[] for _ in binders]
     rest: list[Statement] = []
-    steady = [not any(map(may_fail, _parts(binder))) for binder in binders]
+    steady = [not may_fail(binder) for binder in binders]
     bound = [{binder.name, *(name for name, _ in binder.lets)} for binder in binders]
     passable = True  # nothing that stays behind may fail, and no name has been bound
     for statement in guards:
@@ -76,7 +75,7 @@ def hoist_guards(action: Action, guards: Sequence[Statement]) -> Hoisted:
 
 def _place(condition: Term, bound: Sequence[set[str]], steady: Sequence[bool]) -> int | None:
     """The first binder that the condition may precede; None if there is none."""
-    names = set(names_in(condition))
+    names = {each.name for each in walk(condition, called=False) if isinstance(each, Name)}
     place: int | None = None
     for number in range(len(bound) - 1, -1, -1):
         if not steady[number] or names & bound[number]:
@@ -91,22 +90,6 @@ def _conjuncts(term: Term) -> Iterator[Term]:
             yield from _conjuncts(operand)
     else:
         yield term
-
-
-def _parts(binder: Binder) -> Iterator[Any]:
-    yield binder.domain
-    if binder.where is not None:
-        yield binder.where
-    for _, value in binder.lets:
-        yield value
-
-
-def names_in(node: Any) -> Iterator[str]:
-    """The names that occur in a term, bound inside it or not."""
-    if isinstance(node, Name):
-        yield node.name
-    for part in _children(node):
-        yield from names_in(part)
 
 
 def may_fail(node: Any) -> bool:
@@ -134,35 +117,12 @@ def may_fail(node: Any) -> bool:
         case Call(function, arguments):
             if not _all_fit(arguments, [type_ for _, type_ in function.parameters]):
                 return True
-            if not _fits(function.body.type, function.result) or may_fail(function.body):
+            if not covers(function.result, function.body.type) or may_fail(function.body):
                 return True
         case _:
             pass
-    return any(may_fail(part) for part in _children(node))
+    return any(may_fail(part) for part in children(node, called=False))
 
 
 def _all_fit(arguments: Sequence[Term], types: Sequence[Type]) -> bool:
-    return all(_fits(a.type, type_) for a, type_ in zip(arguments, types, strict=True))
-
-
-def _fits(source: Type, to: Type) -> bool:
-    """Whether every value of the one type certainly is one of the other."""
-    match source, to:
-        case Range(), Range():
-            return to.low <= source.low and source.high <= to.high
-        case Option(a), Option(b):
-            return _fits(a, b)
-        case _:
-            return source == to
-
-
-def _children(node: Any) -> Iterator[Any]:
-    """The terms, binders and domains directly inside."""
-    if isinstance(node, tuple):
-        yield from node
-    elif attrs.has(type(node)) and type(node).__module__ == "modelcheck.model.terms":
-        for attribute in attrs.fields(type(node)):
-            if attribute.name not in ("span", "type", "variable", "function"):
-                part = getattr(node, attribute.name)
-                if not isinstance(part, Span | str | int):
-                    yield part
+    return all(covers(type_, a.type) for a, type_ in zip(arguments, types, strict=True))

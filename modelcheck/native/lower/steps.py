@@ -12,22 +12,18 @@ every failure.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
-from typing import Any
+from functools import partial, reduce
 
 from attrs import evolve
 
 from modelcheck.model.model import ERROR_KINDS, Action, Event, StepProperty
 from modelcheck.model.statements import (
     Bind,
-    Choice,
     Guard,
-    Invoke,
-    Repeat,
     ReturnOperation,
-    Statement,
 )
 from modelcheck.model.types import NOTHING, Bool, Type
+from modelcheck.model.visit import walk
 from modelcheck.native import record
 from modelcheck.native.ir import Flag, Function, Operand
 from modelcheck.native.layout import WORD, placed
@@ -180,14 +176,13 @@ class _Writer:
     def __init__(self, c: Context, number: int, action: Action, rests: str, enabled: str) -> None:
         self.c, self.number, self.action = c, number, action
         self.rests, self.enabled = rests, enabled
-        last = max((i for i, s in enumerate(action.body) if isinstance(s, Guard)), default=-1)
-        self.early = hoist_guards(action, action.body[: last + 1])
+        self.early = hoist_guards(action, action.guards)
         self.guards = self.early.rest
-        self.updates = action.body[last + 1 :]
+        self.updates = action.updates
         self.plan = plan_of(self.updates)
         weights = c.weights
         self.weight = weights.of(self.guards) + weights.of(self.updates) + 2 * c.layout.words + 8
-        self.returns = list(_returns(self.updates))
+        self.returns = result_type(action)
 
     def write(self) -> None:
         scope = Scope("%s", {}, self._guard_fails([], "unused"))
@@ -322,8 +317,7 @@ class _Writer:
             f.store(-1, channel)
         against, clock = f.alloca(hint="against"), f.alloca(hint="clock")
         step = Step(out, self.plan, noted, kind, against, process, channel, clock)
-        if self.returns:
-            type_ = result_type(self.action) or NOTHING
+        if (type_ := self.returns) is not None:
             c.result_types[self.number] = type_
             times = f.alloca(hint="returned")
             f.store(0, times)
@@ -409,10 +403,8 @@ class _Writer:
         set_record(c, record.RESULT, f.load(times))
         if not isinstance(kept.type, type(NOTHING)):
             at = record.ARGUMENTS + c.argument_words
-            f.when(
-                f.icmp("eq", f.load(times), 2),
-                lambda: _ignore(put_in_record(c, at, kept.get(), kept.type)),
-            )
+            returned = f.icmp("eq", f.load(times), 2)
+            f.when(returned, lambda: put_in_record(c, at, kept.get(), kept.type))
 
     def _judge(
         self,
@@ -487,33 +479,9 @@ def _operands(c: Context, value: Value) -> list[str]:
 
 def result_type(action: Action) -> Type | None:
     """The type of what an action returns; None if it never returns anything."""
-    returns = _returns(action.body)
-    type_: Type = NOTHING
-    for each in returns:
-        if each.value is not None:
-            type_ = join(type_, each.value.type)
-    return type_ if returns else None
-
-
-def _returns(body: Sequence[Statement]) -> list[ReturnOperation]:
-    found: list[ReturnOperation] = []
-    for statement in body:
-        match statement:
-            case ReturnOperation():
-                found.append(statement)
-            case Choice(_, then, otherwise):
-                found += [*_returns(then), *_returns(otherwise)]
-            case Repeat(_, inner):
-                found += _returns(inner)
-            case Invoke(effect, _):
-                found += _returns(effect.body)
-            case _:
-                pass
-    return found
-
-
-def _ignore(_: Any) -> None:
-    pass
+    returns = [each.value for each in walk(action.updates) if isinstance(each, ReturnOperation)]
+    types: list[Type] = [NOTHING, *(each.type for each in returns if each)]
+    return reduce(join, types) if returns else None
 
 
 def instance_words(action: Action) -> int:

@@ -18,7 +18,6 @@ from modelcheck.model.expectations import all_decided, foresees, matters
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import (
     ERROR_KINDS,
-    Action,
     Check,
     Claim,
     ErrorKind,
@@ -42,7 +41,7 @@ from modelcheck.model.outcome import (
 from modelcheck.model.progress import Progress, Watch
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
-from modelcheck.model.values import State, Value, show
+from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
@@ -365,10 +364,6 @@ class Run:
         assert index is not None
         return index
 
-    def is_inside(self, code: int) -> bool:
-        """Whether a state satisfies the constraint."""
-        return self.model.constraint is None or self.stepper.inside(code)
-
     # --- ways ---
 
     @property
@@ -422,7 +417,7 @@ class Run:
             for seen in self.stepper.steps(state):
                 if seen.what == record.GUARD:
                     action = self.model.actions[seen.number]
-                    yield seen, f"in a guard of `{_shown(action, seen.arguments)}`"
+                    yield seen, f"in a guard of `{action.call(seen.arguments)}`"
                 elif seen.what == record.STOPS:
                     yield seen, "in `stops when`"
 
@@ -451,11 +446,3 @@ def _at(expansion: int, later: int) -> int | None:
     if expansion == NEVER:
         return None
     return max(0, expansion + later)
-
-
-def _shown(action: Action, arguments: tuple[Value, ...]) -> str:
-    """The instance as a trace names it, with the arguments it has: `accept(Write(n1, 1, 1))`."""
-    shown = ", ".join(
-        show(binder.type, value) for binder, value in zip(action.binders, arguments, strict=False)
-    )
-    return f"{action.name}({shown})" if shown else action.name

@@ -9,7 +9,6 @@ from attrs import field, frozen
 from modelcheck.model.model import ERROR_KINDS, Model, StepProperty
 from modelcheck.model.outcome import Failure
 from modelcheck.model.trace import Step, Trace
-from modelcheck.model.values import show
 from modelcheck.native import record
 from modelcheck.native.lower.events import Goals
 from modelcheck.native.search.stepper import Seen
@@ -111,7 +110,8 @@ class Teller:
             seen = replayer.culprit(state, whats, kind=event - goals.expanding)
             if seen.what == record.STOPS:
                 return None, seen.failure, "in `stops when`"
-            return None, seen.failure, f"in a guard of `{self._shown(seen)}`"
+            call = self.model.actions[seen.number].call(seen.arguments)
+            return None, seen.failure, f"in a guard of `{call}`"
         if goals.stepping <= event < goals.stepping + len(ERROR_KINDS):
             whats = (record.NOT_TAKEN, record.STEP_PROPERTY)
             seen = replayer.culprit(state, whats, kind=event - goals.stepping)
@@ -125,10 +125,3 @@ class Teller:
 
     def _is_of_steps(self, event: int) -> bool:
         return isinstance(self.model.properties[event], StepProperty)
-
-    def _shown(self, seen: Seen) -> str:
-        """As a trace names it, with the arguments it has: `accept(Write(n1, 1, 1))`."""
-        action = self.model.actions[seen.number]
-        pairs = zip(action.binders, seen.arguments, strict=False)
-        arguments = ", ".join(show(binder.type, value) for binder, value in pairs)
-        return f"{action.name}({arguments})" if arguments else action.name

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
+from modelcheck.model.subtypes import covers
 from modelcheck.model.types import (
     Bag,
     Bool,
@@ -33,37 +34,6 @@ from modelcheck.solver.formulas.symbols import (
     shapes,
 )
 from modelcheck.solver.formulas.unknowns import typed
-
-
-def covers(target: Type, source: Type) -> bool:
-    """Whether every value of the source type is one of the target."""
-    match target, source:
-        case (_, Nothing()) | (Bool(), _) | (Sort(), _) | (Int(None, None), _):
-            return True
-        case Range(low, high), Range(first, last):
-            return (low <= first and last <= high) or first > last
-        case Union(_, forms), Union(_, others):
-            return all(
-                covers(f.type, g.type)
-                for form, other in zip(forms, others, strict=True)
-                for f, g in zip(form.fields, other.fields, strict=True)
-            )
-        case Option(item), Option(other_item):
-            return covers(item, other_item)
-        case Set(item, most), Set(other_item, other_most):
-            return _holds_as_many(most, other_most) and covers(item, other_item)
-        case Bag(item, most), Bag(other_item, other_most):
-            return _holds_as_many(most, other_most) and covers(item, other_item)
-        case Seq(item, most), Seq(other_item, other_most):
-            return _holds_as_many(most, other_most) and covers(item, other_item)
-        case Map(_, value), Map(_, other_value):
-            return covers(value, other_value)
-        case _:
-            return target == source
-
-
-def _holds_as_many(bound: int | None, other: int | None) -> bool:
-    return bound is None or (other is not None and other <= bound)
 
 
 def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, TypeAlias, assert_never
 
+from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import (
     AsBag,
     At,
@@ -47,7 +48,6 @@ from modelcheck.solver.formulas.algebra import (
     some,
     total,
 )
-from modelcheck.solver.formulas.bounds import covers
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
     Counts,

@@ -8,6 +8,7 @@ from typing import Any, TypeAlias
 import z3
 
 from modelcheck.model.model import Model
+from modelcheck.model.subtypes import covers
 from modelcheck.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.solver.formulas.algebra import (
@@ -22,7 +23,7 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     plus,
 )
-from modelcheck.solver.formulas.bounds import covers, judge
+from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import existing
 from modelcheck.solver.formulas.containers import element_at, entry, pick
 from modelcheck.solver.formulas.frame import Frame

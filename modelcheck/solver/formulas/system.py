@@ -249,10 +249,9 @@ class System:
     def _step(self, action: Action, frame: Frame) -> Instance | None:
         """The step whose arguments are in the frame; None if no guard can hold or fail."""
         reach = frame.reach
-        last = max((i for i, s in enumerate(action.body) if isinstance(s, Guard)), default=-1)
         # The body binds names of its own; arguments are kept apart from them.
         arguments = tuple(frame.names[binder.name] for binder in action.binders)
-        for statement in action.body[: last + 1]:
+        for statement in action.guards:
             match statement:
                 case Guard(condition):
                     holds = frame.truth(condition)
@@ -267,7 +266,7 @@ class System:
                     raise ValueError("a guard stands before every update")
         enabled = reach.here()
         written = Written(len(reach.path))
-        execute(action.body[last + 1 :], frame, written)
+        execute(action.updates, frame, written)
         after = state_after(self.model, frame, written)
         if action.counter is not None:
             after[action.counter] = plus(after[action.counter], 1)

@@ -29,6 +29,7 @@ from modelcheck.model.statements import (
     ReturnOperation,
     Statement,
 )
+from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.variables import Owner
@@ -39,7 +40,7 @@ from modelcheck.solver.formulas.algebra import (
     every,
     negated,
 )
-from modelcheck.solver.formulas.bounds import covers, judge
+from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import accepted, alternatives, bind_lets
 from modelcheck.solver.formulas.containers import is_key
 from modelcheck.solver.formulas.frame import Frame

@@ -47,13 +47,14 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import State, Value, cardinality, make_set, values_of
 from modelcheck.model.variables import Variable
+from modelcheck.model.visit import rebuilt, walk
 from modelcheck.solver.formulas.algebra import Expr, both
 from modelcheck.solver.formulas.path_condition import Reach
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import Members, Sym
 from modelcheck.solver.formulas.terms import frame_of
 from modelcheck.solver.lemmas.evaluate import Reader, domain, reader
-from modelcheck.solver.lemmas.vocabulary import Shape, rebuilt, shapes, walk
+from modelcheck.solver.lemmas.vocabulary import Shape, shapes
 
 MOST_STATES = 1500
 """States that clauses are mined from; all of them are asked when a clause is judged."""

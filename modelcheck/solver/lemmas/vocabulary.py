@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 from itertools import combinations
 from typing import Any
 
-from attrs import Factory, define, evolve, fields, frozen, has
+from attrs import Factory, define, evolve, frozen
 
 from modelcheck.model.model import Model
 from modelcheck.model.terms import (
@@ -52,6 +52,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.variables import Variable
+from modelcheck.model.visit import rebuilt, walk
 
 _MOST_MADE = 4
 """Of a record put together from what an element has, for each set of such records."""
@@ -483,33 +484,3 @@ def _rename(binder: Binder, old: str, new: str) -> Binder:
     result = put(binder)
     assert isinstance(result, Binder)
     return result
-
-
-def walk(part: Any) -> Iterator[Any]:
-    """Every piece of data that terms, statements and properties are made of; not of types."""
-    todo = [part]
-    while todo:
-        each = todo.pop()
-        if isinstance(each, tuple):
-            todo += reversed(each)
-        elif has(type(each)) and not isinstance(each, Variable):
-            yield each
-            todo += [getattr(each, f.name) for f in fields(type(each)) if f.name not in _APART]
-
-
-_APART = frozenset({"type", "span", "doc"})
-
-
-def rebuilt(part: Any, put: Any) -> Any:
-    """The part with `put` applied to everything that it is made of; types included."""
-    if isinstance(part, tuple):
-        return tuple(put(each) for each in part)
-    if not has(type(part)):
-        return part
-    changes = {
-        f.name: put(getattr(part, f.name)) for f in fields(type(part)) if f.name not in _KEPT
-    }
-    return evolve(part, **changes)
-
-
-_KEPT = frozenset({"span", "doc"})

@@ -1,0 +1,94 @@
+"""Whether the values of one type are values of another."""
+
+from __future__ import annotations
+
+from typing import assert_never
+
+from modelcheck.model.types import (
+    Bag,
+    Bool,
+    Form,
+    Int,
+    Map,
+    Nothing,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
+
+
+def within(inner: Type, outer: Type) -> bool:
+    """Whether each value of the one type is one of the other; numbers of open bounds are."""
+    if inner == outer or isinstance(inner, Nothing):
+        return True
+    match inner, outer:
+        case Range(), Range():
+            return outer.low <= inner.low and inner.high <= outer.high
+        case ((Int() | Range()), (Int() | Range())):
+            return True
+        case Option(a), Option(b):
+            return within(a, b)
+        case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
+            return within(a, b) and (n is None or (m is not None and m <= n))
+        case Map(key, a), Map(other, b):
+            return key == other and within(a, b)
+        case Union(), Union():
+            return len(inner.forms) == len(outer.forms) and all(
+                _form_within(a, b) for a, b in zip(inner.forms, outer.forms, strict=True)
+            )
+        case _:
+            return False
+
+
+def _form_within(inner: Form, outer: Form) -> bool:
+    return [f.name for f in inner.fields] == [f.name for f in outer.fields] and all(
+        within(a.type, b.type) for a, b in zip(inner.fields, outer.fields, strict=True)
+    )
+
+
+def covers(target: Type, source: Type) -> bool:
+    """Of two types of one form: whether a value of the source certainly fits the target."""
+    match target, source:
+        case (_, Nothing()) | (Bool(), _) | (Sort(), _) | (Int(None, None), _):
+            return True
+        case Range(low, high), Range(first, last):
+            return (low <= first and last <= high) or first > last
+        case Union(_, forms), Union(_, others):
+            return all(
+                covers(f.type, g.type)
+                for form, other in zip(forms, others, strict=True)
+                for f, g in zip(form.fields, other.fields, strict=True)
+            )
+        case Option(item), Option(other_item):
+            return covers(item, other_item)
+        case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
+            return covers(a, b) and (m is None or (n is not None and n <= m))
+        case Map(_, value), Map(_, other_value):
+            return covers(value, other_value)
+        case _:
+            return target == source
+
+
+def always_fits(type_: Type) -> bool:
+    """Whether every value of the type's form is a value of the type."""
+    match type_:
+        case Bool() | Nothing() | Sort():
+            return True
+        case Int(low, high):
+            return low is None and high is None
+        case Range():
+            return False
+        case Union():
+            return all(always_fits(f.type) for form in type_.forms for f in form.fields)
+        case Option():
+            return always_fits(type_.item)
+        case Set() | Bag() | Seq():
+            return type_.bound is None and always_fits(type_.element)
+        case Map():
+            return always_fits(type_.value)
+        case _:
+            assert_never(type_)
