@@ -24,7 +24,6 @@ from modelcheck.model.terms import (
     Majority,
     MapOf,
     Multiplicity,
-    Prefix,
     Rest,
     SeqOf,
     SetOf,
@@ -37,7 +36,7 @@ from modelcheck.model.values import key_positions, make_bag, make_set, values_of
 
 _Literal: TypeAlias = SetOf | BagOf | AsBag | SeqOf | MapOf
 _Question: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
-_Sequence: TypeAlias = At | Slice | End | Rest | Prefix | Concat | Lookup | Multiplicity
+_Sequence: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
 Container: TypeAlias = _Literal | _Question | _Sequence
 
 
@@ -49,7 +48,7 @@ def container_meaning(term: Container, of: Of) -> Meaning:
         case In() | Subset() | Combine() | Size() | IsEmpty() | Extreme() | Majority():
             return _question(term, of)
         case (
-            At() | Slice() | End() | Rest() | Prefix() | Concat() | Lookup() | Multiplicity()
+            At() | Slice() | End() | Rest() | Concat() | Lookup() | Multiplicity()
         ):  # fmt: skip
             return _part(term, of)
         case _:
@@ -148,9 +147,6 @@ def _part(term: _Sequence, of: Of) -> Meaning:
             return _slice(term, of)
         case End() | Rest():
             return _end(term, of(term.sequence))
-        case Prefix():
-            sequence, length = of(term.sequence), of(term.length)
-            return lambda frame: sequence(frame)[: max(0, length(frame))]
         case Concat():
             left, right = of(term.left), of(term.right)
             return lambda frame: left(frame) + right(frame)

@@ -60,7 +60,6 @@ from modelcheck.model.terms import (
     Number,
     Or,
     Parameter,
-    Prefix,
     Present,
     Read,
     Replace,
@@ -123,7 +122,7 @@ class Meanings:
             case (
                 SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | In() | Subset() | Combine()
                 | Size() | IsEmpty() | Extreme() | Majority() | At() | Slice() | End() | Rest()
-                | Prefix() | Concat() | Lookup() | Multiplicity()
+                | Concat() | Lookup() | Multiplicity()
             ):  # fmt: skip
                 return container_meaning(term, self.of)
             case Collect() | Forall() | Exists() | Count() | Sum() | The():

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import assert_never
 
 from modelcheck.model.types import (
+    INT,
     Bag,
     Bool,
     Form,
@@ -92,3 +93,58 @@ def always_fits(type_: Type) -> bool:
             return always_fits(type_.value)
         case _:
             assert_never(type_)
+
+
+def agree(left: Type, right: Type) -> bool:
+    """Whether a value of one type may be compared with one of the other, bounds aside."""
+    if isinstance(left, Nothing) or isinstance(right, Nothing):
+        return True
+    if isinstance(left, Int | Range) and isinstance(right, Int | Range):
+        return True
+    match left:
+        case Bool():
+            return isinstance(right, Bool)
+        case Sort(name):
+            return isinstance(right, Sort) and right.name == name
+        case Union(_, forms):
+            return (
+                isinstance(right, Union)
+                and len(right.forms) == len(forms)
+                and all(_forms_agree(a, b) for a, b in zip(forms, right.forms, strict=True))
+            )
+        case Option(item):
+            return isinstance(right, Option) and agree(item, right.item)
+        case Set(element):
+            return isinstance(right, Set) and agree(element, right.element)
+        case Bag(element):
+            return isinstance(right, Bag) and agree(element, right.element)
+        case Seq(element):
+            return isinstance(right, Seq) and agree(element, right.element)
+        case Map(key, value):
+            return (
+                isinstance(right, Map) and keys_agree(key, right.key) and agree(value, right.value)
+            )
+        case Int() | Range():
+            return False
+        case _:
+            assert_never(left)
+
+
+def keys_agree(left: Type, right: Type) -> bool:
+    """Whether two maps under these keys have the same keys: known bounds must be equal."""
+    if isinstance(left, Range) and isinstance(right, Range):
+        return left == right
+    if isinstance(left, Int) and isinstance(right, Int) and INT not in (left, right):
+        return left == right
+    return agree(left, right)
+
+
+def _forms_agree(left: Form, right: Form) -> bool:
+    return (
+        left.name == right.name
+        and len(left.fields) == len(right.fields)
+        and all(
+            a.name == b.name and agree(a.type, b.type)
+            for a, b in zip(left.fields, right.fields, strict=True)
+        )
+    )

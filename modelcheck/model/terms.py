@@ -310,14 +310,6 @@ class Rest(Typed):
 
 
 @frozen
-class Prefix(Typed):
-    """`prefix(s, k)`: the first k elements, clamped"""
-
-    sequence: Term
-    length: Term
-
-
-@frozen
 class Concat(Typed):
     """`s ++ t`"""
 
@@ -548,7 +540,6 @@ Term: TypeAlias = (
     | Slice
     | End
     | Rest
-    | Prefix
     | Concat
     | Lookup
     | Multiplicity

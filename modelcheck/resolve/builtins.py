@@ -1,18 +1,20 @@
-"""The functions of the language: from elaborated arguments to a core term.
+"""The built-in functions of the language, in one table: `BUILTINS`.
 
-Each takes the call's place and its arguments, and either gives the term or
-says what argument it wanted instead.
+Reserved names, messages and tests come from it, and a test holds the pages against it. Build a
+new function from existing terms, as `prefix` is, and no engine has to know it.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
 from typing import Literal
 
 from attrs import frozen
 
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
-    BOOL,
     INT,
     NOTHING,
     Bag,
@@ -28,33 +30,6 @@ from modelcheck.model.values import cardinality, is_finite
 from modelcheck.resolve.intervals import HIGHEST, is_number, larger, smaller
 from modelcheck.source import Span
 
-ARGUMENT_COUNTS: dict[str, tuple[int, ...]] = {
-    "size": (1,),
-    "empty": (1,),
-    "min": (1, 2),
-    "max": (1, 2),
-    "first": (1,),
-    "last": (1,),
-    "rest": (1,),
-    "prefix": (2,),
-    "len": (1,),
-    "majority": (1,),
-}
-
-
-EXAMPLES: dict[str, str] = {
-    "size": "size(network.writes)",
-    "empty": "empty(network.writes)",
-    "min": "min(a, b)",
-    "max": "max(a, b)",
-    "first": "first(n.log)",
-    "last": "last(n.log)",
-    "rest": "rest(n.log)",
-    "prefix": "prefix(n.log, k)",
-    "len": "len(n.log)",
-    "majority": "majority(votes)",
-}
-
 
 @frozen
 class Unfit:
@@ -63,73 +38,6 @@ class Unfit:
     position: int
     wanted: str
     help: str = ""
-
-
-def apply(name: str, arguments: tuple[core.Term, ...], span: Span) -> core.Term | Unfit:
-    """The built-in `name` applied; the number of arguments is right."""
-    one = arguments[0]
-    match name:
-        case "size" | "empty":
-            if not isinstance(one.type, Set | Bag | Seq | Nothing):
-                return Unfit(0, "a set, a bag or a sequence")
-            if name == "empty":
-                return core.IsEmpty(one, span=span)
-            return core.Size(one, type=size_interval(one), span=span)
-        case "len":
-            if not isinstance(one.type, Seq | Nothing):
-                return Unfit(0, "a sequence")
-            return core.Size(one, type=size_interval(one), span=span)
-        case "min" | "max":
-            return _extreme(name, arguments, span)
-        case "first" | "last":
-            if not isinstance(one.type, Seq | Nothing):
-                return Unfit(0, "a sequence")
-            which: Literal["first", "last"] = "first" if name == "first" else "last"
-            return core.End(which, one, type=element_type(one.type), span=span)
-        case "rest":
-            if not isinstance(one.type, Seq | Nothing):
-                return Unfit(0, "a sequence")
-            return core.Rest(one, type=one.type, span=span)
-        case "prefix":
-            if not isinstance(one.type, Seq | Nothing):
-                return Unfit(0, "a sequence")
-            if not _is_number(arguments[1].type):
-                return Unfit(1, "a number")
-            return core.Prefix(one, arguments[1], type=one.type, span=span)
-        case "majority":
-            of = counted_against(element_type(one.type))
-            if not isinstance(one.type, Set) or of is None:
-                numbers = is_number(element_type(one.type))
-                return Unfit(
-                    0,
-                    "a set over a sort, an enum or a named range",
-                    "choose the members from that type: `{d | d in Disk where ...}`"
-                    if numbers
-                    else "",
-                )
-            return core.Majority(one, of, type=BOOL, span=span)
-        case _:
-            raise ValueError(name)
-
-
-def _extreme(name: str, arguments: tuple[core.Term, ...], span: Span) -> core.Term | Unfit:
-    which: Literal["min", "max"] = "min" if name == "min" else "max"
-    if len(arguments) == 2:
-        left, right = arguments
-        for position, each in enumerate(arguments):
-            if not _is_number(each.type):
-                return Unfit(position, "a number")
-        bounds = smaller if name == "min" else larger
-        return core.ExtremeOfTwo(which, left, right, type=bounds(left.type, right.type), span=span)
-    one = arguments[0]
-    element = element_type(one.type)
-    if not isinstance(one.type, Set | Bag | Seq) or not _is_number(element):
-        return Unfit(0, "a set of numbers, or two numbers")
-    return core.Extreme(which, one, type=element, span=span)
-
-
-def _is_number(type_: Type) -> bool:
-    return is_number(type_) or isinstance(type_, Nothing)
 
 
 def counted_against(element: Type) -> Type | None:
@@ -173,3 +81,86 @@ def size_interval(collection: core.Term) -> Type:
             return Range(0, 0)
         case _:
             return INT
+
+
+@frozen
+class Builtin:
+    """
+    example  a call, for messages
+    takes    the kind of each argument, as a key of `_KINDS`; one tuple for each number of arguments
+    build    from the span of the call and its arguments to the term
+    """
+
+    example: str
+    takes: list[tuple[str, ...]]
+    build: Callable[..., core.Term]
+
+    def apply(self, arguments: tuple[core.Term, ...], span: Span) -> core.Term | Unfit:
+        """The call. The number of arguments is right, and none has an error."""
+        (kinds,) = (each for each in self.takes if len(each) == len(arguments))
+        for position, (kind, each) in enumerate(zip(kinds, arguments, strict=True)):
+            if not _KINDS[kind](each.type):
+                unnamed = kind == _VOTERS and is_number(element_type(each.type))
+                return Unfit(position, kind, _NAME_THE_RANGE if unnamed else "")
+        return self.build(span, *arguments)
+
+
+_NUMBER, _SEQUENCE, _COLLECTION = "a number", "a sequence", "a set, a bag or a sequence"
+_NUMBERS, _VOTERS = (
+    "a set of numbers, or two numbers",
+    "a set over a sort, an enum or a named range",
+)
+_NAME_THE_RANGE = "choose the members from that type: `{d | d in Disk where ...}`"
+
+_KINDS: dict[str, Callable[[Type], bool]] = {
+    _NUMBER: is_number,
+    _SEQUENCE: lambda t: isinstance(t, Seq),
+    _COLLECTION: lambda t: isinstance(t, Set | Bag | Seq),
+    _NUMBERS: lambda t: isinstance(t, Set | Bag | Seq) and agree(t.element, INT),
+    _VOTERS: lambda t: isinstance(t, Set) and counted_against(t.element) is not None,
+}
+
+
+def _size(span: Span, of: core.Term) -> core.Term:
+    return core.Size(of, type=size_interval(of), span=span)
+
+
+def _extreme(which: Literal["min", "max"], span: Span, *of: core.Term) -> core.Term:
+    if len(of) == 1:
+        return core.Extreme(which, *of, type=element_type(of[0].type), span=span)
+    bounds = (smaller if which == "min" else larger)(of[0].type, of[1].type)
+    return core.ExtremeOfTwo(which, *of, type=bounds, span=span)
+
+
+def _end(which: Literal["first", "last"], span: Span, of: core.Term) -> core.Term:
+    return core.End(which, of, type=element_type(of.type), span=span)
+
+
+def _rest(span: Span, of: core.Term) -> core.Term:
+    return core.Rest(of, type=of.type, span=span)
+
+
+def _prefix(span: Span, of: core.Term, length: core.Term) -> core.Term:
+    return core.Slice(of, core.Number(1, type=Range(1, 1)), length, type=of.type, span=span)
+
+
+def _majority(span: Span, of: core.Term) -> core.Term:
+    return core.Majority(of, counted_against(element_type(of.type)) or NOTHING, span=span)
+
+
+BUILTINS = {
+    each.example.partition("(")[0]: each
+    for each in (
+        Builtin("size(network.writes)", [(_COLLECTION,)], _size),
+        Builtin("empty(network.writes)", [(_COLLECTION,)], lambda at, c: core.IsEmpty(c, span=at)),
+        Builtin("min(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "min")),
+        Builtin("max(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "max")),
+        Builtin("first(n.log)", [(_SEQUENCE,)], partial(_end, "first")),
+        Builtin("last(n.log)", [(_SEQUENCE,)], partial(_end, "last")),
+        Builtin("rest(n.log)", [(_SEQUENCE,)], _rest),
+        Builtin("prefix(n.log, k)", [(_SEQUENCE, _NUMBER)], _prefix),
+        Builtin("len(n.log)", [(_SEQUENCE,)], _size),
+        Builtin("majority(votes)", [(_VOTERS,)], _majority),
+    )
+}
+"""By name. Fields and variables may be called so, a `let` may not."""

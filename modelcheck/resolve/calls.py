@@ -16,10 +16,8 @@ from modelcheck.model.types import (
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.builtins import (
-    ARGUMENT_COUNTS,
-    EXAMPLES,
+    BUILTINS,
     Unfit,
-    apply,
     element_type,
 )
 from modelcheck.resolve.elaborating import Elaborating, Reads, shortened
@@ -80,7 +78,7 @@ def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
             )
             return e.wrong(term.span)
         case None:
-            if name in ARGUMENT_COUNTS:
+            if name in BUILTINS:
                 return _apply_builtin(e, name, term, scope)
         case _:
             assert_never(entity)
@@ -94,7 +92,7 @@ def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
         for each in scope.module.lower_names()
         if isinstance(scope.module.find_lower(each), LetEntity | OpaqueFunction)
     ]
-    close = near(name, [*functions, *ARGUMENT_COUNTS])
+    close = near(name, [*functions, *BUILTINS])
     e.collector.error(
         "unknown-function",
         f"no function `{name}`",
@@ -125,7 +123,8 @@ def _some_as_function(e: Elaborating, term: tree.Call) -> None:
 
 def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> core.Term:
     arguments = tuple(e.term(each, scope) for each in term.arguments)
-    counts = ARGUMENT_COUNTS[name]
+    example = f"for example `{BUILTINS[name].example}`"
+    counts = tuple(map(len, BUILTINS[name].takes))
     if len(arguments) not in counts:
         wanted = " or ".join(str(count) for count in counts)
         e.collector.error(
@@ -133,7 +132,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
             f"`{name}` takes {wanted} argument{'s' if counts != (1,) else ''}, "
             f"not {len(arguments)}",
             term.span,
-            help=(f"for example `{EXAMPLES[name]}`",),
+            help=(example,),
         )
         return e.wrong(term.span)
     if any(isinstance(each.type, Nothing) for each in arguments):
@@ -142,7 +141,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
     counts_them = name == "size" and isinstance(one, Set | Bag)
     if counts_them and not e.counted(name, element_type(one), term.span):
         return e.wrong(term.span)
-    applied = apply(name, arguments, term.span)
+    applied = BUILTINS[name].apply(arguments, term.span)
     if isinstance(applied, Unfit):
         argument = arguments[applied.position]
         e.collector.error(
@@ -150,9 +149,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
             f"`{name}` of {describe(argument.type)}",
             term.arguments[applied.position].span,
             notes=(f"`{name}` takes {applied.wanted}",),
-            help=(
-                applied.help or f"for example `{EXAMPLES[name]}`, with a collection of that kind",
-            ),
+            help=(applied.help or f"{example}, with a collection of that kind",),
         )
         return e.wrong(term.span)
     return applied

@@ -21,6 +21,7 @@ from attrs import Factory, define, evolve, field
 
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
     NOTHING,
     Bag,
@@ -51,7 +52,7 @@ from modelcheck.resolve.scope import (
     Site,
     wrap,
 )
-from modelcheck.resolve.types import TypeTable, agree, describe, fits, join
+from modelcheck.resolve.types import TypeTable, describe, fits, join
 from modelcheck.source import Span
 
 CLOSED = Site("a constant term", state=False)

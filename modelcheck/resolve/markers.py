@@ -10,6 +10,7 @@ from attrs import Factory, evolve, frozen
 from modelcheck.diagnostics import Collector, Label, listing, near, there_are
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import Option, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.forms import number_of
@@ -17,7 +18,7 @@ from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import Module, ObjectEntity
 from modelcheck.resolve.scope import Scope
 from modelcheck.resolve.terms import Elaborator
-from modelcheck.resolve.types import agree, describe
+from modelcheck.resolve.types import describe
 from modelcheck.resolve.variables import all_of_one_type, ambiguous_member
 
 Signature: TypeAlias = tuple[tuple[Type, ...], Type | None]

@@ -22,12 +22,8 @@ from modelcheck.model.types import Type
 from modelcheck.model.variables import Owner
 from modelcheck.model.variables import Variable as CoreVariable
 from modelcheck.parse import tree
+from modelcheck.resolve.builtins import BUILTINS
 from modelcheck.source import Source, Span
-
-BUILTINS = frozenset(
-    ("size", "empty", "min", "max", "first", "last", "rest", "prefix", "len", "majority")
-)
-"""Functions of the language. Fields and variables may be called so, a `let` may not."""
 
 
 @frozen(eq=False)

@@ -13,11 +13,12 @@ from attrs import Factory, define
 
 from modelcheck.diagnostics import Collector, Label, listing, near
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Type, Union
 from modelcheck.parse import tree
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import Condition
-from modelcheck.resolve.types import agree, describe
+from modelcheck.resolve.types import describe
 from modelcheck.source import Span
 
 

@@ -18,7 +18,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
-from modelcheck.resolve.builtins import EXAMPLES
+from modelcheck.resolve.builtins import BUILTINS
 from modelcheck.resolve.calls import apply_let, wrong_count
 from modelcheck.resolve.elaborating import Elaborating, Reads, bare, shortened
 from modelcheck.resolve.intervals import is_number
@@ -124,8 +124,8 @@ def unknown_name(
             "has succeeded: not in `else`, across `~>`, or outside an `or` or `not`",
         )
         help_ = "bind it again where it is needed"
-    elif name in EXAMPLES and not upper:
-        help_ = f"it is a function, for example `{EXAMPLES[name]}`"
+    elif name in BUILTINS and not upper:
+        help_ = f"it is a function, for example `{BUILTINS[name].example}`"
     elif close := [*upper, *near(name, [*scope.names, *lower])]:
         help_ = f"did you mean {listing(close[:4], 'or')}?"
     elif scope.names:

@@ -12,6 +12,7 @@ from modelcheck.interpreter.frame import Failed, Frame, Meaning
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
     Bag,
     Form,
@@ -36,7 +37,7 @@ from modelcheck.resolve.forms import big
 from modelcheck.resolve.names import Module
 from modelcheck.resolve.scope import Scope, Site
 from modelcheck.resolve.terms import Elaborator
-from modelcheck.resolve.types import agree, describe, has_int
+from modelcheck.resolve.types import describe, has_int
 from modelcheck.source import Span
 
 WIDEST_BIT_SET = 256

@@ -10,6 +10,7 @@ from attrs import Factory, define, evolve
 from modelcheck.diagnostics import Collector, Label, listing, near
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import Bag, Map, Nothing, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.parse import tree
@@ -22,7 +23,7 @@ from modelcheck.resolve.markers import Markers
 from modelcheck.resolve.names import EffectEntity, GroupEntity, LetEntity, Module
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
-from modelcheck.resolve.types import agree, describe
+from modelcheck.resolve.types import describe
 from modelcheck.resolve.variables import all_of_one_type, ambiguous_member, member_variables
 from modelcheck.source import Span
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from modelcheck.diagnostics import Collector, Label, listing
+from modelcheck.model.subtypes import keys_agree
 from modelcheck.model.types import (
     Nothing,
     Type,
@@ -15,7 +16,6 @@ from modelcheck.resolve.names import (
     GroupEntity,
     Module,
 )
-from modelcheck.resolve.types import keys_agree
 from modelcheck.source import Span
 
 

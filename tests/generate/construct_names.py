@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from modelcheck.parse import tree
+from modelcheck.resolve.builtins import BUILTINS
 
 _WORDS = {
     tree.Import: "import",
@@ -65,7 +66,7 @@ _WORDS = {
     tree.UpperParameter: "template parameter: an upper-case value",
 }
 
-_CALLS = ("empty", "min", "max", "first", "last", "rest", "prefix", "majority")
+_CALLS = tuple(name for name in BUILTINS if name not in ("size", "len"))
 
 
 def of_node(node: Any) -> Iterator[str]:

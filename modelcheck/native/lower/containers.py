@@ -24,7 +24,6 @@ from modelcheck.model.terms import (
     MapOf,
     Multiplicity,
     Name,
-    Prefix,
     Rest,
     SeqOf,
     SetOf,
@@ -225,7 +224,7 @@ def _lookup(c: Context, term: Lookup, scope: Scope) -> Value:
     return entry_at(c, map_, slot_of(c, map_.type.key, key, scope, term.span))
 
 
-def _sequence(c: Context, term: At | Slice | End | Rest | Prefix | Concat, scope: Scope) -> Value:
+def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) -> Value:
     f = c.f
     match term:
         case At():
@@ -243,10 +242,6 @@ def _sequence(c: Context, term: At | Slice | End | Rest | Prefix | Concat, scope
             sequence = c.evaluate(c, inner, scope)
             _not_empty(c, sequence, "rest", scope, term.span)
             return slice_of(c, sequence, 1, length_of(c, sequence))
-        case Prefix(inner, length):
-            sequence = c.evaluate(c, inner, scope)
-            stop = _clamped(c, evaluate_number(c, length, scope), length_of(c, sequence))
-            return slice_of(c, sequence, 0, stop)
         case Slice(inner, low, high):
             sequence, start = c.evaluate(c, inner, scope), evaluate_number(c, low, scope)
             end = length_of(c, sequence)

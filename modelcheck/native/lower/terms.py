@@ -54,7 +54,6 @@ from modelcheck.model.terms import (
     Number,
     Or,
     Parameter,
-    Prefix,
     Present,
     Read,
     Replace,
@@ -155,7 +154,7 @@ def evaluate(c: Context, term: Term, scope: Scope) -> Value:
             return _the(c, term, scope)
         case (
             SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | Collect() | Combine() | Size()
-            | Extreme() | At() | Slice() | End() | Rest() | Prefix() | Concat() | Lookup()
+            | Extreme() | At() | Slice() | End() | Rest() | Concat() | Lookup()
             | Multiplicity()
         ):  # fmt: skip
             return container_term(c, term, scope)

@@ -20,7 +20,6 @@ from modelcheck.model.terms import (
     Majority,
     MapOf,
     Multiplicity,
-    Prefix,
     Rest,
     SeqOf,
     SetOf,
@@ -71,7 +70,7 @@ from modelcheck.solver.formulas.unknowns import anything, typed
 
 _Literal: TypeAlias = Universe | SetOf | BagOf | AsBag | SeqOf | MapOf
 _Question: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
-_Part: TypeAlias = At | Slice | End | Rest | Prefix | Concat | Lookup | Multiplicity
+_Part: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
 
 
 def container(term: _Literal | _Question | _Part, frame: Frame) -> Sym:
@@ -81,7 +80,7 @@ def container(term: _Literal | _Question | _Part, frame: Frame) -> Sym:
             return _literal(term, frame)
         case In() | Subset() | Combine() | Size() | IsEmpty() | Extreme() | Majority():
             return _question(term, frame)
-        case At() | Slice() | End() | Rest() | Prefix() | Concat() | Lookup() | Multiplicity():
+        case At() | Slice() | End() | Rest() | Concat() | Lookup() | Multiplicity():
             return _part(term, frame)
         case _:
             assert_never(term)
@@ -337,10 +336,6 @@ def _part(term: _Part, frame: Frame) -> Sym:
             sequence = _slots(frame.value(term.sequence))
             frame.reach.fail("undefined", equal(sequence.length, 0))
             return Slots(sequence.element, minus(sequence.length, 1), sequence.slots[1:])
-        case Prefix():
-            sequence, length = _slots(frame.value(term.sequence)), frame.value(term.length)
-            wanted = _clamp(scalar(length), 0, sequence.length)
-            return Slots(sequence.element, wanted, sequence.slots)
         case Concat():
             return concat(_slots(frame.value(term.left)), _slots(frame.value(term.right)))
         case Lookup():

@@ -49,7 +49,6 @@ from modelcheck.model.terms import (
     Number,
     Or,
     Parameter,
-    Prefix,
     Present,
     Read,
     Replace,
@@ -139,7 +138,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case (
             Universe() | SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | In() | Subset()
             | Combine() | Size() | IsEmpty() | Extreme() | Majority() | At() | Slice() | End()
-            | Rest() | Prefix() | Concat() | Lookup() | Multiplicity()
+            | Rest() | Concat() | Lookup() | Multiplicity()
         ):  # fmt: skip
             return container(term, frame)
         case Collect() | Forall() | Exists() | Count() | Sum() | The():

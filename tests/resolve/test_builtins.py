@@ -1,0 +1,23 @@
+"""The pages that list the built-in functions follow their table."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from modelcheck.report.explanations import page
+from modelcheck.resolve.builtins import BUILTINS
+
+
+@pytest.mark.parametrize("id", ["builtin-name", "unknown-function"])
+def test_a_page_of_explain_lists_them_all(id: str) -> None:
+    listed = re.findall(r"`(\w+)`", (page(id) or "").split("\n\n")[1])
+    assert [name for name in listed if name != "let"] == list(BUILTINS)
+
+
+def test_the_language_page_has_a_row_for_each() -> None:
+    text = (Path(__file__).parents[2] / "docs" / "language.md").read_text("utf-8")
+    first_cells = " ".join(re.findall(r"^\| (.*?) \|", text, re.MULTILINE))
+    assert BUILTINS.keys() - set(re.findall(r"`(\w+)[(`]", first_cells)) == set()
