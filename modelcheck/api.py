@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING
 from attrs import evolve, frozen
 
 from modelcheck import shipped
-from modelcheck.diagnostics import Diagnostic, Refused, listing, near, there_are
+from modelcheck.diagnostics import Diagnostic, Refused, hint
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.outcome import Outcome
@@ -532,15 +532,13 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
                 f"`{name}` is a property, not a check",
                 help=(f"`{trace}` shows what becomes of it in a check",),
             )
-    close = near(name, names)
-    help = f"did you mean {listing(close, 'or')}?" if close else there_are(names)
+    help = hint(name, names)
     return Diagnostic("unknown-check", f"no check `{name}`", help=(help,) if names else ())
 
 
 def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
     """That no file has a proof of this name."""
-    close = near(name, names)
-    help = f"did you mean {listing(close, 'or')}?" if close else there_are(names)
+    help = hint(name, names)
     return Diagnostic("unknown-proof", f"no proof `{name}`", help=(help,) if names else ())
 
 

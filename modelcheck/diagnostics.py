@@ -7,7 +7,7 @@ compares the ids used in the code with the pages that exist.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from difflib import get_close_matches
 from enum import Enum
 
@@ -126,6 +126,17 @@ def near(name: str, candidates: Iterable[str]) -> list[str]:
         by_lower.setdefault(candidate.lower(), candidate)
     found = get_close_matches(name.lower(), list(by_lower), n=4, cutoff=0.6)
     return [by_lower[match] for match in found]
+
+
+def did_you_mean(name: str, candidates: Iterable[str]) -> str:
+    """A help with the candidates that resemble `name`; "" if none does."""
+    close = near(name, candidates)
+    return f"did you mean {listing(close, 'or')}?" if close else ""
+
+
+def hint(name: str, names: Collection[str], if_none: str = "") -> str:
+    """A help for an unknown name: similar names, else those there are, else `if_none`."""
+    return did_you_mean(name, names) or (there_are(names) if names or not if_none else if_none)
 
 
 def listing(names: Iterable[str], conjunction: str = "and") -> str:

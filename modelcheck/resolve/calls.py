@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.diagnostics import Label, listing, near
+from modelcheck.diagnostics import Label, did_you_mean
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
     NOTHING,
@@ -92,15 +92,13 @@ def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
         for each in scope.module.lower_names()
         if isinstance(scope.module.find_lower(each), LetEntity | OpaqueFunction)
     ]
-    close = near(name, [*functions, *BUILTINS])
     e.collector.error(
         "unknown-function",
         f"no function `{name}`",
         term.function.span,
         help=(
-            f"did you mean {listing(close, 'or')}?"
-            if close
-            else f"declare it with `let {name}(...) = ...`",
+            did_you_mean(name, [*functions, *BUILTINS])
+            or f"declare it with `let {name}(...) = ...`",
         ),
     )
     return e.wrong(term.span)

@@ -7,7 +7,7 @@ from typing import Literal, TypeAlias, assert_never
 
 from attrs import define, field
 
-from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.model import model as core
 from modelcheck.parse import tree
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity, TemplateEntity
@@ -100,17 +100,14 @@ class CheckTable:
             name = check.like.name
             if name not in self.checks:
                 others = [each for each in self.checks if each != check.name.name]
-                close = near(name, others)
                 self.collector.error(
                     "unknown-like",
                     f"no check `{name}` to be like",
                     check.like.span,
                     help=(
-                        f"did you mean {listing(close, 'or')}?"
-                        if close
-                        else there_are(others)
-                        if others
-                        else "there is no other check; let this one set its own values",
+                        hint(
+                            name, others, "there is no other check; let this one set its own values"
+                        ),
                     ),
                 )
                 return
@@ -161,18 +158,11 @@ class CheckTable:
         if isinstance(entity, ParameterEntity | SortEntity):
             return True
         names = self.settable()
-        close = near(name.name, names)
         collector.error(
             "unknown-setting",
             f"no parameter or sort `{name.name}` to set",
             name.span,
-            help=(
-                f"did you mean {listing(close, 'or')}?"
-                if close
-                else there_are(names)
-                if names
-                else "the file declares neither parameters nor sorts",
-            ),
+            help=(hint(name.name, names, "the file declares neither parameters nor sorts"),),
         )
         return False
 
@@ -192,18 +182,11 @@ class CheckTable:
                 help=("declare it as a `fault`, or guard it by a parameter",),
             )
             return False
-        close = near(name.name, faults)
         collector.error(
             "unknown-fault",
             f"no fault `{name.name}`",
             name.span,
-            help=(
-                f"did you mean {listing(close, 'or')}?"
-                if close
-                else there_are(faults)
-                if faults
-                else "the file declares no fault",
-            ),
+            help=(hint(name.name, faults, "the file declares no fault"),),
         )
         return False
 
@@ -221,18 +204,11 @@ class CheckTable:
     def _expected_property(self, expected: tree.ExpectProperty) -> None:
         found = self.properties.get(expected.name)
         if found is None:
-            close = near(expected.name, self.properties)
             self.collector.error(
                 "unknown-property",
                 f"no property `{expected.name}`",
                 expected.path[0].span.to(expected.path[-1].span),
-                help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else there_are(list(self.properties))
-                    if self.properties
-                    else "the file declares none",
-                ),
+                help=(hint(expected.name, self.properties, "the file declares none"),),
             )
             return
         kind, span = found

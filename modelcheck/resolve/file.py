@@ -11,7 +11,15 @@ from typing import TypeAlias
 
 from attrs import Factory, define, field, frozen
 
-from modelcheck.diagnostics import Collector, Diagnostic, Label, Refused, listing, near
+from modelcheck.diagnostics import (
+    Collector,
+    Diagnostic,
+    Label,
+    Refused,
+    did_you_mean,
+    listing,
+    near,
+)
 from modelcheck.model import terms as core
 from modelcheck.model.model import Expectation
 from modelcheck.model.types import Sort, Type
@@ -345,18 +353,14 @@ class _Loader:
         names = [*imported.upper, *(each for each in imported.lower if each not in groups)]
         if imported.protocol is not None:
             names.append(imported.protocol)
-        close = near(name.name, names)
         self.collector.error(
             "unknown-import",
             f"`{declared.path}` has no `{name.name}` to import",
             name.span,
             notes=("types, `let`s, effects, templates, objects and protocols can be imported",),
             help=(
-                f"did you mean {listing(close, 'or')}?"
-                if close
-                else f"it has {listing(names[:8])}"
-                if names
-                else "it declares none of these",
+                did_you_mean(name.name, names)
+                or (f"it has {listing(names[:8])}" if names else "it declares none of these"),
             ),
         )
 

@@ -6,7 +6,7 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Label, listing, near
+from modelcheck.diagnostics import Label, did_you_mean, listing, near
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
     Form,
@@ -77,11 +77,9 @@ def upper_word(e: Elaborating, term: tree.Upper, scope: Scope) -> core.Term:
 
 
 def unknown_upper(e: Elaborating, name: str, span: Span, scope: Scope) -> None:
-    close = near(name, scope.module.upper_names())
     help_ = (
-        f"did you mean {listing(close, 'or')}?"
-        if close
-        else "declare it: a `param`, a form of a `type`, or a `sort`"
+        did_you_mean(name, scope.module.upper_names())
+        or "declare it: a `param`, a form of a `type`, or a `sort`"
     )
     e.collector.error(
         "unknown-constructor",

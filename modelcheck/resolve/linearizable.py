@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from attrs import Factory, define, frozen
 
-from modelcheck.diagnostics import Collector, listing, near
+from modelcheck.diagnostics import Collector, did_you_mean, listing
 from modelcheck.model.model import (
     Claim,
     Linearizable,
@@ -83,17 +83,17 @@ class Objects:
                 for each in module.upper_names()
                 if isinstance(module.find_upper(each), ObjectEntity)
             ]
-            close = near(claim.object.name, objects)
             self.collector.error(
                 "unknown-object-type",
                 f"no object `{claim.object.name}`",
                 claim.object.span,
                 help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else f"there is {listing(objects)}; others are imported"
-                    if objects
-                    else 'import it: `import "register.model" (Register)`',
+                    did_you_mean(claim.object.name, objects)
+                    or (
+                        f"there is {listing(objects)}; others are imported"
+                        if objects
+                        else 'import it: `import "register.model" (Register)`'
+                    ),
                 ),
             )
             return None

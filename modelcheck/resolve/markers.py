@@ -7,7 +7,7 @@ from typing import TypeAlias
 
 from attrs import Factory, evolve, frozen
 
-from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.diagnostics import Collector, Label, hint, listing, near
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
@@ -130,13 +130,12 @@ class Markers:
         name = call.operation.name
         declared = operations.get(name)
         if declared is None:
-            close = near(name, operations)
             self.collector.error(
                 "unknown-operation",
                 f"`{entity.name}` has no operation `{name}`",
                 call.operation.span,
                 labels=(Label(entity.span, "declared here"),),
-                help=(f"did you mean {listing(close, 'or')}?" if close else there_are(operations),),
+                help=(hint(name, operations),),
             )
         elif len(declared.parameters) != len(call.arguments):
             self.collector.error(

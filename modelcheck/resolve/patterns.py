@@ -11,7 +11,7 @@ from typing import assert_never
 
 from attrs import Factory, define
 
-from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.diagnostics import Collector, Label, did_you_mean, listing
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Type, Union
@@ -228,16 +228,11 @@ class _Matcher:
             )
             return
         forms = [form.name for form in type_.forms]
-        close = near(name, forms)
         self.collector.error(
             "unknown-form",
             f"`{type_.name}` has no form `{name}`",
             pattern.name.span,
-            help=(
-                f"did you mean {listing(close, 'or')}?"
-                if close
-                else f"its forms are {listing(forms[:8])}",
-            ),
+            help=(did_you_mean(name, forms) or f"its forms are {listing(forms[:8])}",),
         )
 
 

@@ -7,7 +7,7 @@ from typing import TypeAlias
 
 from attrs import define, field
 
-from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.diagnostics import Collector, Label, did_you_mean
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.names import TemplateEntity
@@ -172,15 +172,13 @@ class ProofTable:
     def _find(self, name: str, span: Span, among: dict[str, Named]) -> Named | None:
         if name in among:
             return among[name]
-        close = near(name, [*self.named, *self.axioms])
         self.collector.error(
             "unknown-goal",
             f"no property or lemma `{name}` to prove or use",
             span,
             help=(
-                f"did you mean {listing(close, 'or')}?"
-                if close
-                else "goals are invariants and `step` properties, `using` names lemmas",
+                did_you_mean(name, [*self.named, *self.axioms])
+                or "goals are invariants and `step` properties, `using` names lemmas",
             ),
         )
         return None

@@ -7,7 +7,7 @@ from typing import assert_never
 
 from attrs import define, evolve
 
-from modelcheck.diagnostics import Collector, Label, listing, near, there_are
+from modelcheck.diagnostics import Collector, Label, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.model import AlwaysPossible as CoreAlwaysPossible
 from modelcheck.model.model import (
@@ -134,16 +134,11 @@ class Properties:
             elif each.name != "_":
                 names[each.name] = Bound(NOTHING, each.span)
         if action not in self.arguments:
-            close = near(action, self.arguments)
             self.collector.error(
                 "unknown-action",
                 f"no action or fault `{action}`",
                 event.action.span,
-                help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else there_are(list(self.arguments)),
-                ),
+                help=(hint(action, self.arguments),),
             )
             return None, names
         arguments = self.arguments[action]
@@ -239,15 +234,13 @@ class Properties:
                 for each in module.upper_names()
                 if isinstance(module.find_upper(each), TemplateEntity)
             ]
-            close = near(use.template.name, templates)
             self.collector.error(
                 "unknown-template",
                 f"no template `{use.template.name}`",
                 use.template.span,
                 help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else 'import it: `import "exactly_once.model" (ExactlyOnce)`',
+                    did_you_mean(use.template.name, templates)
+                    or 'import it: `import "exactly_once.model" (ExactlyOnce)`',
                 ),
             )
             return []
@@ -314,17 +307,13 @@ def bind_parameters(
     known = [each.name.name for each in parameters]
     for binding in bindings:
         if binding.name.name not in known:
-            close = near(binding.name.name, known)
             collector.error(
                 "unknown-binding",
                 f"`{what}` has no parameter `{binding.name.name}`",
                 binding.name.span,
                 help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else f"its parameters are {listing(known)}"
-                    if known
-                    else "it takes none",
+                    did_you_mean(binding.name.name, known)
+                    or (f"its parameters are {listing(known)}" if known else "it takes none"),
                 ),
             )
     for parameter in parameters:

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Label, listing, near, there_are
+from modelcheck.diagnostics import Label, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.model import Property, Refinement
 from modelcheck.model.types import NOTHING, Nothing, Range, Sort, Type, Union
@@ -53,15 +53,13 @@ def refine(
             for each in concrete.module.upper_names()
             if isinstance(concrete.module.find_upper(each), ProtocolEntity)
         ]
-        close = near(name, protocols)
         collector.error(
             "unknown-protocol",
             f"no protocol `{name}`",
             declared.protocol.span,
             help=(
-                f"did you mean {listing(close, 'or')}?"
-                if close
-                else f'import it: `import "{name.lower()}.model" ({name})`',
+                did_you_mean(name, protocols)
+                or f'import it: `import "{name.lower()}.model" ({name})`',
             ),
         )
         return None
@@ -109,18 +107,11 @@ def _abstract(
         if each.field is None and not isinstance(
             module.upper.get(each.name.name), SortEntity | ParameterEntity
         ):
-            close = near(each.name.name, known)
             collector.error(
                 "unknown-mapping",
                 f"`{module.protocol}` has no sort or parameter `{each.name.name}`",
                 each.name.span,
-                help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else there_are(known)
-                    if known
-                    else "variables are mapped as `group.variable = t`",
-                ),
+                help=(hint(each.name.name, known, "variables are mapped as `group.variable = t`"),),
             )
     abstract = Protocol(module, elaborator, collector)
     abstract.elaborate()
@@ -209,16 +200,11 @@ def _variables(
             names = [_as_mapped(v, mapping.name.name) for v in wanted]
             unknown = True
             written = f"{mapping.name.name}.{mapping.field.name}"
-            close = near(written, names)
             collector.error(
                 "unknown-abstract-variable",
                 f"`{abstract.module.protocol}` has no variable `{written}`",
                 mapping.name.span.to(mapping.field.span),
-                help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else f"its variables are {listing(names[:8])}",
-                ),
+                help=(did_you_mean(written, names) or f"its variables are {listing(names[:8])}",),
             )
             continue
         if variable in found:

@@ -7,7 +7,7 @@ from typing import assert_never
 
 from attrs import Factory, define, evolve
 
-from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.diagnostics import Collector, Label, did_you_mean
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
@@ -405,17 +405,17 @@ class Statements:
                 for each in scope.module.lower_names()
                 if isinstance(scope.module.find_lower(each), EffectEntity)
             ]
-            close = near(name, effects)
             self.collector.error(
                 "unknown-effect",
                 f"no effect `{name}`",
                 call.effect.span,
                 help=(
-                    f"did you mean {listing(close, 'or')}?"
-                    if close
-                    else f"`{name}` is a `let`: use its value inside a term"
-                    if isinstance(entity, LetEntity)
-                    else f"declare it: `effect {name}(...)` and its updates",
+                    did_you_mean(name, effects)
+                    or (
+                        f"`{name}` is a `let`: use its value inside a term"
+                        if isinstance(entity, LetEntity)
+                        else f"declare it: `effect {name}(...)` and its updates"
+                    ),
                 ),
             )
             return []
