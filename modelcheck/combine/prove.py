@@ -53,8 +53,7 @@ from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import LARGEST, Example, scopes
-from modelcheck.solver.lemmas.pdr import judge_pdr
-from modelcheck.solver.lemmas.suggest import Seen, suggest
+from modelcheck.solver.lemmas import Seen, judge_pdr, suggest_lemma
 from modelcheck.solver.queries import Settings
 
 FIRST = "the first state"
@@ -180,7 +179,7 @@ def _with_suggestion(
         instance = instances(larger)
         if instance is not None:
             seen.append(Seen(larger, instance, reachable(instance)))
-    suggestion = suggest(proof, each.argument, known, example, seen, settings)
+    suggestion = suggest_lemma(proof, each.argument, known, example, seen, settings)
     return evolve(each, counterexample=evolve(found, suggestion=suggestion))
 
 

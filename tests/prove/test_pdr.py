@@ -17,7 +17,7 @@ from modelcheck.solver.counterexample import Example, in_instance
 from modelcheck.solver.engine import Judged, judge
 from modelcheck.solver.lemmas.pdr import judge_pdr
 from modelcheck.solver.lemmas.spacer import spacer
-from modelcheck.solver.lemmas.suggest import Seen, suggest
+from modelcheck.solver.lemmas.suggest import Seen, suggest_lemma
 from modelcheck.solver.queries import Settings
 from tests.prove.mined import BROKEN_TICKETS, MODELS, TICKETS, loaded, parts, reachable
 
@@ -178,8 +178,8 @@ def test_the_lemma_that_was_left_out_is_suggested(without: str, line: str) -> No
     file = api.load("commit/two_phase")
     proof, argument, example = failing(file, "AnySize", without)
     states = seen(file, "AnySize", dict(example.sizes), {"Participant": 2})
-    suggestion = suggest(proof, argument, (), example, states, SETTINGS)
-    assert suggestion == suggest(proof, argument, (), example, states, SETTINGS)
+    suggestion = suggest_lemma(proof, argument, (), example, states, SETTINGS)
+    assert suggestion == suggest_lemma(proof, argument, (), example, states, SETTINGS)
     assert suggestion is not None
     assert suggestion.text == f"lemma Suggested\n  {line}"
     assert suggestion.states == sum(len(each.states) for each in states)
@@ -192,7 +192,7 @@ def test_a_suggestion_excludes_the_counterexample_and_no_state_that_was_seen(
     proof, argument, example = failing(file, "AnySize")
     sizes = [dict(example.sizes), dict.fromkeys(proof.general, 3)]
     states = seen(file, "AnySize", *sizes)
-    suggestion = suggest(proof, argument, (), example, states, SETTINGS)
+    suggestion = suggest_lemma(proof, argument, (), example, states, SETTINGS)
     assert suggestion is not None
     text = TICKETS.replace("by pdr", "by induction using Suggested")
     text = text.replace("proof AnySize", f"{suggestion.text}\n\nproof AnySize")
@@ -209,4 +209,4 @@ def test_a_suggestion_excludes_the_counterexample_and_no_state_that_was_seen(
 
 def test_nothing_is_suggested_about_states_that_were_not_seen(tmp_path: Path) -> None:
     proof, argument, example = failing(loaded(TICKETS, tmp_path), "AnySize")
-    assert suggest(proof, argument, (), example, [], SETTINGS) is None
+    assert suggest_lemma(proof, argument, (), example, [], SETTINGS) is None

@@ -36,7 +36,7 @@ class Seen:
     states: Sequence[State]
 
 
-def suggest(
+def suggest_lemma(
     proof: Proof,
     argument: Argument,
     known: Sequence[Invariant],
