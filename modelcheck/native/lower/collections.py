@@ -7,6 +7,7 @@ order: an element is inserted at its place, which costs the list's length.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Literal
 
 from modelcheck.model.types import NOTHING, Bag, Nothing, Range, Seq, Set, Type
@@ -97,6 +98,13 @@ def insert_sorted(
     f.begin(end)
 
 
+def _append(c: Context, base: str, count: str, to: Set | Bag, element: Value) -> None:
+    """An element to the end of the list in a buffer."""
+    at = c.f.load(count)
+    put_element(c, base, to, at, retype(c, element, to.element))
+    c.f.store(c.f.add(at, 1), count)
+
+
 def element_in(c: Context, base: str, to: Set | Bag | Seq, index: Operand) -> Value:
     """An element of the list that is being put together in a buffer."""
     return element_at(c, Memory(to, base, 0), index)
@@ -148,17 +156,11 @@ def bag_of(c: Context, element: Type, items: list[Value]) -> Value:
 
 def as_bag(c: Context, members: Value) -> Value:
     """A set as a bag, in which each element counts once."""
-    f, type_ = c.f, members.type
+    type_ = members.type
     assert isinstance(type_, Set)
     to = Bag(type_.element, most_of(type_))
     base, count = empty_list(c, to)
-
-    def put(element: Value) -> None:
-        at = f.load(count)
-        put_element(c, base, to, at, element)
-        f.store(f.add(at, 1), count)
-
-    each_element(c, members, put)
+    each_element(c, members, partial(_append, c, base, count, to))
     return finish_list(c, base, count, to)
 
 
@@ -304,18 +306,17 @@ def _extreme_of_seq(
 # --- two sets ---
 
 
-def common_sets(c: Context, a: Value, b: Value) -> tuple[Value, Value, Set]:
-    """Two sets with one type of elements; each keeps its own bound."""
+def _union_type(a: Value, b: Value) -> Set:
+    """A type that has room for the elements of two sets."""
     assert isinstance(a.type, Set) and isinstance(b.type, Set)
-    element = join(a.type.element, b.type.element)
-    to = set_type(element, most_of(a.type) + most_of(b.type))
-    return retype(c, a, to), retype(c, b, to), to
+    return set_type(join(a.type.element, b.type.element), most_of(a.type) + most_of(b.type))
 
 
 def is_subset(c: Context, a: Value, b: Value) -> Flag:
     """Whether all elements of the one set are in the other."""
     f = c.f
-    left, right, to = common_sets(c, a, b)
+    to = _union_type(a, b)
+    left, right = retype(c, a, to), retype(c, b, to)
     if not is_bit_set(to):
         return _all_in(c, left, right)
 
@@ -346,9 +347,10 @@ def combine(
     c: Context, operator: Literal["union", "minus", "intersect"], a: Value, b: Value
 ) -> Value:
     """The set; of `minus` and `intersect` with the elements' joined type too."""
-    left, right, to = common_sets(c, a, b)
+    to = _union_type(a, b)
     if not is_bit_set(to):
-        return _combine_lists(c, operator, left, right, to)
+        return _combine_lists(c, operator, a, b, to)
+    left, right = retype(c, a, to), retype(c, b, to)
     operation = _OPERATIONS[operator]
     if isinstance(left, Word):
         assert isinstance(right, Word)
@@ -364,27 +366,21 @@ def combine(
 
 
 def _combine_lists(c: Context, operator: str, left: Value, right: Value, to: Set) -> Value:
+    """The elements of `left` are in order already, so they are only appended."""
     f = c.f
     base, count = empty_list(c, to)
 
-    def add(value: Value, wanted: Callable[[Value], Flag]) -> None:
-        def one(i: str) -> None:
-            element = element_at(c, value, i)
-            f.when(
-                wanted(element),
-                lambda: insert_sorted(c, base, count, to, element, distinct=True),
-            )
+    def keep(element: Value) -> None:
+        there = operator == "union" or contains(c, right, element)
+        wanted = f.not_(there) if operator == "minus" else there
+        f.when(wanted, lambda: _append(c, base, count, to, element))
 
-        f.loop(0, length_of(c, value), one)
+    def add(element: Value) -> None:
+        insert_sorted(c, base, count, to, retype(c, element, to.element), distinct=True)
 
-    match operator:
-        case "union":
-            add(left, lambda _: True)
-            add(right, lambda _: True)
-        case "minus":
-            add(left, lambda x: f.not_(contains(c, right, x)))
-        case _:
-            add(left, lambda x: contains(c, right, x))
+    each_element(c, left, keep)
+    if operator == "union":
+        each_element(c, right, add)
     return finish_list(c, base, count, to)
 
 

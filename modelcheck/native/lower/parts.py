@@ -15,7 +15,7 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
-from modelcheck.native.ir import Flag, Operand
+from modelcheck.native.ir import Flag, Operand, low_bits
 from modelcheck.native.layout import (
     WORD,
     capacity,
@@ -165,15 +165,19 @@ def entry_at(c: Context, value: Value, index: Operand) -> Value:
 
 
 def put_element(c: Context, base: str, to: Set | Bag | Seq, index: Operand, element: Value) -> None:
-    """Element `index` into room that is zero there."""
+    """Element `index` into a buffer, over what is there."""
     f, bits = c.f, width(to.element)
     if isinstance(index, int):
         write_value(c, base, element_offset(to, index), element)
         return
     step = f.mul(index, bits)
     first = element_offset(to, 0)
-    at = f.sub(first, step) if width(to) <= WORD else f.add(first, step)
-    write_value(c, base, at, element)
+    if width(to) > WORD:
+        write_value(c, base, f.add(first, step), element)
+    elif bits:  # as a whole word, which LLVM then keeps in a register
+        at = f.sub(first, step)
+        others = f.and_(f.load(base), f.xor(f.shl(low_bits(bits), at), -1))
+        f.store(f.or_(others, f.shl(code_of(c, element), at)), base)
 
 
 def list_of(c: Context, base: str, to: Set | Bag | Seq, length: Operand) -> Value:
