@@ -345,12 +345,12 @@ def check(
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
     from modelcheck.model.conclude import broken_off
-    from modelcheck.model.progress import Told
+    from modelcheck.model.progress import LatestProgress
     from modelcheck.why.empty_check import nothing_to_judge
     from modelcheck.why.fair_loop import with_treatment
 
     wanted = limits or Limits()
-    told = None if progress is None else Told(progress)
+    told = None if progress is None else LatestProgress(progress)
     try:
         if engine == "referee":
             from modelcheck.referee import engine as referee
@@ -358,9 +358,11 @@ def check(
             outcome = referee.check(check, wanted, keep_going, told, until)
         else:
             from modelcheck.combine import search
-            from modelcheck.native.search.engine import Settings
+            from modelcheck.native.search.engine import SearchSettings
 
-            how = Settings(threads or processors(), keep_going, tuple(until), least, surprises)
+            how = SearchSettings(
+                threads or processors(), keep_going, tuple(until), least, surprises
+            )
             outcome = search.native(check, wanted, how, told)
     except KeyboardInterrupt:
         if told is None or not told(told.last):

@@ -27,7 +27,7 @@ from modelcheck.referee.search import Exploration
 from modelcheck.referee.semantics import Semantics
 from modelcheck.referee.verdicts import Case, find_all
 from modelcheck.solver import bounded
-from modelcheck.solver.bounded import JUDGED, Bounded, Met
+from modelcheck.solver.bounded import JUDGED, Bounded, Witness
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Settings
 
@@ -100,7 +100,7 @@ def _open(name: str, kind: FoundKind, found: Bounded) -> str | None:
     return None if found.steps < 0 else f"bounded {found.steps}"
 
 
-def retraced(model: Model, met: Mapping[str, Met]) -> dict[str, Found]:
+def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, Found]:
     """A finding, with its trace, for all that the runs lead to. Raises NotARun."""
     properties: list[Property] = [e for e in model.properties if isinstance(e, JUDGED)]
     semantics = Semantics(evolve(model, properties=tuple(properties)))
@@ -124,7 +124,7 @@ class _Walk:
     """
 
     semantics: Semantics
-    met: Mapping[str, Met]
+    met: Mapping[str, Witness]
     seen: Exploration = field(init=False)
     _numbers: dict[State, int] = field(factory=dict, init=False)
 

@@ -22,7 +22,7 @@ from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
-from modelcheck.native.search.engine import NotCompiled, Run, Settings
+from modelcheck.native.search.engine import NotCompiled, Run, SearchSettings
 from modelcheck.referee.semantics import Semantics
 
 _NAME = "taken"
@@ -67,7 +67,7 @@ def first_taken(
     asked = _asked(check, action, wanted)
     try:
         with refusing_uncompiled():
-            run = Run(asked, limits, Settings(threads), progress)
+            run = Run(asked, limits, SearchSettings(threads), progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
     (found,) = run.found()

@@ -46,14 +46,14 @@ from modelcheck.model.terms import And, Equal, Lookup, Read, Term
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.types import Map, Type
 from modelcheck.model.values import State, Value, values_of
-from modelcheck.native.search.engine import Settings as Threads
+from modelcheck.native.search.engine import SearchSettings as Threads
 from modelcheck.referee.safety import step_frame
 from modelcheck.referee.search import explore
 from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import LARGEST, Example, scopes
-from modelcheck.solver.lemmas import Seen, judge_pdr, suggest_lemma
+from modelcheck.solver.lemmas import Sample, judge_pdr, suggest_lemma
 from modelcheck.solver.queries import Settings
 
 FIRST = "the first state"
@@ -170,7 +170,7 @@ def _with_suggestion(
     found = each.counterexample
     if found is None or found.reach is not Reach.NOT_IN_SCOPE:
         return each
-    seen = [Seen(dict(example.sizes), example.proof, reachable(example.proof))]
+    seen = [Sample(dict(example.sizes), example.proof, reachable(example.proof))]
     # What is true in one instance may be an accident of its size.
     sizes = {name: size for name, size in example.sizes if name not in proof.truths}
     size = 1 + max(sizes.values(), default=LARGEST)
@@ -178,7 +178,7 @@ def _with_suggestion(
         larger = {**dict(example.sizes), **dict.fromkeys(sizes, size)}
         instance = instances(larger)
         if instance is not None:
-            seen.append(Seen(larger, instance, reachable(instance)))
+            seen.append(Sample(larger, instance, reachable(instance)))
     suggestion = suggest_lemma(proof, each.argument, known, example, seen, settings)
     return evolve(each, counterexample=evolve(found, suggestion=suggestion))
 

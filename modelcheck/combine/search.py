@@ -21,10 +21,10 @@ from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refine
 from modelcheck.model.obligations import Binding
 from modelcheck.model.outcome import Found, Outcome, Stats
 from modelcheck.model.progress import Progress, Snapshot
-from modelcheck.native.graph.properties import Judge, Late
+from modelcheck.native.graph.properties import GraphChecker, GraphFinding
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
-from modelcheck.native.search.engine import Answer, NotCompiled, Run, Settings
+from modelcheck.native.search.engine import Answer, NotCompiled, Run, SearchSettings
 from modelcheck.referee.refinement import map_state, mapped_misfit
 from modelcheck.referee.semantics import Semantics
 
@@ -49,7 +49,7 @@ def refusing_uncompiled() -> Iterator[None]:
 def native(
     check: Check,
     limits: Limits,
-    settings: Settings,
+    settings: SearchSettings,
     progress: Progress | None = None,
 ) -> Outcome:
     """The outcome of a search in machine code. Raises Refused."""
@@ -58,7 +58,7 @@ def native(
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     answers = run.found()
-    judge = Judge(run, _choices) if None in answers else None
+    judge = GraphChecker(run, _choices) if None in answers else None
     found = tuple(_all_found(run, answers, judge))
     explored = run.explored
     return conclude(
@@ -76,7 +76,7 @@ def _with_judging(stats: Stats, seconds: float) -> Stats:
     return evolve(stats, measured=evolve(stats.measured, judging=seconds))
 
 
-def _all_found(run: Run, answers: Sequence[Answer], judge: Judge | None) -> Iterator[Found]:
+def _all_found(run: Run, answers: Sequence[Answer], judge: GraphChecker | None) -> Iterator[Found]:
     """For every property, for deadlock, and for the errors."""
     for each, answer in zip(run.model.properties, answers, strict=True):
         if answer is not None:
@@ -100,7 +100,7 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
-def _told(run: Run, each: Refinement, late: Late) -> Found:
+def _told(run: Run, each: Refinement, late: GraphFinding) -> Found:
     """With the trace's states as mapped, and what is wrong with the last of them."""
     found, name = late.found, each.abstract.name
     if found.trace is None:

@@ -21,17 +21,17 @@ protocols ask for at most a few dozen, and a loop that is fair to a thousand is 
 
 
 @frozen
-class Promises:
+class InstanceCount:
     """An action's, and how many."""
 
     action: Action
     count: int
 
 
-def promises(model: Model) -> tuple[Promises, ...]:
+def promises(model: Model) -> tuple[InstanceCount, ...]:
     """For each fair action, in the order of the file."""
     return tuple(
-        Promises(action, _count(action, action.fairness.per))
+        InstanceCount(action, _count(action, action.fairness.per))
         for action in model.actions
         if action.fairness is not None
     )

@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias
 from attrs import frozen
 
 from modelcheck.model.model import Liveness, Obligation, Refinement
-from modelcheck.model.outcome import Found, Said, Verdict
+from modelcheck.model.outcome import Coverage, Found, Verdict
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import Value
@@ -34,7 +34,7 @@ class Broken:
         return self.trace.loop, self.steps
 
 
-def liveness_found(each: Liveness, broken: Broken | None, said: tuple[Said, ...]) -> Found:
+def liveness_found(each: Liveness, broken: Broken | None, said: tuple[Coverage, ...]) -> Found:
     """The finding, when all is known.
 
     said  what came up of each line, if nothing is broken

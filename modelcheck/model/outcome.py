@@ -25,7 +25,7 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.terms import Term
-from modelcheck.model.trace import Trace, Treatment
+from modelcheck.model.trace import LoopFairness, Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import Value
 from modelcheck.source import Span
@@ -100,7 +100,7 @@ class Vacuity(Enum):
 
 
 @frozen
-class Said:
+class Coverage:
     """What came up of a line of a property: see `antecedent`."""
 
     chosen: bool
@@ -116,9 +116,9 @@ class Said:
             return Vacuity.NEVER_TRIGGERED
         return None if self.needed else Vacuity.CONDITION_NOT_NEEDED
 
-    def __or__(self, other: Said) -> Said:
+    def __or__(self, other: Coverage) -> Coverage:
         """What came up here or there."""
-        return Said(
+        return Coverage(
             self.chosen or other.chosen,
             self.triggered or other.triggered,
             self.needed or other.needed,
@@ -146,9 +146,9 @@ class Found:
     binding: tuple[tuple[str, Type, Value], ...] = ()
     failure: Failure | None = None
     reason: str | None = None
-    said: tuple[Said, ...] = ()
+    said: tuple[Coverage, ...] = ()
     """What came up of each line, in the order of the file; () if there is nothing to be asked."""
-    treatment: tuple[Treatment, ...] = field(default=(), repr=False)
+    treatment: tuple[LoopFairness, ...] = field(default=(), repr=False)
     """Of a livelock: how its loop is fair; filled in by whoever has checked that it is."""
 
     @property

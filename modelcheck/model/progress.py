@@ -55,7 +55,7 @@ NOTHING = Snapshot(0, 0, 0, 0, 0, 0, 0.0)
 """Before a search begins."""
 
 
-class Told:
+class LatestProgress:
     """A progress that keeps what it was told last."""
 
     def __init__(self, progress: Progress) -> None:

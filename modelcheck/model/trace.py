@@ -68,7 +68,7 @@ class Disabled:
 
 
 @frozen
-class Treatment:
+class LoopFairness:
     """How a loop is fair to an instance of a fair action that is enabled somewhere on it.
 
     arguments  of those that the fairness is asked for, in the order of the header

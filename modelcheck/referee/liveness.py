@@ -25,7 +25,7 @@ from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, Value
 from modelcheck.referee.fairness import fair_components, with_fairness
-from modelcheck.referee.pending import Owed, owed_graph
+from modelcheck.referee.pending import PendingGraph, owed_graph
 from modelcheck.referee.possible import can_reach
 from modelcheck.referee.search import Exploration
 from modelcheck.referee.shortest import Path, shortest_path, step_of, trace_of
@@ -59,7 +59,7 @@ class _Claim:
     premise: Sequence[bool]
     goal: Sequence[bool]
 
-    def owed(self, run: Exploration) -> Owed:
+    def owed(self, run: Exploration) -> PendingGraph:
         """The graph of what it owes; made when it is needed, since there may be many claims."""
         return owed_graph(run.graph, self.obligation, self.premise, self.goal)
 

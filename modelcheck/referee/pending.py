@@ -16,7 +16,7 @@ from modelcheck.model.model import Obligation
 
 
 @frozen(eq=False)
-class Owed:
+class PendingGraph:
     """
     graph  the model's graph, with a state once for each value of the bit it is reached with
     base   for each state of it the number in the model's own graph
@@ -30,13 +30,13 @@ class Owed:
 
 def owed_graph(
     graph: Graph, obligation: Obligation, premise: Sequence[bool], goal: Sequence[bool]
-) -> Owed:
+) -> PendingGraph:
     """For the values of the premise and the goal in each state of the graph."""
     match obligation.kind:
         case "always eventually":
-            return Owed(graph, range(len(goal)), [not met for met in goal])
+            return PendingGraph(graph, range(len(goal)), [not met for met in goal])
         case "eventually always":
-            return Owed(graph, range(len(goal)), [True] * len(goal))
+            return PendingGraph(graph, range(len(goal)), [True] * len(goal))
         case "eventually":
             return _with_bit(graph, True, lambda owed, state: owed and not goal[state])
         case "leads to":
@@ -45,7 +45,7 @@ def owed_graph(
             )
 
 
-def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) -> Owed:
+def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:
     """The states with a bit: `first` before the run, then by `arrive(bit, state)`."""
     product, base, owed = Graph(), list[int](), list[bool]()
     numbers: dict[tuple[int, bool], int] = {}
@@ -66,4 +66,4 @@ def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) ->
             target = number(edge.target, arrive(owed[at], edge.target), product.depths[at] + 1)
             product.edges[at].append(edge._replace(target=target))
         at += 1
-    return Owed(product, base, owed)
+    return PendingGraph(product, base, owed)

@@ -15,7 +15,7 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.antecedent import Line, lines_of
 from modelcheck.model.graph import Edge
 from modelcheck.model.model import Event, Property, StepProperty
-from modelcheck.model.outcome import Said
+from modelcheck.model.outcome import Coverage
 from modelcheck.model.terms import Term
 from modelcheck.referee.safety import step_frame
 from modelcheck.referee.search import Exploration
@@ -23,7 +23,7 @@ from modelcheck.referee.search import Exploration
 _Frames: TypeAlias = Callable[[], Iterable[Frame]]
 
 
-def what_was_said(run: Exploration, each: Property) -> tuple[Said, ...]:
+def what_was_said(run: Exploration, each: Property) -> tuple[Coverage, ...]:
     """For each line of the property, what came up of it in the states and steps seen."""
 
     def frames() -> Iterator[Frame]:
@@ -32,7 +32,7 @@ def what_was_said(run: Exploration, each: Property) -> tuple[Said, ...]:
     return tuple(_said(run, line, frames) for line in lines_of(each))
 
 
-def _said(run: Exploration, line: Line, frames: _Frames) -> Said:
+def _said(run: Exploration, line: Line, frames: _Frames) -> Coverage:
     chosen = line.chosen is None or _ever(run, line.chosen, True, frames)
     if line.triggered is not None:
         triggered = _ever(run, line.triggered, True, frames)
@@ -41,7 +41,7 @@ def _said(run: Exploration, line: Line, frames: _Frames) -> Said:
     else:  # it speaks wherever it is judged: of a step, if there is one
         triggered = next((True for _ in frames()), False)
     needed = line.stronger is None or _ever(run, line.stronger, False, frames)
-    return Said(chosen, triggered, needed)
+    return Coverage(chosen, triggered, needed)
 
 
 def _ever(run: Exploration, term: Term, wanted: bool, frames: _Frames) -> bool:

@@ -22,7 +22,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.outcome import Found, FoundKind, Said, Verdict
+from modelcheck.model.outcome import Coverage, Found, FoundKind, Verdict
 from modelcheck.model.trace import Trace
 from modelcheck.referee.liveness import judge_liveness
 from modelcheck.referee.possible import judge_always_possible
@@ -93,7 +93,7 @@ def _of_claim(case: Case, each: Claim, kind: FoundKind) -> Found:
     assert semantics.tracker is not None, "a model with a claim has a history"
     claims = semantics.tracker.claims
     returned = any(claims[number].name == each.name for number in semantics.statements.returned)
-    said = (Said(chosen=True, triggered=returned, needed=True),)
+    said = (Coverage(chosen=True, triggered=returned, needed=True),)
     if not targets:
         verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
         return Found(each.name, kind, verdict, reason=case.why_open, said=said)

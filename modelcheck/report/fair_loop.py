@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import assert_never
 
 from modelcheck.model.outcome import Found, Verdict
-from modelcheck.model.trace import Disabled, How, Taken, Treatment
+from modelcheck.model.trace import Disabled, How, LoopFairness, Taken
 from modelcheck.model.values import show
 from modelcheck.report.cells import call
 from modelcheck.text import visible
@@ -25,7 +25,7 @@ def fair_loop(found: Found, most: int = _MOST_LINES) -> list[str]:
     """The lines; none if the finding is no livelock, or nothing fair is enabled on its loop."""
     if found.verdict is not Verdict.LIVELOCKS:
         return []
-    groups: dict[tuple[str, How], list[Treatment]] = {}
+    groups: dict[tuple[str, How], list[LoopFairness]] = {}
     for each in found.treatment:
         groups.setdefault((each.action.name, each.how), []).append(each)
     said = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
@@ -35,14 +35,14 @@ def fair_loop(found: Found, most: int = _MOST_LINES) -> list[str]:
     return said
 
 
-def _names(group: Sequence[Treatment]) -> str:
+def _names(group: Sequence[LoopFairness]) -> str:
     """`accept(w1), accept(w2) and 4 more`"""
     shown = [_name(each) for each in group[:_MOST_INSTANCES]]
     left = len(group) - len(shown)
     return ", ".join(shown) + (f" and {left:,} more" if left else "")
 
 
-def _name(treatment: Treatment) -> str:
+def _name(treatment: LoopFairness) -> str:
     """The action with the arguments that its fairness is asked for, and their names if not all."""
     action = treatment.action
     assert action.fairness is not None

@@ -17,7 +17,7 @@ from modelcheck.model.expectations import matters
 from modelcheck.model.fairness_instances import judges_liveness, promises
 from modelcheck.model.model import Model, Refinement
 from modelcheck.model.outcome import Found, Needs, Outcome
-from modelcheck.model.trace import Disabled, Step, Taken, Trace, Treatment
+from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
 from modelcheck.report import timeline
 from modelcheck.report.cells import member_name
@@ -217,7 +217,7 @@ def _vacuous(model: Model, found: Found) -> list[dict[str, Any]]:
     ]
 
 
-def _treatment(treatment: Treatment) -> dict[str, Any]:
+def _treatment(treatment: LoopFairness) -> dict[str, Any]:
     """How a loop is fair to an instance: exactly one of `taken` and `disabled` is a number."""
     action, how = treatment.action, treatment.how
     assert action.fairness is not None

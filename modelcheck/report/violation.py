@@ -54,7 +54,7 @@ _MOST_DISABLED = 6
 
 
 @frozen
-class Told:
+class Explanation:
     """What a violation's excerpt says."""
 
     headline: str
@@ -171,7 +171,7 @@ def abstract_of(model: Model, name: str) -> Model | None:
     return None
 
 
-def explained(model: Model, found: Found) -> Told:
+def explained(model: Model, found: Found) -> Explanation:
     """The headline, marks and notes of a violation."""
     if found.kind == "deadlock":
         return _deadlock(model, found)
@@ -180,7 +180,7 @@ def explained(model: Model, found: Found) -> Told:
     try:
         prop = model.property(found.name)
     except KeyError:
-        return Told(f"violated[{found.kind}]: {found.name}")
+        return Explanation(f"violated[{found.kind}]: {found.name}")
     told = _property(model, prop, found)
     line = timeline_of(model, found)
     return told if line is None else evolve(told, notes=(*told.notes, *why_unplaced(line)))
@@ -189,7 +189,7 @@ def explained(model: Model, found: Found) -> Told:
 # --- properties ----------------------------------------------------------------------
 
 
-def _property(model: Model, prop: Property, found: Found) -> Told:
+def _property(model: Model, prop: Property, found: Found) -> Explanation:
     kind = found.kind.replace(" ", "-")
     trace = found.trace
     whole = prop.span
@@ -226,7 +226,7 @@ def _property(model: Model, prop: Property, found: Found) -> Told:
             if found.verdict is Verdict.BLOCKS:
                 headline += f" {_after(trace)}"
             at = marks[0].span if marks else None
-            return Told(headline, at, marks, notes)
+            return Explanation(headline, at, marks, notes)
         case Refinement(name) if found.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
             headline = f"violated[{kind}]: {name} {found.verdict.value}"
             if found.verdict is Verdict.BLOCKS:
@@ -239,8 +239,8 @@ def _property(model: Model, prop: Property, found: Found) -> Told:
             return _plain(f"violated[{kind}]: {found.name}, {_after(trace)}", whole)
 
 
-def _plain(headline: str, span: Span | None) -> Told:
-    return Told(headline, span, () if span is None else (Mark(span),))
+def _plain(headline: str, span: Span | None) -> Explanation:
+    return Explanation(headline, span, () if span is None else (Mark(span),))
 
 
 def _span_of(parts: tuple[Term, ...], otherwise: Span | None) -> Span | None:
@@ -260,7 +260,7 @@ def event_names(prop: StepProperty, trace: Trace) -> dict[str, Value]:
 
 def _with_values(
     headline: str, found: Found, parts: tuple[Term, ...], frame: Frame, whole: Span | None
-) -> Told:
+) -> Explanation:
     """The false part of a predicate, marked, with the values in it."""
     part = next((each for each in parts if each is found.part), None)
     try:
@@ -273,7 +273,7 @@ def _with_values(
     return told_by(headline, why, whole)
 
 
-def told_by(headline: str, why: Blame, whole: Span | None) -> Told:
+def told_by(headline: str, why: Blame, whole: Span | None) -> Explanation:
     """The marks and notes that say why a predicate has the value that it has."""
     marks, notes = [], []
     if why.witnesses:
@@ -294,16 +294,16 @@ def told_by(headline: str, why: Blame, whole: Span | None) -> Told:
         else:
             marks.append(Mark(call.span, primary=False))
             notes.append(f"{quoted(call.span)} has {call.value}")
-    return Told(headline, at, tuple(marks), tuple(notes), hanging=True)
+    return Explanation(headline, at, tuple(marks), tuple(notes), hanging=True)
 
 
 # --- deadlock and the four errors ----------------------------------------------------
 
 
-def _deadlock(model: Model, found: Found) -> Told:
+def _deadlock(model: Model, found: Found) -> Explanation:
     headline = f"violated[deadlock]: no action can be taken {_after(found.trace)}"
     if found.trace is None:
-        return Told(headline)
+        return Explanation(headline)
     # Faults do not count: the environment need not help.
     actions = [action for action in model.actions if not action.fault]
     state = found.trace.states[-1]
@@ -317,10 +317,10 @@ def _deadlock(model: Model, found: Found) -> Told:
         notes += (
             "if it may end here, say `stops when ...`, or in one check `expect holds, deadlock`",
         )
-    return Told(headline, notes=notes)
+    return Explanation(headline, notes=notes)
 
 
-def _failure(found: Found) -> Told:
+def _failure(found: Found) -> Explanation:
     failure = found.failure
     assert failure is not None
     trace = found.trace
@@ -334,7 +334,7 @@ def _failure(found: Found) -> Told:
     if not taken:
         assert trace is not None
         notes = (f"the step is {step_name(trace.steps[-1])}",)
-    return Told(headline, failure.span, tuple(marks), notes)
+    return Explanation(headline, failure.span, tuple(marks), notes)
 
 
 # --- where in the trace --------------------------------------------------------------

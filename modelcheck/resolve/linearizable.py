@@ -21,7 +21,7 @@ from modelcheck.resolve.names import GroupEntity, LowerEntity, Module, ObjectEnt
 from modelcheck.resolve.properties import bind_parameters, open_parameters
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.state import StateBlock
-from modelcheck.resolve.statements import Statements, Written
+from modelcheck.resolve.statements import BodyWrites, Statements
 from modelcheck.resolve.terms import Elaborator
 
 ARGUMENT = Site("an argument of an object", state=False)
@@ -144,7 +144,7 @@ class Objects:
         result: Type | None = None
         if operation.result is not None:
             result = self.terms.types.of(operation.result, instance)
-        written = Written()
+        written = BodyWrites()
         statements = Statements(self.terms, self.collector, None, result)
         body = statements.body(operation.body, scope, written)
         if result is not None and not written.returns:

@@ -37,7 +37,7 @@ from modelcheck.resolve.names import (
 from modelcheck.resolve.properties import Properties
 from modelcheck.resolve.scope import Scope, Site
 from modelcheck.resolve.state import StateBlock
-from modelcheck.resolve.statements import Statements, Written
+from modelcheck.resolve.statements import BodyWrites, Statements
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.variables import is_member
 
@@ -180,7 +180,7 @@ class Protocol:
         scope = Scope(self.module, GUARD)
         name = declared.name.name
         binders, inner = bind(self.terms, declared.binders, scope)
-        written = Written()
+        written = BodyWrites()
         body = self.statements.body(declared.body, inner.at(Site("an action")), written)
         self.returns[name] = written.returns
         return Action(

@@ -29,7 +29,7 @@ from modelcheck.source import Span
 
 
 @define
-class Written:
+class BodyWrites:
     """What a body was seen to write, and to return."""
 
     real: Span | None = None
@@ -49,14 +49,14 @@ class Statements:
     collector: Collector
     markers: Markers | None
     result: Type | None = None
-    _effects: dict[object, tuple[stmt.Effect, Written]] = Factory(dict)
+    _effects: dict[object, tuple[stmt.Effect, BodyWrites]] = Factory(dict)
     _open_effects: list[EffectEntity] = Factory(list)
 
     def body(
         self,
         statements: Sequence[tree.Statement],
         scope: Scope,
-        written: Written,
+        written: BodyWrites,
         condition_ghost: Span | None = None,
     ) -> tuple[stmt.Statement, ...]:
         """A block in order; names bound in it are known to the statements after.
@@ -74,7 +74,7 @@ class Statements:
         self,
         statement: tree.Statement,
         scope: Scope,
-        written: Written,
+        written: BodyWrites,
         condition_ghost: Span | None,
     ) -> tuple[list[stmt.Statement], Scope]:
         """One statement, and the scope of what follows it."""
@@ -134,7 +134,7 @@ class Statements:
         )
 
     def _returns(
-        self, value: tree.Term, span: Span, scope: Scope, written: Written
+        self, value: tree.Term, span: Span, scope: Scope, written: BodyWrites
     ) -> list[stmt.Statement]:
         if self.markers is not None:
             self.collector.error(
@@ -161,7 +161,7 @@ class Statements:
         self,
         statements: Sequence[tree.Statement],
         scope: Scope,
-        written: Written,
+        written: BodyWrites,
         condition_ghost: Span | None,
     ) -> tuple[stmt.Statement, ...]:
         """The body of an `if` or `for`; that it has no guards is the parser's to say."""
@@ -201,7 +201,7 @@ class Statements:
         return evolve(place, span=term.span)
 
     def _update(
-        self, update: tree.Update, scope: Scope, written: Written, condition_ghost: Span | None
+        self, update: tree.Update, scope: Scope, written: BodyWrites, condition_ghost: Span | None
     ) -> list[stmt.Statement]:
         terms = self.terms
         place = self.place(update.place, scope)
@@ -290,7 +290,7 @@ class Statements:
             )
 
     def _note(
-        self, variable: Variable, span: Span, written: Written, condition_ghost: Span | None
+        self, variable: Variable, span: Span, written: BodyWrites, condition_ghost: Span | None
     ) -> None:
         if variable.ghost:
             written.ghost = written.ghost or span
@@ -309,7 +309,7 @@ class Statements:
     # --- blocks ---------------------------------------------------------------------
 
     def _if(
-        self, statement: tree.IfStatement, scope: Scope, written: Written, ghost: Span | None
+        self, statement: tree.IfStatement, scope: Scope, written: BodyWrites, ghost: Span | None
     ) -> stmt.Choice:
         (tested, block), *more = statement.branches
         terms = self.terms
@@ -333,7 +333,7 @@ class Statements:
         owner: tree.Term,
         span: Span,
         scope: Scope,
-        written: Written,
+        written: BodyWrites,
         condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
         module = scope.module
@@ -370,7 +370,7 @@ class Statements:
         at: Span,
         span: Span,
         module: Module,
-        written: Written,
+        written: BodyWrites,
         condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
         volatile = [v for v in module.variables if v.owner in owners and v.volatile]
@@ -393,7 +393,11 @@ class Statements:
     # --- effects --------------------------------------------------------------------
 
     def _invoke(
-        self, call: tree.EffectCall, scope: Scope, written: Written, condition_ghost: Span | None
+        self,
+        call: tree.EffectCall,
+        scope: Scope,
+        written: BodyWrites,
+        condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
         name = call.effect.name
         entity = scope.module.find_lower(name)
@@ -473,7 +477,7 @@ class Statements:
 
     def _effect(
         self, entity: EffectEntity, types: tuple[Type, ...], ghosts: tuple[bool, ...], span: Span
-    ) -> tuple[stmt.Effect, Written] | None:
+    ) -> tuple[stmt.Effect, BodyWrites] | None:
         key = (entity, types, ghosts)
         if key in self._effects:
             return self._effects[key]
@@ -496,7 +500,7 @@ class Statements:
             scope = scope.bind(name, Bound(type_, parameter.name.span, ghost))
             names.append(name)
         self._open_effects.append(entity)
-        written = Written()
+        written = BodyWrites()
         body = self.body(entity.declaration.body, scope, written)
         self._open_effects.pop()
         made = stmt.Effect(

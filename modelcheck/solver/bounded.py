@@ -43,7 +43,7 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
-from modelcheck.solver.formulas.system import Instance, System
+from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.queries import Settings, why_unknown, words
 
 JUDGED = (Invariant, Reachable, StepProperty)
@@ -54,7 +54,7 @@ _MOST_SUBSETS = 1 << 8
 
 
 @frozen
-class Met:
+class Witness:
     """What a run leads to.
 
     steps   as the explicit engines count them: a step that is judged, or fails, is one of them
@@ -76,7 +76,7 @@ class Bounded:
     """
 
     steps: int
-    met: dict[str, Met]
+    met: dict[str, Witness]
     unsolved: dict[str, tuple[int, str]]
     limits: tuple[str, ...] = ()
     seconds: float = 0.0
@@ -181,12 +181,12 @@ class Formulas:
                 self.in_state[each.name] = both(frame.reach.fine(), wanted)
                 _add_errors(self.in_state, frame)
 
-    def _judge_instance(self, instance: Instance) -> None:
+    def _judge_instance(self, instance: Transition) -> None:
         for kind, condition in instance.errors.items():
             _add(self.at_rest, kind, both(condition, negated(instance.enabled)))
             _add(self.in_step, kind, both(condition, instance.enabled))
 
-    def _judge_step(self, system: System, each: StepProperty, instance: Instance) -> None:
+    def _judge_step(self, system: System, each: StepProperty, instance: Transition) -> None:
         for event in (None,) if each.events is None else each.events:
             if event is not None and event.action != instance.action.name:
                 continue
@@ -203,7 +203,7 @@ class Formulas:
             _add(self.in_step, each.name, broken)
             _add_errors(self.in_step, frame)
 
-    def _judge_rest(self, system: System, instances: Sequence[Instance]) -> None:
+    def _judge_rest(self, system: System, instances: Sequence[Transition]) -> None:
         """A state without a step of an action that changes anything."""
         rests = every(self._stays(each) for each in instances if not each.action.fault)
         if self.model.stops is None:
@@ -215,7 +215,7 @@ class Formulas:
         self.at_rest["deadlock"] = both(rests, frame.reach.fine(), negated(stops))
         _add_errors(self.at_rest, frame)
 
-    def _stays(self, instance: Instance) -> Expr:
+    def _stays(self, instance: Transition) -> Expr:
         """That the instance neither fails nor changes anything, whatever subset it is about."""
         stays = both(
             negated(some(instance.errors.values())),
@@ -245,7 +245,7 @@ def _lines(parts: Sequence[Term], frame: Frame) -> Expr:
     return every(values)
 
 
-def _bound(event: Event, instance: Instance) -> dict[str, Sym]:
+def _bound(event: Event, instance: Transition) -> dict[str, Sym]:
     pairs = zip(event.names, instance.arguments, strict=True)
     return {name: argument for name, argument in pairs if name is not None}
 
@@ -279,7 +279,7 @@ class _Unrolling:
     settings: Settings
     deadline: float | None
     open: set[str] = Factory(lambda self: set(judged(self.formulas.model)), takes_self=True)
-    met: dict[str, Met] = Factory(dict)
+    met: dict[str, Witness] = Factory(dict)
     unsolved: dict[str, tuple[int, str]] = Factory(dict)
     steps: int = -1
     late: bool = False
@@ -365,7 +365,7 @@ class _Unrolling:
         assert hit, "the solver's run meets what was asked for"
         states = tuple(self._names.state(decoder, self.formulas.model, i) for i in range(last + 1))
         for name in hit:
-            self.met[name] = Met(steps, states)
+            self.met[name] = Witness(steps, states)
             self.open.discard(name)
 
 

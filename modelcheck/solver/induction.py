@@ -11,7 +11,7 @@ from modelcheck.model.proof import Argument, Goal, Proof
 from modelcheck.model.terms import Term
 from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
-from modelcheck.solver.formulas.system import Instance, System
+from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.queries import Question, question
 
 INITIAL = "initial states"
@@ -29,7 +29,7 @@ class Situation:
 
     question: Question
     states: tuple[tuple[Sym, ...], ...]
-    ends: tuple[tuple[Expr, Instance], ...]
+    ends: tuple[tuple[Expr, Transition], ...]
 
 
 @define(eq=False)
@@ -168,7 +168,7 @@ class Induction:
         return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
 
     def breaks(
-        self, system: System, each: Goal, line: int, step: Instance, state: Sequence[Sym]
+        self, system: System, each: Goal, line: int, step: Transition, state: Sequence[Sym]
     ) -> Expr:
         """That the step is taken, and what was proved before holds after it, but not the line."""
         taken = step.taken

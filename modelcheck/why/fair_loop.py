@@ -13,7 +13,7 @@ from attrs import evolve
 
 from modelcheck.model.model import Action, Model
 from modelcheck.model.outcome import Found, Outcome, Verdict
-from modelcheck.model.trace import Disabled, How, Taken, Trace, Treatment
+from modelcheck.model.trace import Disabled, How, LoopFairness, Taken, Trace
 from modelcheck.model.values import State, Value
 from modelcheck.referee.semantics import Semantics
 
@@ -40,7 +40,7 @@ def _treated(semantics: Semantics, found: Found) -> Found:
     return evolve(found, treatment=treatment(semantics, found.trace))
 
 
-def treatment(semantics: Semantics, trace: Trace) -> tuple[Treatment, ...]:
+def treatment(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
     """How the loop is fair to each instance enabled on it, in the order of the file.
 
     Cost: all steps from every state of the loop, by the referee. Raises UnfairLoop.
@@ -58,7 +58,7 @@ def treatment(semantics: Semantics, trace: Trace) -> tuple[Treatment, ...]:
         how = _how(action, taken.get(key), idle)
         if how is None:
             raise UnfairLoop(f"the loop is unfair to `{action.name}` with {arguments}")
-        treatments.append(Treatment(action, arguments, how))
+        treatments.append(LoopFairness(action, arguments, how))
     return tuple(treatments)
 
 

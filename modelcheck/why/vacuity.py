@@ -23,7 +23,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Said, Vacuity, Verdict
+from modelcheck.model.outcome import VIOLATED, Coverage, Found, Outcome, Vacuity, Verdict
 from modelcheck.model.terms import Exists, Let, Term
 from modelcheck.source import Span, one_line
 from modelcheck.why.lint import always_disabled
@@ -93,7 +93,7 @@ def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
     return evolve(warning, notes=tuple(f"{note}, as far as they went" for note in warning.notes))
 
 
-def _said(results: Sequence[Found]) -> tuple[Said, ...] | None:
+def _said(results: Sequence[Found]) -> tuple[Coverage, ...] | None:
     """What came up of each line in any check; None if it holds in none, or that is not known."""
     known = [each.said for each in results if each.said]
     unknown = any(each.verdict in VIOLATED and not each.said for each in results)

@@ -32,7 +32,7 @@ from modelcheck.native import record
 from modelcheck.native.layout import unpack
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
-from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.referee.safety import all_of
 from modelcheck.referee.semantics import Instance, Semantics
 
@@ -335,7 +335,7 @@ class Native:
         return Moves(tuple(steps), counts, stops, self._hits())
 
     def _step(
-        self, seen: Seen, violated: frozenset[int], unclear: tuple[tuple[int, Why | None], ...]
+        self, seen: Record, violated: frozenset[int], unclear: tuple[tuple[int, Why | None], ...]
     ) -> Step:
         return Step(
             self.model.actions[seen.number].name,

@@ -140,7 +140,7 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
     module.rooms = {
         "%at": 8,
         "%out": 8 * layout.words,
-        "%hits": lowering.goals.count,
+        "%hits": lowering.events.count,
         "%counts": 8 * len(lowering.model.actions),
         "%rec": "RECORD",
     }

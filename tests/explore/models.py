@@ -16,7 +16,7 @@ from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.search.store import Program
+from modelcheck.native.search.store import SearchCode
 
 Successors: TypeAlias = Iterable[tuple[int, int]]
 """Action and packed state."""
@@ -58,11 +58,11 @@ class Hand:
             self.words, self.bits, self.hits, self.actions, self.inside is not None, tuning=tuning
         )
 
-    def program(self, tuning: Tuning | None = None, level: int = 1) -> Program:
+    def program(self, tuning: Tuning | None = None, level: int = 1) -> SearchCode:
         shape = self.shape(tuning or Tuning())
         module = Module()
         self._add_model(module)
-        return Program(with_kernel("search", module, shape, level), shape)
+        return SearchCode(with_kernel("search", module, shape, level), shape)
 
     def _add_model(self, module: Module) -> None:
         f = Function(module, JUDGE)

@@ -20,7 +20,7 @@ from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.graph import passes, predicates
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.engine import Settings
+from modelcheck.native.search.engine import SearchSettings
 from modelcheck.referee import engine
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -38,7 +38,7 @@ def agree(check: Check, limits: Limits | None = None, tuning: Tuning | None = No
     """The outcome of a search that goes on; with one thread and two, and both ways to end."""
     limits = limits or Limits()
     for threads, keep_going in ((1, False), (2, True)):
-        settings = Settings(threads, keep_going=keep_going, tuning=tuning)
+        settings = SearchSettings(threads, keep_going=keep_going, tuning=tuning)
         outcome = search.native(check, limits, settings)
         same(outcome, engine.check(check, limits, keep_going))
     return outcome
@@ -330,7 +330,7 @@ def test_generated_models_agree(small: None, block: int) -> None:
 
 
 def open_reasons(check: Check, limits: Limits) -> list[str]:
-    outcome = search.native(check, limits, Settings())
+    outcome = search.native(check, limits, SearchSettings())
     assert outcome.complete
     found = [f for f in outcome.found if f.kind in ("refines", "always possible")]
     assert found

@@ -17,7 +17,7 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.native.search.initial import Choice, Combinations
-from modelcheck.native.search.store import Program, Store
+from modelcheck.native.search.store import SearchCode, Store
 from modelcheck.native.threads import ThreadPool
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
@@ -67,7 +67,7 @@ SMALL_TAGS = TUNINGS["small tags"]
 
 
 @cache
-def program(model: Hand, tuning: Tuning) -> Program:
+def program(model: Hand, tuning: Tuning) -> SearchCode:
     return model.program(tuning)
 
 

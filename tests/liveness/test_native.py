@@ -16,7 +16,7 @@ from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.native.graph import components, pending, properties, stored_graph
 from modelcheck.native.kernel.shape import SANITY
-from modelcheck.native.search.engine import Settings
+from modelcheck.native.search.engine import SearchSettings
 
 from .brute_force import BruteForce
 from .check_lasso import complaint
@@ -83,7 +83,7 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
     _, _, check = random_case(seed, FORMULAS)
     right = api.check(check, engine="referee", keep_going=True)
     for threads in (1, 2):
-        settings = Settings(threads, keep_going=True, tuning=SANITY)
+        settings = SearchSettings(threads, keep_going=True, tuning=SANITY)
         ours = native(check, Limits(), settings)
         # How a loop is fair is added to what the engines find.
         assert ours.found == tuple(evolve(found, treatment=()) for found in right.found)
@@ -93,15 +93,15 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
 def test_without_room_for_pending_successors_they_are_looked_up_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    whole = components.Finder.components
+    whole = components.ComponentFinder.components
 
-    def cramped(self: components.Finder, *arguments: object) -> components.Components:
+    def cramped(self: components.ComponentFinder, *arguments: object) -> components.Components:
         self.c.pending_room = 1
         return whole(self, *arguments)  # type: ignore[arg-type]
 
     cases = [random_case(seed, FORMULAS)[2] for seed in range(300, 306)]
     roomy = [api.check(check, keep_going=True) for check in cases]
-    monkeypatch.setattr(components.Finder, "components", cramped)
+    monkeypatch.setattr(components.ComponentFinder, "components", cramped)
     for check, outcome in zip(cases, roomy, strict=True):
         assert api.check(check, keep_going=True).found == outcome.found
 

@@ -23,7 +23,7 @@ from modelcheck.solver.counterexample import leaves
 from modelcheck.solver.formulas.algebra import every, formula
 from modelcheck.solver.formulas.decode import Decoder, known_state
 from modelcheck.solver.formulas.symbols import same
-from modelcheck.solver.formulas.system import Instance, System
+from modelcheck.solver.formulas.system import System, Transition
 from tests.compile.agreement import Referee
 
 
@@ -219,7 +219,7 @@ def _initial(decoder: Decoder, condition: Any, errors: dict[Any, Any]) -> bool |
 
 
 def _told(
-    model: Model, instances: Sequence[Instance], fixed: list[Any], known: Sequence[Any] = ()
+    model: Model, instances: Sequence[Transition], fixed: list[Any], known: Sequence[Any] = ()
 ) -> Told:
     steps, failed = [], []
     decoder = _solved(fixed)
@@ -238,7 +238,7 @@ def _told(
 
 
 def _choices(
-    instance: Instance, fixed: list[Any], known: Sequence[Any], decoder: Decoder
+    instance: Transition, fixed: list[Any], known: Sequence[Any], decoder: Decoder
 ) -> Iterator[Decoder]:
     """For each subset that the instance may be about, the values with it."""
     names = {each.get_id() for each in known}

@@ -26,7 +26,7 @@ from modelcheck.solver.formulas import (
     unknowns,
     updates,
 )
-from modelcheck.solver.formulas.path_condition import Reach
+from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.symbols import ABSENT, Bounds, Slots, Tagged
 from tests.flipping import Flip, Make, how_noticed
 
@@ -131,7 +131,7 @@ def _unconditional(binder: Binder) -> Binder:
 def _no_path(old: Callable[..., Any]) -> Callable[..., Any]:
     """A failure counts wherever it is."""
 
-    def fail(self: Reach, kind: Any, condition: Any) -> None:
+    def fail(self: PathCondition, kind: Any, condition: Any) -> None:
         path, self.path = self.path, []
         old(self, kind, condition)
         self.path = path
@@ -145,7 +145,7 @@ def _second_failure_too(old: Callable[..., Any]) -> Callable[..., Any]:
 
 
 @contextmanager
-def _no_condition(self: Reach, condition: Any) -> Iterator[None]:
+def _no_condition(self: PathCondition, condition: Any) -> Iterator[None]:
     yield
 
 
@@ -293,12 +293,12 @@ FLIPS = [
     Flip(bounds, "_judge_members", _nothing, "sets"),
     Flip(bounds, "_judge_members", _operand(1, lambda bound: None), "sets", "of any size"),
     # Where an evaluation is
-    Flip(Reach, "fail", _nothing, "rest"),
-    Flip(Reach, "fail", _no_path, "rest", "wherever it is"),
-    Flip(Reach, "fine", _second_failure_too, "rest"),
-    Flip(Reach, "here", _always(True), "rest"),
-    Flip(Reach, "under", lambda _: _no_condition, "rest"),
-    Flip(Reach, "settle", _nothing, "rest"),
+    Flip(PathCondition, "fail", _nothing, "rest"),
+    Flip(PathCondition, "fail", _no_path, "rest", "wherever it is"),
+    Flip(PathCondition, "fine", _second_failure_too, "rest"),
+    Flip(PathCondition, "here", _always(True), "rest"),
+    Flip(PathCondition, "under", lambda _: _no_condition, "rest"),
+    Flip(PathCondition, "settle", _nothing, "rest"),
     # Majorities
     Flip(space, "_more_than_half", _operand(0, _without_last), "around"),
     Flip(space, "_more_than_half", _negated, "members", "negated"),

@@ -11,7 +11,7 @@ from modelcheck.model.proof import Argument, Proof
 from modelcheck.solver.counterexample import in_instance
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.lemmas.houdini import Break, Relative
-from modelcheck.solver.lemmas.mining import Candidates, Instance, mine
+from modelcheck.solver.lemmas.mining import Candidates, FiniteScope, mine
 from modelcheck.solver.queries import Settings, ask
 from tests.prove.mined import BROKEN_TICKETS, MODELS, TICKETS, loaded, parts, reachable
 
@@ -22,7 +22,7 @@ def relative(file: api.File, name: str) -> tuple[Relative, Argument, Proof, Cand
     proof, argument, sizes, instance = parts(file, name)
     candidates = mine(proof, instance, sizes, reachable(instance))
     here = in_instance(argument, instance)
-    small = Instance(proof, instance, sizes, candidates.shapes)
+    small = FiniteScope(proof, instance, sizes, candidates.shapes)
     found = Relative(small, candidates, here, (), SETTINGS)
     found.begin(list(candidates.clauses))
     return found, here, instance, candidates

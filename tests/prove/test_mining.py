@@ -11,7 +11,7 @@ from modelcheck.interpreter.frame import Frame
 from modelcheck.model.model import Invariant
 from modelcheck.referee.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
-from modelcheck.solver.lemmas.mining import Instance, mine
+from modelcheck.solver.lemmas.mining import FiniteScope, mine
 from modelcheck.solver.lemmas.text import declaration, text
 from tests.prove.mined import TICKETS, loaded, parts, reachable
 
@@ -47,7 +47,7 @@ def test_a_candidate_holds_in_the_states_for_the_referee_too(
     proof, _, sizes, instance = parts(api.load(path), name)
     states = reachable(instance)
     candidates = mine(proof, instance, sizes, states, wide)
-    here = Instance(proof, instance, sizes, candidates.shapes)
+    here = FiniteScope(proof, instance, sizes, candidates.shapes)
     semantics = Semantics(instance.model)
     some = states[:: max(1, len(states) // 10)]
     for clause in candidates.clauses[::20]:

@@ -17,7 +17,7 @@ from modelcheck.solver.counterexample import Example, in_instance
 from modelcheck.solver.engine import Judged, judge
 from modelcheck.solver.lemmas.pdr import judge_pdr
 from modelcheck.solver.lemmas.spacer import spacer
-from modelcheck.solver.lemmas.suggest import Seen, suggest_lemma
+from modelcheck.solver.lemmas.suggest import Sample, suggest_lemma
 from modelcheck.solver.queries import Settings
 from tests.prove.mined import BROKEN_TICKETS, MODELS, TICKETS, loaded, parts, reachable
 
@@ -141,9 +141,9 @@ def test_without_states_spacer_is_asked_alone() -> None:
 # --- suggestions -------------------------------------------------------------------------
 
 
-def seen(file: api.File, name: str, *sizes: dict[str, int]) -> list[Seen]:
+def seen(file: api.File, name: str, *sizes: dict[str, int]) -> list[Sample]:
     made = [(each, proof_instance(file.resolved, name, each)) for each in sizes]
-    return [Seen(each, proof, reachable(proof)) for each, proof in made]
+    return [Sample(each, proof, reachable(proof)) for each, proof in made]
 
 
 def failing(

@@ -14,7 +14,7 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.model.outcome import Found, Outcome, Said, Stats, Verdict
+from modelcheck.model.outcome import Coverage, Found, Outcome, Stats, Verdict
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
@@ -220,14 +220,16 @@ def test_settings_that_rule_an_action_out_do_so_however_early_a_search_ends() ->
 
 
 def test_a_property_whose_trigger_never_came_up_is_vacuous() -> None:
-    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Said(False, False, True),))
+    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Coverage(False, False, True),))
     (warning,) = file_warnings([outcome(idle)])
     assert warning.id == "vacuous"
     assert "NoLostUpdate" in warning.headline
-    assert not file_warnings([outcome(idle), outcome(evolve(idle, said=(Said(True, True, True),)))])
+    assert not file_warnings(
+        [outcome(idle), outcome(evolve(idle, said=(Coverage(True, True, True),)))]
+    )
     assert not file_warnings([outcome(evolve(idle, verdict=Verdict.UNDECIDED))])
 
 
 def test_a_search_that_hit_a_limit_says_nothing_about_the_file() -> None:
-    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Said(False, False, True),))
+    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Coverage(False, False, True),))
     assert not file_warnings([outcome(idle, limits=("states: 10",))])

@@ -56,7 +56,7 @@ class Components:
         self.visited.close()
 
 
-class Finder:
+class ComponentFinder:
     """Walks through a store; one walk at a time. Raises OutOfMemory.
 
     native, program  code with `@components`, and the model that it is of

@@ -17,14 +17,14 @@ from attrs import evolve, field, frozen
 from modelcheck.model.lasso import fair_loop
 from modelcheck.model.model import ErrorKind, Invariant, Model, Obligation, Refinement
 from modelcheck.model.obligations import Binding, Broken
-from modelcheck.model.outcome import Said, Verdict
+from modelcheck.model.outcome import Coverage, Verdict
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Step, Trace
-from modelcheck.native.graph.components import Components, Finder
+from modelcheck.native.graph.components import ComponentFinder, Components
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap, Passes
 from modelcheck.native.graph.pending import shortest_pending
-from modelcheck.native.graph.possible import Back, make_indexed, places_of
+from modelcheck.native.graph.possible import BackwardReachability, make_indexed, places_of
 from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.graph.stored_graph import StoredGraph, TooFar
 from modelcheck.native.kernel.link import with_kernel
@@ -40,7 +40,7 @@ from modelcheck.native.search.trace import Goal, Test
 
 
 @frozen(eq=False)
-class Claim:
+class BoundObligation:
     """An obligation for one choice of its binders.
 
     line           its position in the property
@@ -70,12 +70,12 @@ def claims_of(
     choices: Callable[[Obligation], Iterable[tuple[Binding, Names]]],
     predicates: list[Predicate],
     through: Refinement | None = None,
-) -> tuple[Claim, ...]:
+) -> tuple[BoundObligation, ...]:
     """The claims of a property; what they speak of is added to the predicates.
 
     through  their terms are of its abstract model
     """
-    found = list[Claim]()
+    found = list[BoundObligation]()
 
     def number(term: Term, names: Names) -> int:
         predicates.append(Predicate(Invariant(name, (term,)), names, through))
@@ -85,12 +85,12 @@ def claims_of(
         for binding, names in choices(each):
             goal = number(each.goal, names)
             premise = None if each.premise is None else number(each.premise, names)
-            found.append(Claim(line, each, binding, goal, premise))
+            found.append(BoundObligation(line, each, binding, goal, premise))
     return tuple(found)
 
 
 @frozen
-class Untold:
+class TraceOmitted:
     """A broken claim whose trace nobody would read; its steps, if they are known."""
 
     verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
@@ -98,7 +98,7 @@ class Untold:
 
 
 @frozen(eq=False)
-class Answer:
+class LivenessResult:
     """What was found of some claims.
 
     broken   the one that blocks soonest, or if none blocks the one that livelocks soonest
@@ -106,15 +106,15 @@ class Answer:
     said     what came up of each line, if nothing is broken
     """
 
-    broken: Broken | Untold | None
+    broken: Broken | TraceOmitted | None
     unclear: bool = False
-    said: tuple[Said, ...] = ()
+    said: tuple[Coverage, ...] = ()
 
 
-def order(broken: Broken | Untold) -> tuple[bool, bool, tuple[int, int]]:
+def order(broken: Broken | TraceOmitted) -> tuple[bool, bool, tuple[int, int]]:
     """The least is told: what blocks before what livelocks, and the shortest first."""
-    length = (0, 0) if isinstance(broken, Untold) else broken.length()
-    return broken.verdict is Verdict.LIVELOCKS, isinstance(broken, Untold), length
+    length = (0, 0) if isinstance(broken, TraceOmitted) else broken.length()
+    return broken.verdict is Verdict.LIVELOCKS, isinstance(broken, TraceOmitted), length
 
 
 @frozen(eq=False)
@@ -158,29 +158,37 @@ class FairRuns:
         finally:
             passes.close()
 
-    def answer(self, lines: int, claims: Sequence[Claim], truths: Truths) -> Answer:
+    def answer(
+        self, lines: int, claims: Sequence[BoundObligation], truths: Truths
+    ) -> LivenessResult:
         """What is found of the claims of a property of so many lines.
 
         Raises OutOfTime, OutOfMemory, Stopped.
         """
         if any(claim.goal in truths.unclear or claim.premise in truths.unclear for claim in claims):
-            return Answer(None, unclear=True)
+            return LivenessResult(None, unclear=True)
         broken = self._first_broken(claims, truths)
-        return Answer(broken, said=self._said(lines, claims, truths) if broken is None else ())
+        return LivenessResult(
+            broken, said=self._said(lines, claims, truths) if broken is None else ()
+        )
 
-    def _said(self, lines: int, claims: Sequence[Claim], truths: Truths) -> tuple[Said, ...]:
+    def _said(
+        self, lines: int, claims: Sequence[BoundObligation], truths: Truths
+    ) -> tuple[Coverage, ...]:
         """What came up of each line: see `model.antecedent`."""
-        states, said = self.run.explored.levels.states, list[Said]()
+        states, said = self.run.explored.levels.states, list[Coverage]()
         for line in range(lines):
             own = [claim for claim in claims if claim.line == line]
             triggered = any(c.premise is None or truths.maps[c.premise] for c in own)
             needed = any(truths.maps[c.goal].bits.bit_count() < states for c in own)
-            said.append(Said(bool(own), triggered, needed))
+            said.append(Coverage(bool(own), triggered, needed))
         return tuple(said)
 
-    def _first_broken(self, claims: Sequence[Claim], truths: Truths) -> Broken | Untold | None:
-        finder = Finder(self._code.native, self._code.program, self.run.store)
-        broken: list[Broken | Untold] = []
+    def _first_broken(
+        self, claims: Sequence[BoundObligation], truths: Truths
+    ) -> Broken | TraceOmitted | None:
+        finder = ComponentFinder(self._code.native, self._code.program, self.run.store)
+        broken: list[Broken | TraceOmitted] = []
         try:
             for claim in claims:
                 blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
@@ -200,7 +208,7 @@ class FairRuns:
     def back_from(self, bits: Bitmap) -> None:
         """Set also the states from which actions lead to one that is set."""
         run = self.run
-        back = Back(run.model, run.shape, run.settings.threads, self.level)
+        back = BackwardReachability(run.model, run.shape, run.settings.threads, self.level)
         passes = Passes(run.store, back.places, self.deadline)
         try:
             back.spread(bits, passes)
@@ -215,7 +223,9 @@ class FairRuns:
 class _Judge:
     """One claim."""
 
-    def __init__(self, runs: FairRuns, finder: Finder, claim: Claim, truths: Truths) -> None:
+    def __init__(
+        self, runs: FairRuns, finder: ComponentFinder, claim: BoundObligation, truths: Truths
+    ) -> None:
         self.runs, self.run, self.finder, self.claim = runs, runs.run, finder, claim
         self.used = _bits(self.run.store.used())
         self._made: list[Bitmap | Components] = []
@@ -234,7 +244,7 @@ class _Judge:
         for each in self._made:
             each.close()
 
-    def broken(self, *, blocks_only: bool) -> Broken | Untold | None:
+    def broken(self, *, blocks_only: bool) -> Broken | TraceOmitted | None:
         """How the claim is broken, None if it is kept, or only livelocks and that is not asked."""
         allowed, must = self.open, None
         match self.claim.obligation.kind:
@@ -264,7 +274,7 @@ class _Judge:
             else:
                 trace, steps = self._lasso(found, must)
         except TooLong as long:
-            return Untold(verdict, long.steps)
+            return TraceOmitted(verdict, long.steps)
         return Broken(verdict, steps, trace, self.claim.obligation, self.claim.binding)
 
     def _blocked(self, found: Components) -> Bitmap:

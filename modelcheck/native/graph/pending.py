@@ -9,7 +9,7 @@ from modelcheck.model.trace import Trace
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap
-from modelcheck.native.lower.pending import Known, lower_pending
+from modelcheck.native.lower.pending import SearchAddresses, lower_pending
 from modelcheck.native.search.breadth_first import NEVER, explore
 from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.search.prepare import (
@@ -43,7 +43,7 @@ def shortest_pending(
     """
     store, settings = run.store, run.settings
     assert store.indexed and store.sound
-    known = Known(
+    known = SearchAddresses(
         function_address(store.program.native.function("find", 2)),
         store.c.address,
         0 if premise is None else premise.address,

@@ -20,13 +20,13 @@ from modelcheck.native.search.trace import Goal, Test
 
 
 @frozen(eq=False)
-class Possible:
+class PossibilityResult:
     """What is known of the properties, by their positions.
 
-    goals  where each fails, None where it holds; those that have no value somewhere are missing
+    failures  where each fails, None if it holds; those without a value somewhere are missing
     """
 
-    goals: dict[int, Goal | None]
+    failures: dict[int, Goal | None]
     _keeps: object = field(default=None, repr=False)
 
 
@@ -35,7 +35,7 @@ def as_invariant(each: AlwaysPossible) -> Invariant:
     return Invariant(each.name, each.parts)
 
 
-class Possibility:
+class PossibilityChecker:
     """Code for some properties of a model, and where it works. Raises Unsupported.
 
     Costs a bit for every state and property, a judging of every state, and for each property
@@ -67,7 +67,7 @@ class Possibility:
         """The properties in every state. Raises OutOfTime, OutOfMemory. The search is complete."""
         return self._predicates.judge(explored, passes)
 
-    def judge(self, explored: Explored, truths: Truths, passes: Passes) -> Possible:
+    def judge(self, explored: Explored, truths: Truths, passes: Passes) -> PossibilityResult:
         """Raises OutOfTime, Stopped."""
         if len(truths.unclear) < self.count:
             make_indexed(passes)
@@ -76,7 +76,7 @@ class Possibility:
             if number not in truths.unclear:
                 spread_back(self.native, truths.maps[number], passes)
                 found[number] = self._goal(explored, truths.maps[number])
-        return Possible(found, (self.native, truths.maps))
+        return PossibilityResult(found, (self.native, truths.maps))
 
     def _goal(self, explored: Explored, bits: Bitmap) -> Goal | None:
         """The nearest states from which it is not possible."""
@@ -87,7 +87,7 @@ class Possibility:
         return None
 
 
-class Back:
+class BackwardReachability:
     """Code that goes back along actions, and where it works. Raises Unsupported."""
 
     def __init__(self, model: Model, shape: Shape, threads: int, level: int) -> None:

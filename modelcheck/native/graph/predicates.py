@@ -47,7 +47,7 @@ class Predicates:
             place.c.predicates = count
             place.c.allocate("truths", count)[:] = [each.address for each in maps]
         passes.go(self.native, "evaluate", store.used())
-        unclear = self.program.goals.unclear
+        unclear = self.program.events.unclear
         without = frozenset(n for n in range(count) if self._hit(unclear + n))
         return Truths(maps, without, self._errors(explored, passes))
 
@@ -56,7 +56,7 @@ class Predicates:
 
     def _errors(self, explored: Explored, passes: Passes) -> dict[ErrorKind, int]:
         """How far away the first of each kind is that judging a state meets."""
-        events = {kind: self.program.goals.judging + n for n, kind in enumerate(ERROR_KINDS)}
+        events = {kind: self.program.events.judging + n for n, kind in enumerate(ERROR_KINDS)}
         wanted = {kind for kind, event in events.items() if self._hit(event)}
         if not wanted:
             return {}

@@ -31,25 +31,25 @@ from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.liveness import (
-    Answer,
+    BoundObligation,
     Choices,
-    Claim,
     FairRuns,
-    Untold,
+    LivenessResult,
+    TraceOmitted,
     claims_of,
     order,
 )
 from modelcheck.native.graph.passes import Pass, Passes
-from modelcheck.native.graph.possible import Possibility, as_invariant
-from modelcheck.native.graph.refinement import Refining
+from modelcheck.native.graph.possible import PossibilityChecker, as_invariant
+from modelcheck.native.graph.refinement import RefinementChecker
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.search.breadth_first import memory_clause
 from modelcheck.native.search.engine import Run, too_long
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
-from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Stopped
-from modelcheck.native.search.trace import Backtracker, Goal, Way
+from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath
 
 _LEAST_SECONDS = 0.3
 """A search that was cut by time still lets what it has found be judged for so long."""
@@ -62,7 +62,7 @@ NO_SHORT_LOOP = "a fair loop was found, but it is too long to be put together"
 
 
 @frozen(eq=False)
-class Asked:
+class NamedObligations:
     """Obligations to be judged, under a name.
 
     model    whose terms they are: the abstract one of `through`, if that is given
@@ -75,7 +75,7 @@ class Asked:
 
 
 @frozen(eq=False)
-class Late:
+class GraphFinding:
     """A finding of a property of the whole graph.
 
     last  what the trace of a refinement ends with: "state" or "step"; None for no such trace
@@ -85,7 +85,7 @@ class Late:
     last: str | None = None
 
 
-class Judge:
+class GraphChecker:
     """The properties of the whole graph, each judged once, in the order of the file.
 
     choices  of the binders of obligations
@@ -97,7 +97,7 @@ class Judge:
     def __init__(self, run: Run, choices: Choices) -> None:
         self.run, self.model, self._choices = run, run.model, choices
         limits = run.limits
-        self.found: dict[str, Late] = {}
+        self.found: dict[str, GraphFinding] = {}
         self.errors: dict[ErrorKind, int] = {}
         """How far away an error was met here, for the kinds that were."""
         self.cut: str | None = None
@@ -157,7 +157,7 @@ class Judge:
 
     def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: str) -> None:
         found = Found(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
-        self.found[each.name] = Late(found)
+        self.found[each.name] = GraphFinding(found)
 
     def _is_enough(self) -> bool:
         """Whether all that is wanted was found violated."""
@@ -207,11 +207,11 @@ class Judge:
         shape, threads = run.shape, run.settings.threads
 
         def judge() -> None:
-            code = Possibility(self.model, properties, shape, threads, self._level)
+            code = PossibilityChecker(self.model, properties, shape, threads, self._level)
             self._unseen[name] = code.may_meet
             self._in_passes(code.places, partial(judge_in, code))
 
-        def judge_in(code: Possibility, passes: Passes) -> None:
+        def judge_in(code: PossibilityChecker, passes: Passes) -> None:
             truths = code.truths(run.explored, passes)
             self._met(name, truths.errors)
             possible = code.judge(run.explored, truths, passes)
@@ -219,7 +219,7 @@ class Judge:
                 if number in truths.unclear:
                     self._undecided(each, NO_VALUE)
                     continue
-                goal = possible.goals[number]
+                goal = possible.failures[number]
                 if goal is None and run.explored.counts.outside:
                     self._undecided(each, CONSTRAINED)
                     continue
@@ -227,7 +227,7 @@ class Judge:
                 if goal is not None:
                     trace = run.way(goal).trace
                     found = evolve(found, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
-                self.found[each.name] = Late(found)
+                self.found[each.name] = GraphFinding(found)
 
         reason = self._within_limits(name, judge)
         if reason is not None:
@@ -248,11 +248,11 @@ class Judge:
         shape, threads = run.shape, run.settings.threads
 
         def judge() -> None:
-            code = Refining(self.model, each, shape, threads, self._level)
+            code = RefinementChecker(self.model, each, shape, threads, self._level)
             self._unseen[each.name] = code.may_meet
             self._in_passes(code.places, partial(judge_in, code))
 
-        def judge_in(code: Refining, passes: Passes) -> None:
+        def judge_in(code: RefinementChecker, passes: Passes) -> None:
             refined = code.judge(run.explored, passes)
             self._met(each.name, refined.errors)
             if refined.unclear:
@@ -260,15 +260,15 @@ class Judge:
             elif refined.initial is not None:
                 state = run.state(refined.initial)
                 found = Found(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
-                self.found[each.name] = Late(found, "state")
+                self.found[each.name] = GraphFinding(found, "state")
             elif refined.goal is not None:
                 way = run.way(refined.goal)
                 found = Found(each.name, "refines", Verdict.FAILS, refined.goal.steps, way.trace)
-                self.found[each.name] = Late(found, "state" if way.end is None else "step")
+                self.found[each.name] = GraphFinding(found, "state" if way.end is None else "step")
             elif run.why_open is not None:
                 self._undecided(each, run.why_open)
             else:
-                self.found[each.name] = Late(Found(each.name, "refines", Verdict.HOLDS))
+                self.found[each.name] = GraphFinding(Found(each.name, "refines", Verdict.HOLDS))
 
         reason = self._within_limits(each.name, judge)
         if reason is not None:
@@ -287,12 +287,12 @@ class Judge:
             return {}
         wanted = self.run.settings.until
         first = sorted(properties, key=lambda each: each.name not in wanted)
-        asked = [Asked(each.name, each.obligations, self.model) for each in first]
+        asked = [NamedObligations(each.name, each.obligations, self.model) for each in first]
         answers, reason, predicates = self._oblige(asked)
         for each in properties:
             answer = answers.get(each.name)
             if answer is not None:
-                self.found[each.name] = Late(_liveness_found(each, answer))
+                self.found[each.name] = GraphFinding(_liveness_found(each, answer))
             else:
                 self._undecided(each, reason or ENDED_EARLY)
         return predicates
@@ -306,7 +306,9 @@ class Judge:
             self._undecided(each, CONSTRAINED)
             return
         asked = [
-            Asked(f"{each.name}.{claimed.name}", claimed.obligations, each.abstract, each)
+            NamedObligations(
+                f"{each.name}.{claimed.name}", claimed.obligations, each.abstract, each
+            )
             for claimed in each.abstract.properties
             if isinstance(claimed, Liveness)
         ]
@@ -321,21 +323,21 @@ class Judge:
             return
         broken = [(name, a.broken) for name, a in answers.items() if a.broken is not None]
         first = min(broken, key=lambda named: order(named[1]), default=None)
-        if first is not None and isinstance(first[1], Untold):
+        if first is not None and isinstance(first[1], TraceOmitted):
             name, untold = first
             reason = f"`{name}` {untold.verdict.value}, with a trace too long to be put together"
             found = Found(each.name, "refines", untold.verdict, untold.steps, reason=reason)
         else:
             told = [(name, b) for name, b in broken if isinstance(b, Broken)]
             found = refined_liveness_found(each, told)
-        self.found[each.name] = Late(found)
+        self.found[each.name] = GraphFinding(found)
 
     def _oblige(
-        self, asked: Sequence[Asked]
-    ) -> tuple[dict[str, Answer], str | None, dict[str, list[Predicate]]]:
+        self, asked: Sequence[NamedObligations]
+    ) -> tuple[dict[str, LivenessResult], str | None, dict[str, list[Predicate]]]:
         """The answers, why there are not more of them, and what the predicates of each are."""
         predicates, own = list[Predicate](), dict[str, list[Predicate]]()
-        claims = dict[str, tuple[Claim, ...]]()
+        claims = dict[str, tuple[BoundObligation, ...]]()
         for each in asked:
             first = len(predicates)
             choices = partial(self._choices, model=each.model)
@@ -343,7 +345,7 @@ class Judge:
                 each.name, each.obligations, choices, predicates, each.through
             )
             own[each.name] = predicates[first:]
-        answers: dict[str, Answer] = {}
+        answers: dict[str, LivenessResult] = {}
         if not asked:
             return answers, None, own
         name = asked[0].name
@@ -401,17 +403,19 @@ class Judge:
     def _error_goal(
         self, kind: ErrorKind, steps: int, stepper: Stepper, *, met_early: bool
     ) -> Goal:
-        goals, number = stepper.program.goals, ERROR_KINDS.index(kind)
+        events, number = stepper.program.events, ERROR_KINDS.index(kind)
         if not met_early:
-            return Goal(steps, goals.judging + number)
+            return Goal(steps, events.judging + number)
         own = self.run.error_goal(kind, steps)
-        expanding = None if own.expanding is None else goals.expanding + number
-        return Goal(steps, goals.judging + number, expanding, goals.stepping + number)
+        expanding = None if own.expanding is None else events.expanding + number
+        return Goal(steps, events.judging + number, expanding, events.stepping + number)
 
-    def _explain(self, kind: ErrorKind, way: Way, *, expanded: bool) -> tuple[Failure, str | None]:
+    def _explain(
+        self, kind: ErrorKind, way: ShortestPath, *, expanded: bool
+    ) -> tuple[Failure, str | None]:
         if way.end is not None:
             return self.run.explain_step(kind, way)
-        seen: list[tuple[Seen, str]] = list(self.run.failures_at(way.last, expanded=expanded))
+        seen: list[tuple[Record, str]] = list(self.run.failures_at(way.last, expanded=expanded))
         own = len(self.model.properties)
         seen += [
             (each, self._judged[each.number - own][1])
@@ -424,10 +428,10 @@ class Judge:
         raise AssertionError("the last state has the failure that was seen there")
 
 
-def _liveness_found(each: Liveness, answer: Answer) -> Found:
+def _liveness_found(each: Liveness, answer: LivenessResult) -> Found:
     if answer.unclear:
         return Found(each.name, "liveness", Verdict.UNDECIDED, reason=NO_VALUE)
-    if isinstance(answer.broken, Untold):
+    if isinstance(answer.broken, TraceOmitted):
         verdict, steps = answer.broken.verdict, answer.broken.steps
         reason = NO_SHORT_LOOP if steps is None else too_long(steps)
         return Found(each.name, "liveness", verdict, steps, reason=reason)

@@ -28,7 +28,7 @@ _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
 
 
 @frozen(eq=False)
-class Refined:
+class RefinementResult:
     """What is known of a refinement.
 
     goal     where the nearest state or step is that the abstract model does not allow
@@ -44,7 +44,7 @@ class Refined:
     _keeps: object = field(default=None, repr=False)
 
 
-class Refining:
+class RefinementChecker:
     """Code of a model and of the abstract one, and where it works. Raises Unsupported.
 
     Costs one more pass over the states: each is mapped, and stepped as long as nothing wrong
@@ -71,7 +71,7 @@ class Refining:
             place.c.leads = function_address(self.abstract.function("leads", 3))
             place.c.abstract = context.address
 
-    def judge(self, explored: Explored, passes: Passes) -> Refined:
+    def judge(self, explored: Explored, passes: Passes) -> RefinementResult:
         """Level by level. Raises OutOfTime."""
         levels, store = explored.levels, explored.store
         assert store is not None
@@ -102,7 +102,7 @@ class Refining:
                 state=Test(self.native.function("is_misfit", 3), data),
                 step=Test(self.native.function("is_no_step", 3), data),
             )
-        return Refined(goal, initial, bool(errors), errors, self)
+        return RefinementResult(goal, initial, bool(errors), errors, self)
 
     def _not_initial(
         self, store: Store, ranges: Sequence[tuple[int, int]], passes: Passes

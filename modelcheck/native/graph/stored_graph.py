@@ -10,7 +10,7 @@ from modelcheck.model.values import Value
 from modelcheck.native import record
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.search.engine import Run
-from modelcheck.native.search.stepper import Seen
+from modelcheck.native.search.stepper import Record
 
 MOST_STATES = 500_000
 """Half a minute's work, and more than any loop that a person would read."""
@@ -54,7 +54,7 @@ class StoredGraph:
         """See Fair."""
         return frozenset(number for _, number in self.steps(state) if number is not None)
 
-    def _taken(self, seen: Seen, source: int) -> Taken:
+    def _taken(self, seen: Record, source: int) -> Taken:
         assert seen.code is not None
         action = self.run.model.actions[seen.number]
         target = self.run.index(seen.code)

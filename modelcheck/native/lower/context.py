@@ -14,7 +14,7 @@ from modelcheck.native.histories import Histories
 from modelcheck.native.ir import Function, Module
 from modelcheck.native.layout import Layout
 from modelcheck.native.lower.code_size import Weights
-from modelcheck.native.lower.events import Goals
+from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.scope import Scope, Site, Value
 
 
@@ -38,7 +38,7 @@ class Context:
     level: int
     detailed: bool
     layout: Layout
-    goals: Goals
+    events: Events
     evaluate: Callable[[Context, Term, Scope], Value]
     branch_on: Callable[[Context, Term, Scope, str, str], None]
     module: Module = Factory(Module)

@@ -7,10 +7,10 @@ from itertools import accumulate
 
 from modelcheck.model.antecedent import Line, lines_of
 from modelcheck.model.model import Liveness, Property, StepProperty
-from modelcheck.model.outcome import Said
+from modelcheck.model.outcome import Coverage
 
 
-class Goals:
+class Events:
     """The events that code reports, numbered: bytes of `hits`.
 
     violated, or witnessed  0 .. P-1, by the property's position in the model
@@ -43,12 +43,14 @@ class Goals:
         """The first of the three events of a line of a property."""
         return self.said + 3 * (self._before[number] + index)
 
-    def what_was_said(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Said, ...]:
+    def what_was_said(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Coverage, ...]:
         """What came up of the lines of a property, of which something has been judged."""
         lines = enumerate(self.lines[number])
         return tuple(self._said(number, index, line, was_hit) for index, line in lines)
 
-    def _said(self, number: int, index: int, line: Line, was_hit: Callable[[int], bool]) -> Said:
+    def _said(
+        self, number: int, index: int, line: Line, was_hit: Callable[[int], bool]
+    ) -> Coverage:
         event = self.of_line(number, index)
         chosen = line.chosen is None or was_hit(event)
         if line.triggered is not None:
@@ -57,4 +59,4 @@ class Goals:
             triggered = True  # some state is always judged, but perhaps no step
         else:
             triggered = was_hit(event)
-        return Said(chosen, triggered, line.stronger is None or was_hit(event + 2))
+        return Coverage(chosen, triggered, line.stronger is None or was_hit(event + 2))

@@ -25,7 +25,7 @@ from modelcheck.native.lower.steps import copy_state
 
 
 @frozen
-class Known:
+class SearchAddresses:
     """Addresses of what a finished search knows.
 
     find     a function: of `shared` and a state, the state's index
@@ -49,7 +49,9 @@ def pending_layout(layout: Layout) -> Layout:
     return Layout((*layout.entries, owed), end + 1, max(layout.words, end // WORD + 1))
 
 
-def lower_pending(model: Model, known: Known, level: int, *, detailed: bool = False) -> Program:
+def lower_pending(
+    model: Model, known: SearchAddresses, level: int, *, detailed: bool = False
+) -> Program:
     """The code; its one property is violated in the targets. Raises Unsupported."""
     target = Invariant("owed", (Truth(True),))
     c = context_of(evolve(model, properties=(target,)), level, detailed=detailed)

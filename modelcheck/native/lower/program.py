@@ -40,7 +40,7 @@ from modelcheck.native.lower.bits import read_bits, write_value
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_value
-from modelcheck.native.lower.events import Goals
+from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.properties import report_antecedents, report_unless
 from modelcheck.native.lower.reporting import (
     emit_record,
@@ -72,7 +72,7 @@ class Program:
     model: Model
     module: Module
     layout: Layout
-    goals: Goals
+    events: Events
     sites: tuple[Site, ...]
     result_types: dict[int, Type]
     argument_words: int
@@ -95,7 +95,7 @@ def lower(model: Model, level: int, *, detailed: bool = False) -> Program:
 def context_of(model: Model, level: int, *, detailed: bool = False) -> Context:
     """A context with an empty module. Raises Unsupported."""
     c = Context(
-        model, level, detailed, layout_of(model), Goals(model.properties), evaluate, branch_on
+        model, level, detailed, layout_of(model), Events(model.properties), evaluate, branch_on
     )
     c.histories = None if model.history is None else histories_of(model.history)
     c.argument_words = max(map(_argument_words, model.actions), default=0)
@@ -128,7 +128,7 @@ def write_program(c: Context, judge: Judge | None = None) -> Program:
         c.model,
         c.module,
         c.layout,
-        c.goals,
+        c.events,
         tuple(c.sites),
         c.result_types,
         c.argument_words,
@@ -189,9 +189,9 @@ def _judging_fails(
         kind = ERROR_KINDS.index(site.kind)
         c.may_meet.add(site.kind)
         record_failure(c, site, shown)
-        report_event(c, c.goals.judging + kind)
+        report_event(c, c.events.judging + kind)
         if unclear:
-            report_event(c, c.goals.unclear + number)
+            report_event(c, c.events.unclear + number)
         emit_record(c, what, number, kind)
         c.f.jump(end)
 
@@ -257,7 +257,7 @@ def _accept_function(c: Context) -> None:
     def fail(site: Site, shown: Sequence[Value]) -> None:
         kind = ERROR_KINDS.index(site.kind)
         record_failure(c, site, shown)
-        report_event(c, c.goals.initial + kind)
+        report_event(c, c.events.initial + kind)
         emit_record(c, record.INIT, 0, kind)
         f.ret("i1 false")
 

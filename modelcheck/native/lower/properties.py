@@ -92,8 +92,8 @@ def _write_property(
     def fail(site: Site, shown: Sequence[Value]) -> None:
         kind = ERROR_KINDS.index(site.kind)
         record_failure(c, site, shown)
-        report_event(c, c.goals.stepping + kind)
-        report_event(c, c.goals.unclear + number)
+        report_event(c, c.events.stepping + kind)
+        report_event(c, c.events.unclear + number)
         f.ret(f"i64 {kind}")
 
     scope = Scope("%s", bound, fail, "%after", result)
@@ -109,8 +109,8 @@ def _write_property(
 def report_antecedents(c: Context, number: int, scope: Scope) -> None:
     """Report what comes up of the lines of a property, unless that is known."""
     by_step = scope.after is not None
-    for index, line in enumerate(c.goals.lines[number]):
-        event = c.goals.of_line(number, index)
+    for index, line in enumerate(c.events.lines[number]):
+        event = c.events.of_line(number, index)
         if line.chosen is not None:
             _once(c, event, line.chosen, scope, wanted=True)
         elif by_step:

@@ -31,7 +31,7 @@ def report_return(c: Context, claim: int) -> None:
     name = c.model.history.claims[claim].name
     for number, each in enumerate(c.model.properties):
         if each.name == name:
-            report_event(c, c.goals.of_line(number, 0) + _TRIGGERED)
+            report_event(c, c.events.of_line(number, 0) + _TRIGGERED)
 
 
 def set_record(c: Context, index: int, value: Operand) -> None:

@@ -85,13 +85,13 @@ def _rest(c: Context, rests: str) -> None:
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
             record_failure(c, site, shown)
-            report_event(c, c.goals.expanding + ERROR_KINDS.index(site.kind))
+            report_event(c, c.events.expanding + ERROR_KINDS.index(site.kind))
             emit_record(c, record.STOPS, 0, ERROR_KINDS.index(site.kind))
             f.jump(end)
 
         branch_on(c, c.model.stops, Scope("%s", {}, fail), end, deadlock)
     f.begin(deadlock)
-    report_event(c, c.goals.deadlock)
+    report_event(c, c.events.deadlock)
     f.begin(end)
 
 
@@ -227,7 +227,7 @@ class _Writer:
             self._put_arguments(arguments)
             self._put_process(arguments, None)
             set_record(c, record.RESULT, 0)
-            report_event(c, c.goals.expanding + kind)
+            report_event(c, c.events.expanding + kind)
             if not self.action.fault:
                 c.f.store(0, self.rests)
             emit_record(c, record.GUARD, self.number, kind)
@@ -326,7 +326,7 @@ class _Writer:
 
     def _not_taken(self, kind: Operand, arguments: Sequence[Value], step: Step) -> None:
         c, f = self.c, self.c.f
-        report_event(c, f.add(kind, c.goals.stepping))
+        report_event(c, f.add(kind, c.events.stepping))
         if not self.action.fault:
             f.store(0, self.rests)
         self._put_process(arguments, step)

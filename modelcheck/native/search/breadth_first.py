@@ -22,7 +22,7 @@ from modelcheck.native.kernel.abi import Status, struct
 from modelcheck.native.memory import SHARE, as_bytes, available_memory
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.search.store import Program, Stopped, Store, job_of
+from modelcheck.native.search.store import SearchCode, Stopped, Store, job_of
 from modelcheck.native.search.tier_up import TierUp
 from modelcheck.native.threads import ThreadPool
 
@@ -98,7 +98,7 @@ class Explored:
 
 
 def explore(
-    program: Program,
+    program: SearchCode,
     initial: Combinations,
     limits: Limits,
     *,
@@ -142,7 +142,7 @@ def memory_clause(size: int) -> str:
 class _Search:
     def __init__(
         self,
-        program: Program,
+        program: SearchCode,
         limits: Limits,
         decided: Decided,
         threads: int,

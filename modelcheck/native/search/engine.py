@@ -30,11 +30,11 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.outcome import (
     KINDS,
+    Coverage,
     Failure,
     Found,
     FoundKind,
     Measured,
-    Said,
     Stats,
     Verdict,
 )
@@ -47,7 +47,7 @@ from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
 from modelcheck.native.ir import MASK, WORD
 from modelcheck.native.kernel.shape import Shape, Tuning
-from modelcheck.native.lower.events import Goals
+from modelcheck.native.lower.events import Events
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import (
     NEVER,
@@ -57,9 +57,9 @@ from modelcheck.native.search.breadth_first import (
     memory_clause,
 )
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
-from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
-from modelcheck.native.search.trace import Backtracker, Goal, Way, step_failures
+from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath, step_failures
 
 _MANY_STEPS = 4_000_000
 """Above it the code that finds ways back is worth being optimised."""
@@ -89,7 +89,7 @@ Answer: TypeAlias = "Found | None"
 
 
 @frozen(eq=False)
-class Settings:
+class SearchSettings:
     """How to search.
 
     threads     how many; the result does not depend on it
@@ -115,12 +115,12 @@ class Run:
         self,
         check: Check,
         limits: Limits,
-        settings: Settings | None = None,
+        settings: SearchSettings | None = None,
         progress: Progress | None = None,
     ) -> None:
         self.check, self.model, self.limits = check, check.model, limits
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
-        self.settings = settings or Settings()
+        self.settings = settings or SearchSettings()
         memory = memory_allowed(limits)
         try:
             with Budget(limits.seconds, memory).applied():
@@ -129,7 +129,7 @@ class Run:
             raise NotCompiled(f"seconds: {limits.seconds:g}") from None
         except OutOfMemory:
             raise NotCompiled(memory_clause(memory)) from None
-        self.goals: Goals = self.prepared.lowered.goals
+        self.events: Events = self.prepared.lowered.events
         self._stepper: Stepper | None = None
         native = self.prepared.program.native
         keep_going, until = self.settings.keep_going, self.settings.until
@@ -192,15 +192,15 @@ class Run:
 
     def _steps(self, name: str, first_hit: Sequence[int]) -> int | None:
         """How far away something is that decides a property, `deadlock` or an error."""
-        goals = self.goals
+        events = self.events
         if name == "deadlock":
-            return _at(first_hit[goals.deadlock], 0)
+            return _at(first_hit[events.deadlock], 0)
         if name in ERROR_KINDS:
             kind = ERROR_KINDS.index(name)
             found = [
-                _at(first_hit[goals.judging + kind], 1),
-                _at(first_hit[goals.expanding + kind], 0),
-                _at(first_hit[goals.stepping + kind], 1),
+                _at(first_hit[events.judging + kind], 1),
+                _at(first_hit[events.expanding + kind], 0),
+                _at(first_hit[events.stepping + kind], 1),
             ]
             return min((steps for steps in found if steps is not None), default=None)
         return _at(first_hit[self._numbers[name]], 1)
@@ -241,7 +241,7 @@ class Run:
         part = self._broken_line(number, parts, way)
         return Found(each.name, kind, Verdict.FAILS, steps, way.trace, part, said=said)
 
-    def _broken_line(self, number: int, parts: Sequence[Term], way: Way) -> Term | None:
+    def _broken_line(self, number: int, parts: Sequence[Term], way: ShortestPath) -> Term | None:
         """The first line that is false; None if there is only one."""
         if len(parts) < 2:
             return None
@@ -276,11 +276,11 @@ class Run:
         return foresees(self.check, name, steps)
 
     def _why_undecided(self, number: int) -> str | None:
-        return NO_VALUE if self._was_hit(self.goals.unclear + number) else self.why_open
+        return NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
 
-    def what_was_said(self, number: int) -> tuple[Said, ...]:
+    def what_was_said(self, number: int) -> tuple[Coverage, ...]:
         """What came up of the lines of a property."""
-        return self.goals.what_was_said(number, self._was_hit)
+        return self.events.what_was_said(number, self._was_hit)
 
     def _was_hit(self, event: int) -> bool:
         return self.explored.first_hit[event] != NEVER
@@ -295,13 +295,13 @@ class Run:
         if steps > MOST_STEPS:
             reason = too_long(steps)
             return Found("deadlock", "deadlock", Verdict.FAILS, steps, reason=reason)
-        way = self.way(Goal(steps, expanding=self.goals.deadlock))
+        way = self.way(Goal(steps, expanding=self.events.deadlock))
         return Found("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
 
     def error(self, kind: ErrorKind) -> Found:
         """What was found of one of the four errors, while the search ran."""
         number = ERROR_KINDS.index(kind)
-        if self._was_hit(self.goals.initial + number):
+        if self._was_hit(self.events.initial + number):
             state, failure = self._no_initial(kind)
             trace = Trace((state,), ())
             return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason="in `init`")
@@ -317,12 +317,15 @@ class Run:
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
         """The places where the error occurs that are so far away."""
-        goals, number = self.goals, ERROR_KINDS.index(kind)
-        expanding = goals.expanding + number
+        events, number = self.events, ERROR_KINDS.index(kind)
+        expanding = events.expanding + number
         # States so far away count only if they were expanded.
         expanded = _at(self.explored.first_hit[expanding], 0) == steps
         return Goal(
-            steps, goals.judging + number, expanding if expanded else None, goals.stepping + number
+            steps,
+            events.judging + number,
+            expanding if expanded else None,
+            events.stepping + number,
         )
 
     def _absent(self, kind: FoundKind) -> Found:
@@ -376,11 +379,13 @@ class Run:
                 self._stepper = Stepper(self.model, level, self.shape)
         return self._stepper
 
-    def way(self, goal: Goal) -> Way:
+    def way(self, goal: Goal) -> ShortestPath:
         """The one trace to a goal."""
         return Backtracker(self.stepper, self.explored, least=self.settings.least).way(goal)
 
-    def _explain(self, kind: ErrorKind, way: Way, steps: int) -> tuple[Failure, str | None]:
+    def _explain(
+        self, kind: ErrorKind, way: ShortestPath, steps: int
+    ) -> tuple[Failure, str | None]:
         """The failure at the end of a way, and where it is if the trace does not show it."""
         if way.end is not None:
             return self.explain_step(kind, way)
@@ -389,7 +394,7 @@ class Run:
                 return seen.failure, where
         raise AssertionError("the last state has the failure that was seen there")
 
-    def explain_step(self, kind: ErrorKind, way: Way) -> tuple[Failure, str | None]:
+    def explain_step(self, kind: ErrorKind, way: ShortestPath) -> tuple[Failure, str | None]:
         """The failure of the step that a way ends with, or of a property of it, and where it is."""
         assert way.end is not None
         if way.end.failure is not None:
@@ -406,7 +411,7 @@ class Run:
                         return each.failure, f"in `{self.model.properties[each.property].name}`"
         raise AssertionError("the last step has the failure that was seen there")
 
-    def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Seen, str]]:
+    def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, str]]:
         """The failures that a state itself has, in the order in which they are met."""
         for seen in self.stepper.judge(state):
             if seen.what == record.CONSTRAINT:

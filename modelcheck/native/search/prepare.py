@@ -20,7 +20,7 @@ from modelcheck.native.layout import WORD, unpack
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
-from modelcheck.native.search.store import Program
+from modelcheck.native.search.store import SearchCode
 
 AT_ONCE = 0
 FOR_LONG_SEARCHES = 2
@@ -36,7 +36,7 @@ class Prepared:
     """
 
     lowered: Lowered
-    program: Program
+    program: SearchCode
     seconds: float
 
 
@@ -53,7 +53,7 @@ def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = 
     return Shape(
         layout.words,
         layout.bits if layout.words == 1 else layout.words * WORD,
-        lowered.goals.count,
+        lowered.events.count,
         max(1, len(model.actions)),
         model.constraint is not None,
         arrives,
@@ -79,7 +79,7 @@ def prepare_code(
         text, parts = text_for_kernel(module, shape), ("search", *module.parts)
         return link(object_code_in_subprocess(text, FOR_LONG_SEARCHES, memory, parts))
 
-    program = Program(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
+    program = SearchCode(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
     return Prepared(lowered, program, time.perf_counter() - began)
 
 

@@ -34,7 +34,7 @@ _MOST_KNOWN = 1 << 14
 
 
 @frozen(eq=False)
-class Seen:
+class Record:
     """What a record says.
 
     what      one of the kinds in `record`
@@ -120,18 +120,18 @@ class Stepper:
         ctypes.memset(self.counts, 0, ctypes.sizeof(self.counts))
         return self.native.function(name, 1 + len(arguments))(self.c.address, *arguments)
 
-    def steps(self, state: State | int) -> list[Seen]:
+    def steps(self, state: State | int) -> list[Record]:
         """All records of the steps from a state, in the order of the model.
 
         Afterwards `hits` has what was seen, and `counts` how many instances were enabled.
         """
         return self._collect("list_steps", state)[1]
 
-    def judge(self, state: State | int) -> list[Seen]:
+    def judge(self, state: State | int) -> list[Record]:
         """The failures of judging a state; `hits` has what holds and what does not."""
         return self._collect("list_judged", state)[1]
 
-    def accept(self, state: State | int) -> tuple[bool, list[Seen]]:
+    def accept(self, state: State | int) -> tuple[bool, list[Record]]:
         """Whether `init` lets the state pass, and its failure."""
         return self._collect("list_init", state)
 
@@ -141,7 +141,7 @@ class Stepper:
         inside, self.hits[:] = self.call("is_inside", state), hits
         return bool(inside)
 
-    def _collect(self, name: str, state: State | int) -> tuple[bool, list[Seen]]:
+    def _collect(self, name: str, state: State | int) -> tuple[bool, list[Record]]:
         """What the function returns, and what it lists."""
         while True:
             answer = self.call(name, state)
@@ -151,7 +151,7 @@ class Stepper:
                 return bool(answer), list(self._read(self.c.count))
             self.make_room(2 * self.c.count)
 
-    def _read(self, count: int) -> Iterator[Seen]:
+    def _read(self, count: int) -> Iterator[Record]:
         before: Mapping[int, int] = {}
         for number in range(count):
             start = number * self.entry_words
@@ -167,7 +167,7 @@ class Stepper:
 
     # --- decoding ---
 
-    def decode(self, words: Sequence[int]) -> Seen:
+    def decode(self, words: Sequence[int]) -> Record:
         """One entry: a record, the words of the state after it, the properties hit."""
         program = self.program
         what, number = words[record.WHAT], words[record.INDEX]
@@ -182,12 +182,12 @@ class Stepper:
             lines = {i: byte for i, byte in bytes_ if byte}
         if what in (record.JUDGED, record.STOPS, record.CONSTRAINT, record.INIT):
             nobody = Process("")
-            return Seen(what, number, (), nobody, None, (), failure, None, lines)
+            return Record(what, number, (), nobody, None, (), failure, None, lines)
         arguments = self._arguments(number, words)
         code = None
         if what in (record.TAKEN, record.STEP_PROPERTY):
             code = joined(words[state])
-        return Seen(
+        return Record(
             what,
             number,
             arguments,

@@ -48,7 +48,7 @@ _MOST_INDICES = (1 << C.INDEX_BITS) - 2
 
 
 @define(eq=False)
-class Program:
+class SearchCode:
     """A model as machine code.
 
     better  faster code of the same, not made yet, if that is worth its time
@@ -92,7 +92,7 @@ class Store:
     budget  bytes that all of it together may take
     """
 
-    def __init__(self, program: Program, threads: int, budget: int) -> None:
+    def __init__(self, program: SearchCode, threads: int, budget: int) -> None:
         self.program, self.shape, self.budget = program, program.shape, budget
         self.lines = 0
         self._segments: list[Region] = []

@@ -14,7 +14,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from modelcheck.native.budget import Budget
 from modelcheck.native.jit import Native
-from modelcheck.native.search.store import Program
+from modelcheck.native.search.store import SearchCode
 
 _AFTER_SECONDS = 0.15
 
@@ -24,7 +24,7 @@ _pool: ThreadPoolExecutor | None = None
 class TierUp:
     """The change to a program's better code, whose compiler may take `memory` bytes."""
 
-    def __init__(self, program: Program, memory: int) -> None:
+    def __init__(self, program: SearchCode, memory: int) -> None:
         self._program, self._memory = program, memory
         self._budget = Budget()
         self._coming: Future[Native] | None = None

@@ -31,7 +31,7 @@ from modelcheck.native.kernel.abi import C, struct
 from modelcheck.native.memory import as_bytes, state_words
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
-from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.native.search.stepper import Record, Stepper
 
 _CHUNK_WORDS = 1 << 16
 """Room for the rows that one call of the kernel may mark."""
@@ -83,7 +83,7 @@ class Goal:
 
 
 @frozen(eq=False)
-class Way:
+class ShortestPath:
     """A trace, and what it leads to.
 
     end   the record of the last step, if the goal is a step (or its failure)
@@ -91,7 +91,7 @@ class Way:
     """
 
     trace: Trace
-    end: Seen | None
+    end: Record | None
     last: State
 
 
@@ -125,7 +125,7 @@ class Backtracker:
         self._indices = as_bytes(marks.allocate("indices", self._chunk))
         self._rows = as_bytes(marks.allocate("rows", self._chunk * (self.columns + 1)))
 
-    def way(self, goal: Goal) -> Way:
+    def way(self, goal: Goal) -> ShortestPath:
         """The trace. There must be a way."""
         marked = self._mark(goal)
         return self._walk(goal, marked)
@@ -177,7 +177,7 @@ class Backtracker:
 
     # --- forwards ---
 
-    def _walk(self, goal: Goal, marked: list[_Marked]) -> Way:
+    def _walk(self, goal: Goal, marked: list[_Marked]) -> ShortestPath:
         first = marked[0]
         # The initial states lie in the arena in their order.
         costs = [self._rest(self._costs(first, row), None) for row in range(len(first))]
@@ -190,7 +190,7 @@ class Backtracker:
             level = marked[len(steps)]
             cost = self._costs(level, row)
             if len(steps) == goal.steps and cost[self.columns] < NO_WAY:
-                return Way(Trace(tuple(states), tuple(steps)), None, states[-1])
+                return ShortestPath(Trace(tuple(states), tuple(steps)), None, states[-1])
             seen, row = self._next(goal, marked, len(steps), cost, acted, states[-1])
             action = self.stepper.model.actions[seen.number]
             steps.append(Step(action, seen.arguments, seen.process, seen.result))
@@ -198,7 +198,7 @@ class Backtracker:
                 assert seen.after is not None
                 states.append(seen.after)
             if row < 0:
-                return Way(Trace(tuple(states), tuple(steps)), seen, states[-1])
+                return ShortestPath(Trace(tuple(states), tuple(steps)), seen, states[-1])
             acted = seen.process
 
     def _next(
@@ -209,13 +209,13 @@ class Backtracker:
         costs: list[int],
         acted: Process | None,
         state: State,
-    ) -> tuple[Seen, int]:
+    ) -> tuple[Record, int]:
         """The least of the cheapest steps, and the row of the state it leads to; -1: the goal."""
         wanted = self._rest(costs, acted)
         after = marked[depth + 1] if depth + 1 < len(marked) else None
         if after is not None and len(after):
             self._make_table(after)
-        candidates: list[tuple[Seen, int]] = []
+        candidates: list[tuple[Record, int]] = []
         events = self.stepper.steps(state)
         for number, seen in enumerate(events):
             if seen.what not in (record.TAKEN, record.NOT_TAKEN):
@@ -235,21 +235,21 @@ class Backtracker:
                 candidates.append((seen, row))
         return min(candidates, key=lambda c: (c[0].number, c[0].arguments, c[1] < 0, c[1]))
 
-    def _is_goal(self, goal: Goal, events: list[Seen], number: int) -> bool:
+    def _is_goal(self, goal: Goal, events: list[Record], number: int) -> bool:
         """Whether the step of this record is what the goal speaks of."""
-        event, goals = goal.stepping, self.stepper.program.goals
+        event = goal.stepping
         if event is None:
             return False
         seen = events[number]
         if event < len(self.stepper.model.properties):
             return event in seen.violated
-        kind = ERROR_KINDS[event - goals.stepping]
+        kind = ERROR_KINDS[event - self.stepper.program.events.stepping]
         if seen.failure is not None:
             return seen.failure.kind == kind
         failures = (each.failure for each in step_failures(events, number))
         return any(failure is not None and failure.kind == kind for failure in failures)
 
-    def _passes(self, goal: Goal, state: State, seen: Seen) -> bool:
+    def _passes(self, goal: Goal, state: State, seen: Record) -> bool:
         """Whether the step passes the goal's test."""
         if goal.step is None or seen.code is None:
             return False
@@ -278,14 +278,14 @@ class Backtracker:
         own = costs[1 + self._number[acted]]
         return min(own, costs[self.columns], costs[0] + CHANGE)
 
-    def _price(self, seen: Seen, acted: Process | None) -> int:
+    def _price(self, seen: Record, acted: Process | None) -> int:
         if self.least:
             return 0
         change = CHANGE if acted is not None and seen.process != acted else 0
         return change + self._faults[seen.number]
 
 
-def step_failures(events: list[Seen], number: int) -> list[Seen]:
+def step_failures(events: list[Record], number: int) -> list[Record]:
     """The failures of step properties for the step of a record: the records just before it."""
     found = []
     while number > 0 and events[number - 1].what == record.STEP_PROPERTY:

@@ -16,7 +16,7 @@ from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.kernel.abi import struct
 from modelcheck.native.memory import allocate, as_bytes
-from modelcheck.native.search.stepper import Seen, Stepper
+from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.simulation.walker import read_log
 
 Label: TypeAlias = tuple[int, ...]
@@ -76,14 +76,16 @@ class Replayer:
         count = sum(record.words_of(b.type) for b in self.model.actions[number].binders)
         return (number, *words[record.ARGUMENTS : record.ARGUMENTS + count])
 
-    def taken(self, state: bytes, label: Label) -> Seen:
+    def taken(self, state: bytes, label: Label) -> Record:
         """The record of a step that a state has."""
         self._select()
         self._label[: len(label) + 1] = [len(label), *label]
         self._filter.label = ctypes.addressof(self._label)
         return self._stepper.decode(self._first("list_steps", state))
 
-    def culprit(self, state: bytes, whats: Sequence[int], *, kind: int = -1, hit: int = -1) -> Seen:
+    def culprit(
+        self, state: bytes, whats: Sequence[int], *, kind: int = -1, hit: int = -1
+    ) -> Record:
         """The state's first record of these kinds that has the failure, or reports the event."""
         self._select(whats, kind=kind, hit=hit)
         function = {record.JUDGED: "list_judged", record.INIT: "list_init"}.get(whats[0])

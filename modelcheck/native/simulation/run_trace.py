@@ -10,14 +10,14 @@ from modelcheck.model.model import ERROR_KINDS, Model, StepProperty
 from modelcheck.model.outcome import Failure
 from modelcheck.model.trace import Step, Trace
 from modelcheck.native import record
-from modelcheck.native.lower.events import Goals
-from modelcheck.native.search.stepper import Seen
+from modelcheck.native.lower.events import Events
+from modelcheck.native.search.stepper import Record
 from modelcheck.native.simulation.replay import Label, Replayer
 from modelcheck.native.simulation.shorten import Path, Shortener
 
 
 @frozen
-class Met:
+class Occurrence:
     """Where an event was met.
 
     stage  BEFORE, JUDGED or STEPPED, as in `kernel/walk.c`
@@ -37,7 +37,7 @@ class Met:
 
 
 @frozen(eq=False)
-class Told:
+class RunTrace:
     """What a finding says; see `Found`."""
 
     trace: Trace = field(repr=False)
@@ -45,19 +45,19 @@ class Told:
     reason: str | None = None
 
 
-class Teller:
+class TraceBuilder:
     """Tells walks as traces, shortened. Raises Unsupported."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
         self.replayer = Replayer(model)
-        self.goals: Goals = self.replayer.program.goals
+        self.events: Events = self.replayer.program.events
 
-    def tell_initial(self, event: int, state: int) -> Told:
+    def tell_initial(self, event: int, state: int) -> RunTrace:
         """Of a combination for which `init` has no value."""
         packed = state.to_bytes(8 * self.replayer.program.layout.words, "little")
-        seen = self.replayer.culprit(packed, (record.INIT,), kind=event - self.goals.initial)
-        return Told(Trace((self.replayer.unpack(packed),), ()), seen.failure, "in `init`")
+        seen = self.replayer.culprit(packed, (record.INIT,), kind=event - self.events.initial)
+        return RunTrace(Trace((self.replayer.unpack(packed),), ()), seen.failure, "in `init`")
 
     def path(self, walk: Sequence[tuple[int, bytes]]) -> Path:
         """A walk without its loops, and with its steps by name.
@@ -77,7 +77,7 @@ class Teller:
     def shortener(self, event: int, path: Path, starts: Sequence[bytes]) -> Shortener:
         return Shortener(self.replayer, event, path, starts)
 
-    def tell(self, event: int, path: Path) -> Told:
+    def tell(self, event: int, path: Path) -> RunTrace:
         """The path as a trace, and what shows at its end."""
         states = [self.replayer.unpack(state) for state in path.states]
         steps = [
@@ -89,37 +89,37 @@ class Teller:
             steps.append(self._step(last))
             if last.after is not None:
                 states.append(last.after)
-        return Told(Trace(tuple(states), tuple(steps)), failure, reason)
+        return RunTrace(Trace(tuple(states), tuple(steps)), failure, reason)
 
-    def _step(self, seen: Seen) -> Step:
+    def _step(self, seen: Record) -> Step:
         return Step(self.model.actions[seen.number], seen.arguments, seen.process, seen.result)
 
-    def _end(self, event: int, state: bytes) -> tuple[Seen | None, Failure | None, str | None]:
+    def _end(self, event: int, state: bytes) -> tuple[Record | None, Failure | None, str | None]:
         """The step that a trace ends with, if it is not a state; what failed, and where."""
-        goals, replayer = self.goals, self.replayer
-        if goals.judging <= event < goals.judging + len(ERROR_KINDS):
+        events, replayer = self.events, self.replayer
+        if events.judging <= event < events.judging + len(ERROR_KINDS):
             seen = replayer.culprit(
-                state, (record.JUDGED, record.CONSTRAINT), kind=event - goals.judging
+                state, (record.JUDGED, record.CONSTRAINT), kind=event - events.judging
             )
             where = "constraint"
             if seen.what == record.JUDGED:
                 where = self.model.properties[seen.number].name
             return None, seen.failure, f"in `{where}`"
-        if goals.expanding <= event < goals.expanding + len(ERROR_KINDS):
+        if events.expanding <= event < events.expanding + len(ERROR_KINDS):
             whats = (record.GUARD, record.STOPS)
-            seen = replayer.culprit(state, whats, kind=event - goals.expanding)
+            seen = replayer.culprit(state, whats, kind=event - events.expanding)
             if seen.what == record.STOPS:
                 return None, seen.failure, "in `stops when`"
             call = self.model.actions[seen.number].call(seen.arguments)
             return None, seen.failure, f"in a guard of `{call}`"
-        if goals.stepping <= event < goals.stepping + len(ERROR_KINDS):
+        if events.stepping <= event < events.stepping + len(ERROR_KINDS):
             whats = (record.NOT_TAKEN, record.STEP_PROPERTY)
-            seen = replayer.culprit(state, whats, kind=event - goals.stepping)
+            seen = replayer.culprit(state, whats, kind=event - events.stepping)
             if seen.property is None:
                 return seen, seen.failure, None
             where = self.model.properties[seen.property].name
             return seen, seen.failure, f"in `{where}`"
-        if event < goals.judging and self._is_of_steps(event):
+        if event < events.judging and self._is_of_steps(event):
             return replayer.culprit(state, (record.TAKEN,), hit=event), None, None
         return None, None, None
 

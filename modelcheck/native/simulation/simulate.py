@@ -36,8 +36,8 @@ from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Ve
 from modelcheck.model.sample import Origin, Sampled
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import C, Status
-from modelcheck.native.lower.events import Goals
-from modelcheck.native.simulation.run_trace import Met, Teller, Told
+from modelcheck.native.lower.events import Events
+from modelcheck.native.simulation.run_trace import Occurrence, RunTrace, TraceBuilder
 from modelcheck.native.simulation.walker import (
     MOST_LISTED,
     Tally,
@@ -116,8 +116,8 @@ class _Simulation:
     settings: Settings
     progress: Progress | None
     walks: Walks = Factory(lambda self: compile_walks(self.check.model), takes_self=True)
-    met: dict[int, Met] = Factory(dict)
-    end: Met | None = None
+    met: dict[int, Occurrence] = Factory(dict)
+    end: Occurrence | None = None
     limits: tuple[str, ...] = ()
     interrupted: bool = False
     empty: bool = False
@@ -131,8 +131,8 @@ class _Simulation:
     _reported: float = 0.0
 
     @property
-    def goals(self) -> Goals:
-        return self.walks.program.goals
+    def events(self) -> Events:
+        return self.walks.program.events
 
     @property
     def _last(self) -> int:
@@ -151,7 +151,7 @@ class _Simulation:
         with pool:
             walkers = [self.walker() for _ in range(threads)]
             for each in walkers:
-                each.ignore(range(self.goals.said, self.goals.initial))
+                each.ignore(range(self.events.said, self.events.initial))
             try:
                 self._run(walkers, pool)
             except KeyboardInterrupt:
@@ -214,7 +214,7 @@ class _Simulation:
         if answer is Status.EVENT:
             run, step, stage = walker.place
             for event in walker.news():
-                met = Met(run, step, stage, walker.state if stage == C.BEFORE else None)
+                met = Occurrence(run, step, stage, walker.state if stage == C.BEFORE else None)
                 if event not in self.met or met.place < self.met[event].place:
                     self.met[event] = met
             self.end = self._decided()
@@ -255,7 +255,7 @@ class _Simulation:
 
     # --- what is decided ---
 
-    def _decided(self) -> Met | None:
+    def _decided(self) -> Occurrence | None:
         """The earliest event with which everything is decided."""
         if self.settings.keep_going:
             return None
@@ -270,12 +270,12 @@ class _Simulation:
 
     def name_of(self, event: int) -> str:
         """The property, the error or `deadlock` that the event is about."""
-        goals, properties = self.goals, self.check.model.properties
+        events, properties = self.events, self.check.model.properties
         if event < len(properties):
             return properties[event].name
-        if event == goals.deadlock:
+        if event == events.deadlock:
             return "deadlock"
-        first = goals.initial if event >= goals.initial else goals.judging
+        first = events.initial if event >= events.initial else events.judging
         return ERROR_KINDS[(event - first) % len(ERROR_KINDS)]
 
     def _is_expected_to_be_met(self, name: str) -> bool:
@@ -314,7 +314,7 @@ class _Simulation:
         for tally in tallies:
             self.tally += tally
 
-    def _walk_again(self, first: int, end: Met) -> Tally:
+    def _walk_again(self, first: int, end: Occurrence) -> Tally:
         """The runs from `first` to the end, without what came after it."""
         walker = self._watcher()
         if end.stage == C.BEFORE:
@@ -325,7 +325,7 @@ class _Simulation:
             pass
         return walker.tally()
 
-    def path(self, met: Met) -> list[tuple[int, bytes]]:
+    def path(self, met: Occurrence) -> list[tuple[int, bytes]]:
         """The walk to an event: see `Walker.retrace`."""
         return self._watcher().retrace(met.run, met.step)
 
@@ -357,15 +357,15 @@ class _Verdicts:
         }
         self.interrupted = simulation.interrupted
         self.origins: list[tuple[str, Origin]] = []
-        self._teller: Teller | None = None
+        self._teller: TraceBuilder | None = None
 
     def sampled(self) -> Sampled:
         simulation, tally = self.simulation, self.simulation.tally
         found = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]
-        goals = simulation.goals
-        found.append(self._of_event("deadlock", "deadlock", [goals.deadlock]))
+        events = simulation.events
+        found.append(self._of_event("deadlock", "deadlock", [events.deadlock]))
         for number, kind in enumerate(ERROR_KINDS):
-            firsts = (goals.initial, goals.judging, goals.expanding, goals.stepping)
+            firsts = (events.initial, events.judging, events.expanding, events.stepping)
             found.append(self._of_event(kind, kind, [first + number for first in firsts]))
         as_expected, unmet = _judge(self.check, found)
         actions = [action.name for action in self.model.actions]
@@ -420,7 +420,7 @@ class _Verdicts:
         if met is not None:  # the runs that were counted may end before it
             return found
         hits = self.simulation.tally.hits
-        said = self.simulation.goals.what_was_said(number, lambda event: bool(hits[event]))
+        said = self.simulation.events.what_was_said(number, lambda event: bool(hits[event]))
         return evolve(found, said=said)
 
     def _of_event(self, name: str, kind: FoundKind, events: Sequence[int]) -> Found:
@@ -445,10 +445,10 @@ class _Verdicts:
             reason=told.reason,
         )
 
-    def _tell(self, event: int, met: Met) -> tuple[Told, int]:
+    def _tell(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
         """What is to be said, and how many steps the walk had."""
         if self._teller is None:
-            self._teller = Teller(self.model)
+            self._teller = TraceBuilder(self.model)
         teller = self._teller
         if met.state is not None:
             return teller.tell_initial(event, met.state), 0

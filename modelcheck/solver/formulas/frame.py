@@ -9,7 +9,7 @@ from attrs import define, evolve, field
 
 from modelcheck.model.terms import Term
 from modelcheck.solver.formulas.algebra import Expr
-from modelcheck.solver.formulas.path_condition import Reach
+from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import Sym, scalar
 
@@ -26,7 +26,7 @@ class Frame:
 
     of: Callable[[Term, Frame], Sym]
     space: Space
-    reach: Reach
+    reach: PathCondition
     state: Sequence[Sym]
     names: dict[str, Sym] = field(factory=dict)
     after: Sequence[Sym] | None = None
@@ -51,10 +51,10 @@ class Frame:
 
     def apart(self) -> Frame:
         """A frame for evaluating the same things later, with failures going nowhere."""
-        reach = Reach(False, bound=list(self.reach.bound))
+        reach = PathCondition(False, bound=list(self.reach.bound))
         return evolve(self, reach=reach, names=dict(self.names))
 
     def branch(self) -> Frame:
         """The frame for one of several choices: what it settles, names and fails stays with it."""
-        reach = Reach(self.reach.strict, list(self.reach.path), dict(self.reach.failed))
+        reach = PathCondition(self.reach.strict, list(self.reach.path), dict(self.reach.failed))
         return evolve(self, reach=reach, names=dict(self.names))

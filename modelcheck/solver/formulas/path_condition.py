@@ -19,7 +19,7 @@ from modelcheck.solver.formulas.algebra import Expr, both, either, every, exists
 
 
 @define(eq=False)
-class Reach:
+class PathCondition:
     """
     path    what holds here, innermost last
     failed  for each kind of error when it has happened

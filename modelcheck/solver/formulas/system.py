@@ -35,7 +35,7 @@ from modelcheck.solver.formulas.choices import Alternative, accepted, alternativ
 from modelcheck.solver.formulas.containers import contains
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.next_state import state_after
-from modelcheck.solver.formulas.path_condition import Reach
+from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
     Entries,
@@ -54,7 +54,7 @@ COUNTER = Range(0, 1 << 62)
 
 
 @frozen(eq=False)
-class Instance:
+class Transition:
     """An action with arguments, which may be constants of the solver, at a state.
 
     enabled  when every guard holds
@@ -157,7 +157,7 @@ class System:
         result: tuple[Expr, Sym] | None = None,
     ) -> Frame:
         """What a term about a state or step is evaluated in."""
-        return frame_of(self.space, Reach(self.strict), state, names, after, result)
+        return frame_of(self.space, PathCondition(self.strict), state, names, after, result)
 
     def lines(self, parts: Sequence[Term], frame: Frame) -> Expr:
         """Whether all lines hold and have a value, asked from the first to the last."""
@@ -171,11 +171,11 @@ class System:
 
     def holds(self, parts: Sequence[Term], state: Sequence[Sym]) -> Expr:
         """Whether the lines of an invariant hold in the state, every value being there."""
-        frame = frame_of(self.space, Reach(True), state)
+        frame = frame_of(self.space, PathCondition(True), state)
         return self.lines(parts, frame)
 
     def step_holds(
-        self, each: StepProperty, line: int | None, step: Instance, before: Sequence[Sym]
+        self, each: StepProperty, line: int | None, step: Transition, before: Sequence[Sym]
     ) -> Expr:
         """Whether a step property holds of the step: of all lines, or of one and those before."""
         parts = each.parts if line is None else each.parts[: line + 1]
@@ -190,7 +190,7 @@ class System:
         each: StepProperty,
         event: Event | None,
         parts: Sequence[Term],
-        step: Instance,
+        step: Transition,
         before: Sequence[Sym],
     ) -> Expr:
         names: dict[str, Sym] = {}
@@ -198,7 +198,7 @@ class System:
             for name, argument in zip(event.names, step.arguments, strict=True):
                 if name is not None:
                     names[name] = argument
-        frame = frame_of(self.space, Reach(True), before, names, step.after, step.result)
+        frame = frame_of(self.space, PathCondition(True), before, names, step.after, step.result)
         if each.reads_result:
             returned = False if step.result is None else step.result[0]
             return implied(returned, self.lines(parts, frame))
@@ -206,12 +206,12 @@ class System:
 
     # --- steps ---
 
-    def steps(self, state: Sequence[Sym]) -> Iterator[Instance]:
+    def steps(self, state: Sequence[Sym]) -> Iterator[Transition]:
         """Every choice of arguments at the state, and every evaluation that fails before that."""
         for action in self.model.actions:
             yield from self.steps_of(action, state)
 
-    def steps_of(self, action: Action, state: Sequence[Sym]) -> Iterator[Instance]:
+    def steps_of(self, action: Action, state: Sequence[Sym]) -> Iterator[Transition]:
         """Those of one action."""
         frame = self.frame(state)
         if action.at_most is not None:
@@ -221,7 +221,7 @@ class System:
                 return
         yield from self._choose(action, 0, frame)
 
-    def _choose(self, action: Action, depth: int, frame: Frame) -> Iterator[Instance]:
+    def _choose(self, action: Action, depth: int, frame: Frame) -> Iterator[Transition]:
         if depth == len(action.binders):
             step = self._step(action, frame)
             if step is not None:
@@ -246,7 +246,7 @@ class System:
             bind_lets(binder, inner)
             yield from self._choose(action, depth + 1, inner)
 
-    def _step(self, action: Action, frame: Frame) -> Instance | None:
+    def _step(self, action: Action, frame: Frame) -> Transition | None:
         """The step whose arguments are in the frame; None if no guard can hold or fail."""
         reach = frame.reach
         # The body binds names of its own; arguments are kept apart from them.
@@ -258,7 +258,7 @@ class System:
                     if holds is False:
                         if not reach.failed:
                             return None
-                        return Instance(action, arguments, False, dict(reach.failed), frame.state)
+                        return Transition(action, arguments, False, dict(reach.failed), frame.state)
                     reach.settle(holds)
                 case Bind(name, value):
                     frame.names[name] = frame.value(value)
@@ -270,12 +270,12 @@ class System:
         after = state_after(self.model, frame, written)
         if action.counter is not None:
             after[action.counter] = plus(after[action.counter], 1)
-        return Instance(action, arguments, enabled, dict(reach.failed), after, written.returned)
+        return Transition(action, arguments, enabled, dict(reach.failed), after, written.returned)
 
 
-def _failing(action: Action, frame: Frame, depth: int) -> Instance:
+def _failing(action: Action, frame: Frame, depth: int) -> Transition:
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
-    return Instance(action, arguments, False, dict(frame.reach.failed), frame.state)
+    return Transition(action, arguments, False, dict(frame.reach.failed), frame.state)
 
 
 def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:

@@ -2,7 +2,7 @@
 
 Connectives, `if` and quantifiers evaluate as little as the language says, so a
 term has no value under the same conditions as everywhere; these conditions go
-to the `Reach` of the frame.
+to the `PathCondition` of the frame.
 """
 
 from __future__ import annotations
@@ -83,7 +83,7 @@ from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
 from modelcheck.solver.formulas.frame import Frame
-from modelcheck.solver.formulas.path_condition import Reach
+from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
     ABSENT,
@@ -149,7 +149,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
 
 def frame_of(
     space: Space,
-    reach: Reach,
+    reach: PathCondition,
     state: Sequence[Sym],
     names: dict[str, Sym] | None = None,
     after: Sequence[Sym] | None = None,

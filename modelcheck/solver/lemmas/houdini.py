@@ -30,11 +30,11 @@ from modelcheck.solver.formulas.algebra import (
 )
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Entries, Members, Sym, lift
-from modelcheck.solver.formulas.system import Instance as Step
 from modelcheck.solver.formulas.system import System
+from modelcheck.solver.formulas.system import Transition as Step
 from modelcheck.solver.formulas.unknowns import typed, unknown
 from modelcheck.solver.induction import broken, equals
-from modelcheck.solver.lemmas.mining import Candidates, Clause, Instance, Row
+from modelcheck.solver.lemmas.mining import Candidates, Clause, FiniteScope, Row
 from modelcheck.solver.queries import Incremental, Settings
 
 MOST_IN_SET = 3
@@ -64,7 +64,7 @@ class Relative:
     cores     for a goal, by its number, and for a candidate: what keeps steps from breaking it
     """
 
-    instance: Instance
+    instance: FiniteScope
     candidates: Candidates
     argument: Argument
     known: tuple[Invariant, ...]
@@ -321,7 +321,7 @@ def few(variables: Sequence[Any], state: Sequence[Sym]) -> Iterator[Expr]:
 
 
 def failing(
-    instance: Instance, state: State, clauses: Iterable[Clause]
+    instance: FiniteScope, state: State, clauses: Iterable[Clause]
 ) -> Iterator[tuple[Clause, Row]]:
     """The clauses that are false in the state, each with elements that contradict it."""
     rows: dict[int, list[Row]] = {}
@@ -333,7 +333,7 @@ def failing(
             yield clause, row
 
 
-def remaining(instance: Instance, state: State, clauses: list[Clause]) -> list[Clause]:
+def remaining(instance: FiniteScope, state: State, clauses: list[Clause]) -> list[Clause]:
     """Those that hold in the state."""
     false = {clause for clause, _ in failing(instance, state, clauses)}
     return [each for each in clauses if each not in false]

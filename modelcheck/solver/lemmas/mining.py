@@ -1,7 +1,7 @@
 """Candidate lemmas: clauses over a file's own atoms that the given states satisfy.
 
 A clause is a disjunction of atoms and negated atoms about a shape (see `vocabulary`),
-read as an implication. What is mined speaks of the open model; `Instance` says what
+read as an implication. What is mined speaks of the open model; `FiniteScope` says what
 it means in a finite one, where it is tried on states.
 """
 
@@ -49,12 +49,12 @@ from modelcheck.model.values import State, Value, cardinality, make_set, values_
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt, walk
 from modelcheck.solver.formulas.algebra import Expr, both
-from modelcheck.solver.formulas.path_condition import Reach
+from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import Members, Sym
 from modelcheck.solver.formulas.terms import frame_of
 from modelcheck.solver.lemmas.evaluate import Reader, domain, reader
-from modelcheck.solver.lemmas.vocabulary import Shape, shapes
+from modelcheck.solver.lemmas.vocabulary import ClauseShape, shapes
 
 MOST_STATES = 1500
 """States that clauses are mined from; all of them are asked when a clause is judged."""
@@ -82,7 +82,7 @@ class Clause:
 class Candidates:
     """Clauses with what they are over, the shortest first."""
 
-    shapes: tuple[Shape, ...]
+    shapes: tuple[ClauseShape, ...]
     clauses: tuple[Clause, ...]
 
     def term(self, clause: Clause) -> Term:
@@ -98,7 +98,7 @@ class Candidates:
         return Invariant(name, tuple(self.term(each) for each in clauses), lemma=True)
 
 
-def _body(shape: Shape, literals: tuple[int, ...]) -> Term:
+def _body(shape: ClauseShape, literals: tuple[int, ...]) -> Term:
     """What the clause negates are the premises."""
     premises: list[Term] = []
     conclusions: list[Term] = []
@@ -116,7 +116,7 @@ def _body(shape: Shape, literals: tuple[int, ...]) -> Term:
     return Implies(premises[0] if len(premises) == 1 else And(tuple(premises)), conclusion)
 
 
-def _never(shape: Shape) -> Term:
+def _never(shape: ClauseShape) -> Term:
     """That the one element of the shape has not the form that the shape is about."""
     if not shape.binders:
         return Not(shape.given[0])
@@ -125,7 +125,7 @@ def _never(shape: Shape) -> Term:
     return Forall((*shape.binders[:-1], evolve(last, where=None)), Not(last.where))
 
 
-def _can_be_absent(shape: Shape) -> bool:
+def _can_be_absent(shape: ClauseShape) -> bool:
     if len(shape.given) + len(shape.binders) != 1:
         return False
     return not shape.binders or shape.binders[-1].where is not None
@@ -151,16 +151,16 @@ class Row:
 
 
 @define(eq=False)
-class Instance:
+class FiniteScope:
     """Shapes in a finite instance of the model that they were made for."""
 
     general: Proof
     proof: Proof
     sizes: Mapping[str, int]
-    shapes: tuple[Shape, ...]
+    shapes: tuple[ClauseShape, ...]
     _types: dict[Type, Type] = Factory(dict)
     _readers: dict[int, _Readers] = Factory(dict)
-    here: tuple[Shape, ...] = ()
+    here: tuple[ClauseShape, ...] = ()
 
     def __attrs_post_init__(self) -> None:
         for one, other in zip(self.general.model.variables, self.model.variables, strict=True):
@@ -234,7 +234,7 @@ class Instance:
     ) -> tuple[Expr, list[Expr]]:
         """That the names are a choice of the shape's elements, and its atoms, as formulas."""
         here, condition = self.here[shape], []
-        frame = frame_of(space, Reach(True), state, dict(names))
+        frame = frame_of(space, PathCondition(True), state, dict(names))
         for binder in here.binders:
             if isinstance(binder.domain, Values) and not isinstance(binder.domain.term, Universe):
                 members = frame.value(binder.domain.term)
@@ -260,7 +260,7 @@ _Binders: TypeAlias = list[tuple[str, Reader, Reader | None]]
 _Readers: TypeAlias = tuple[_Binders, list[Reader], list[Reader]]
 
 
-def _readers(shape: Shape) -> _Readers:
+def _readers(shape: ClauseShape) -> _Readers:
     """Its binders (name, domain, `where`), what is given, its atoms."""
     binders: _Binders = [
         (each.name, domain(each), None if each.where is None else reader(each.where))
@@ -362,7 +362,7 @@ def mine(
     Cost: cubic in the atoms of each shape.
     """
     found = shapes(general.model, wide)
-    instance = Instance(general, proof, sizes, found)
+    instance = FiniteScope(general, proof, sizes, found)
     step = max(1, len(states) // MOST_STATES)
     some = list(states[::step])
     Random(0).shuffle(some)
@@ -375,7 +375,7 @@ def mine(
 
 
 def _of_shape(
-    instance: Instance, shape: int, states: Sequence[State], strays: Sequence[State]
+    instance: FiniteScope, shape: int, states: Sequence[State], strays: Sequence[State]
 ) -> list[Clause]:
     seen = _masks_of(instance, shape, states)
     others = _masks_of(instance, shape, strays) | seen
@@ -392,7 +392,7 @@ def _of_shape(
     ]
 
 
-def _masks_of(instance: Instance, shape: int, states: Sequence[State]) -> set[int]:
+def _masks_of(instance: FiniteScope, shape: int, states: Sequence[State]) -> set[int]:
     """What the states' choices of elements are like; not more than there is use for."""
     found: set[int] = set()
     idle = 0
@@ -405,7 +405,7 @@ def _masks_of(instance: Instance, shape: int, states: Sequence[State]) -> set[in
     return found
 
 
-def _telling(instance: Instance, shape: int, states: Sequence[State]) -> Iterator[State]:
+def _telling(instance: FiniteScope, shape: int, states: Sequence[State]) -> Iterator[State]:
     """Of the states that differ only in what the shape does not read, one."""
     here = instance.here[shape]
     read = sorted({each.variable.position for each in walk(here) if isinstance(each, Read)})
@@ -417,7 +417,7 @@ def _telling(instance: Instance, shape: int, states: Sequence[State]) -> Iterato
             yield state
 
 
-def holding(instance: Instance, clause: Clause, states: Sequence[State]) -> bool:
+def holding(instance: FiniteScope, clause: Clause, states: Sequence[State]) -> bool:
     """Whether the clause holds in all the states."""
     return all(
         instance.fails(clause, instance.rows(clause.shape, state)) is None
@@ -425,7 +425,9 @@ def holding(instance: Instance, clause: Clause, states: Sequence[State]) -> bool
     )
 
 
-def mine_against(instance: Instance, states: Sequence[State], stranger: State) -> Iterator[Clause]:
+def mine_against(
+    instance: FiniteScope, states: Sequence[State], stranger: State
+) -> Iterator[Clause]:
     """Clauses that the stranger contradicts and some of the states do not, the shortest first.
 
     Among clauses of one length those come first that exclude the most of other states. Only a part

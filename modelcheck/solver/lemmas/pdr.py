@@ -24,7 +24,7 @@ from modelcheck.solver.formulas.algebra import some
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import INITIAL, Induction
 from modelcheck.solver.lemmas.houdini import Break, Relative, TimeUp, failing, remaining
-from modelcheck.solver.lemmas.mining import Candidates, Clause, Instance, mine
+from modelcheck.solver.lemmas.mining import Candidates, Clause, FiniteScope, mine
 from modelcheck.solver.lemmas.spacer import spacer
 from modelcheck.solver.lemmas.text import declaration
 from modelcheck.solver.queries import Question, Settings, ask, question
@@ -125,7 +125,7 @@ class _Search:
         larger_sizes, larger = self.of_size(LARGER)
         if sizes and larger is not None:
             clauses = _holding(self.proof, candidates, larger_sizes, larger, reachable, clauses)
-        small = Instance(self.proof, instance, sizes, candidates.shapes)
+        small = FiniteScope(self.proof, instance, sizes, candidates.shapes)
         here = in_instance(self.argument, instance)
         relative = Relative(small, candidates, here, self.here(instance), self.settings)
         number = len(clauses)
@@ -157,7 +157,7 @@ def _holding(
     clauses: list[Clause],
 ) -> list[Clause]:
     """The clauses that hold in reachable states of a larger instance."""
-    instance = Instance(proof, larger, sizes, candidates.shapes)
+    instance = FiniteScope(proof, larger, sizes, candidates.shapes)
     states = reachable(larger)
     for state in states[:: max(1, len(states) // _MOST_LARGER_STATES)]:
         clauses = remaining(instance, state, clauses)
@@ -247,11 +247,11 @@ class _Check:
 
         return instance
 
-    def instance(self, proof: Proof, sizes: Mapping[str, int]) -> Instance:
+    def instance(self, proof: Proof, sizes: Mapping[str, int]) -> FiniteScope:
         """Clauses in an instance of the proof."""
         if self.strict:
             return self.relative.instance
-        return Instance(self.search.proof, proof, sizes, self.candidates.shapes)
+        return FiniteScope(self.search.proof, proof, sizes, self.candidates.shapes)
 
     def counterexample(self, chosen: list[Clause]) -> Example | Literal[False] | None:
         """To one of the questions; False where one has no answer, None where all are answered."""

@@ -13,7 +13,7 @@ from modelcheck.model.values import State
 from modelcheck.solver.counterexample import Example, in_instance
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.lemmas.houdini import Relative, TimeUp
-from modelcheck.solver.lemmas.mining import Candidates, Clause, Instance, holding, mine_against
+from modelcheck.solver.lemmas.mining import Candidates, Clause, FiniteScope, holding, mine_against
 from modelcheck.solver.lemmas.text import declaration
 from modelcheck.solver.lemmas.vocabulary import shapes
 from modelcheck.solver.queries import Settings
@@ -25,7 +25,7 @@ _MOST = 24
 
 
 @frozen(eq=False)
-class Seen:
+class Sample:
     """
     sizes   of the instance
     states  reachable ones
@@ -41,7 +41,7 @@ def suggest_lemma(
     argument: Argument,
     known: Sequence[Invariant],
     example: Example,
-    seen: Sequence[Seen],
+    seen: Sequence[Sample],
     settings: Settings,
 ) -> Suggestion | None:
     """A short clause that is false before the step of the example and true in all states seen.
@@ -58,7 +58,7 @@ def suggest_lemma(
         return None
     for wide in (False, True):
         found = shapes(proof.model, wide)
-        here = Instance(proof, example.proof, sizes, found)
+        here = FiniteScope(proof, example.proof, sizes, found)
         candidates = Candidates(found, ())
         fitting = (
             clause
@@ -73,14 +73,14 @@ def suggest_lemma(
     return None
 
 
-def _holds(proof: Proof, candidates: Candidates, clause: Clause, seen: Seen) -> bool:
+def _holds(proof: Proof, candidates: Candidates, clause: Clause, seen: Sample) -> bool:
     shape = candidates.shapes[clause.shape]
-    instance = Instance(proof, seen.proof, seen.sizes, (shape,))
+    instance = FiniteScope(proof, seen.proof, seen.sizes, (shape,))
     return holding(instance, evolve(clause, shape=0), seen.states)
 
 
 def _ranked(
-    here: Instance,
+    here: FiniteScope,
     candidates: Candidates,
     clauses: list[Clause],
     argument: Argument,

@@ -39,17 +39,17 @@ from modelcheck.model.types import Sort, Type, Union
 _OPEN, _IMPLIES, _OR, _AND, _NOT, _RELATION, _SUM, _ATOM = range(8)
 
 
-class Wordless(Exception):
+class Unprintable(Exception):
     """A term that this file has no words for."""
 
 
 def declaration(name: str, parts: Sequence[Term]) -> str:
-    """The lemma, as a file would have it. Raises Wordless."""
+    """The lemma, as a file would have it. Raises Unprintable."""
     return "\n  ".join([f"lemma {name}", *(text(part) for part in parts)])
 
 
 def text(term: Term) -> str:
-    """The term in words. Raises Wordless."""
+    """The term in words. Raises Unprintable."""
     return _worded(term)[0]
 
 
@@ -102,7 +102,7 @@ def _worded(term: Term) -> tuple[str, int]:
         case Exists(binders, body):
             return f"exists {_binders(binders)}: {text(body)}", _OPEN
         case _:
-            raise Wordless
+            raise Unprintable
 
 
 def _relation(term: Equal | In | IsForm | Compare, positive: bool) -> str:
@@ -116,18 +116,18 @@ def _relation(term: Equal | In | IsForm | Compare, positive: bool) -> str:
         case IsForm(subject, form):
             union = subject.type
             if not isinstance(union, Union):
-                raise Wordless
+                raise Unprintable
             operator = "is" if positive else "is not"
             return f"{_at_least(_SUM, subject)} {operator} {union.forms[form].name}"
         case Compare(operator, (left,), (right,)):
             return f"{_at_least(_SUM, left)} {operator} {_at_least(_SUM, right)}"
         case _:
-            raise Wordless
+            raise Unprintable
 
 
 def _made(type_: Type, form: int, arguments: Sequence[Term]) -> str:
     if not isinstance(type_, Union):
-        raise Wordless
+        raise Unprintable
     name = type_.forms[form].name
     return f"{name}({', '.join(text(each) for each in arguments)})" if arguments else name
 
@@ -135,7 +135,7 @@ def _made(type_: Type, form: int, arguments: Sequence[Term]) -> str:
 def _type(type_: Type) -> str:
     if isinstance(type_, Sort | Union):
         return type_.name
-    raise Wordless
+    raise Unprintable
 
 
 def _binders(binders: Sequence[Binder]) -> str:
@@ -144,13 +144,13 @@ def _binders(binders: Sequence[Binder]) -> str:
 
 def _binder(binder: Binder) -> str:
     if binder.lets:
-        raise Wordless
+        raise Unprintable
     match binder.domain:
         case Values(term):
             domain = _at_least(_SUM, term)
         case Interval(low, high):
             domain = f"{_at_least(_SUM, low)}..{_at_least(_SUM, high)}"
         case Subsets():
-            raise Wordless
+            raise Unprintable
     where = "" if binder.where is None else f" where {_at_least(_OR, binder.where)}"
     return f"{binder.name} in {domain}{where}"

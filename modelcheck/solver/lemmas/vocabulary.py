@@ -70,7 +70,7 @@ class Element:
 
 
 @frozen
-class Shape:
+class ClauseShape:
     """
     binders  what is bound by `forall`
     given    what holds of the state where the shape is found
@@ -84,7 +84,7 @@ class Shape:
     names: tuple[frozenset[str], ...]
 
 
-def shapes(model: Model, wide: bool = False) -> tuple[Shape, ...]:
+def shapes(model: Model, wide: bool = False) -> tuple[ClauseShape, ...]:
     """The shapes of a model, the smaller ones first.
 
     wide  whether numbers are compared that have not the same upper bound, and records are looked
@@ -110,7 +110,7 @@ class _Vocabulary:
         self.sets = tuple(v for v in self.model.variables if isinstance(v.type, Set))
         self.maps = tuple(v for v in self.model.variables if isinstance(v.type, Map))
 
-    def shapes(self) -> tuple[Shape, ...]:
+    def shapes(self) -> tuple[ClauseShape, ...]:
         elements = self.elements()
         found = [self.shape(())]
         found += [self.shape((each,)) for each in elements]
@@ -204,7 +204,7 @@ class _Vocabulary:
 
     # --- shapes ---
 
-    def shape(self, elements: tuple[Element, ...]) -> Shape:
+    def shape(self, elements: tuple[Element, ...]) -> ClauseShape:
         """The shape of these elements, each under a name of its own."""
         bound: list[Binder] = []
         own: list[list[Term]] = []
@@ -230,7 +230,7 @@ class _Vocabulary:
             used = {binder.name for binder in bound}
             atoms.update(dict.fromkeys(self.partners(everything, used)))
         names = [frozenset(binder.name for binder in bound) & _names(atom) for atom in atoms]
-        return Shape(tuple(bound), given, tuple(atoms), tuple(names))
+        return ClauseShape(tuple(bound), given, tuple(atoms), tuple(names))
 
     def renamed(self, element: Element, used: set[str]) -> list[Binder]:
         """The binders under names that are free."""
