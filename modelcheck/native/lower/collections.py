@@ -43,8 +43,8 @@ from modelcheck.native.lower.ranks import rank_of, unrank
 from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.lower.values import (
     are_equal,
-    coerce,
     each_element,
+    if_fits,
     join,
     precedes,
     retype,
@@ -200,24 +200,8 @@ def _has_bit(c: Context, collection: Value, type_: Set, element: Value) -> Flag:
     f = c.f
     if cardinality(type_.element) == 0:
         return False
-
-    def ask() -> Operand:
-        return bit_at(c, collection, rank_of(c, fitting))
-
-    cell: list[str] = []
-
-    def misses() -> None:
-        cell.append(f.block)
-        f.jump(end)
-
-    end = f.label("in")
-    fitting = coerce(c, element, type_.element, lambda *_: misses())
-    asked = ask()
-    arms: list[tuple[Operand, str]] = [(0, block) for block in cell]
-    if f.reachable:
-        arms.append((asked, f.block))
-    f.begin(end)
-    return f.truth(f.phi(arms))
+    bit = if_fits(c, element, type_.element, lambda x: bit_at(c, collection, rank_of(c, x)))
+    return f.truth(bit)
 
 
 def bit_at(c: Context, collection: Value, index: Operand) -> Operand:

@@ -83,7 +83,14 @@ from modelcheck.native.lower.parts import (
 )
 from modelcheck.native.lower.ranks import rank_of, unrank
 from modelcheck.native.lower.scope import Scope, Value, Word
-from modelcheck.native.lower.values import WRITTEN_OUT, coerce, join, map_of, retype, set_type
+from modelcheck.native.lower.values import (
+    WRITTEN_OUT,
+    if_fits,
+    join,
+    map_of,
+    retype,
+    set_type,
+)
 from modelcheck.source import Span
 
 # --- containers ---
@@ -184,18 +191,7 @@ def is_member(c: Context, element: Term, collection: Term, scope: Scope) -> Flag
 
 
 def _fits(c: Context, value: Value, type_: Type) -> Flag:
-    f = c.f
-    no, end = f.label("no"), f.label("fits")
-    coerce(c, value, type_, lambda *_: f.jump(no))
-    arms: list[tuple[Flag, str]] = []
-    if f.reachable:
-        arms.append((True, f.block))
-    f.jump(end)
-    f.begin(no)
-    if f.reachable:
-        arms.append((False, f.block))
-    f.begin(end)
-    return f.phi_flag(arms)
+    return c.f.truth(if_fits(c, value, type_, lambda _: 1))
 
 
 def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
@@ -208,10 +204,7 @@ def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
     f.store(0, count)
 
     def one(element: Value) -> None:
-        skip = f.label("skip")
-        coerce(c, element, term.of, lambda *_: f.jump(skip))
-        f.store(f.add(f.load(count), 1), count)
-        f.begin(skip)
+        f.store(f.add(if_fits(c, element, term.of, lambda _: 1), f.load(count)), count)
 
     each_member(c, members, one, 8, occurrences=False)
     return f.icmp("sgt", f.shl(f.load(count), 1), total)

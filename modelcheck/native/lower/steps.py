@@ -45,7 +45,7 @@ from modelcheck.native.lower.reporting import (
 from modelcheck.native.lower.scope import Fail, Memory, Scope, Site, Value, Word
 from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.updates import apply_deferred, lose_all, lower_block
-from modelcheck.native.lower.values import coerce, equal_bits, join, retype
+from modelcheck.native.lower.values import equal_bits, if_fits, join, retype
 from modelcheck.native.lower.writes.places import NOTHING_NOTED, Step
 from modelcheck.native.lower.writes.plan import plan_of
 from modelcheck.native.lower.writes.tables import prepare_tables
@@ -352,20 +352,7 @@ class _Writer:
         """The position of a member of this group, from 1; 0 if it has no such member."""
         c, f = self.c, self.c.f
         key = next((o.key for o in c.model.owners if o.name == lane), None)
-        if key is None:
-            return 0
-        stranger, end = f.label("stranger"), f.label("member")
-        member = coerce(c, value, key, lambda *_: f.jump(stranger))
-        arms: list[tuple[Operand, str]] = []
-        if f.reachable:
-            number = f.add(rank_of(c, member), 1)
-            arms.append((number, f.block))
-        f.jump(end)
-        f.begin(stranger)
-        if f.reachable:
-            arms.append((0, f.block))
-        f.begin(end)
-        return f.phi(arms)
+        return 0 if key is None else if_fits(c, value, key, lambda x: f.add(rank_of(c, x), 1))
 
     def _taken(self, scope: Scope, arguments: list[Value], out: str, step: Step) -> None:
         c, f = self.c, self.c.f

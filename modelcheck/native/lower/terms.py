@@ -340,16 +340,8 @@ def _if(c: Context, term: If, scope: Scope) -> Value:
         return Word(BOOL, _by_jumps(c, term, scope))
     yes, no = f.label("then"), f.label("else")
     branch_on(c, term.condition, scope, yes, no)
-    arms: list[tuple[Value, str]] = []
-    for label, side in ((yes, term.then), (no, term.otherwise)):
-        f.begin(label)
-        if f.reachable:
-            value = evaluate(c, side, scope)
-            after = f.label("chosen")
-            if f.reachable:
-                arms.append((value, after))
-            f.jump(after)
-    return merge_arms(c, arms, f.label("if"), term.type)
+    sides = term.then, term.otherwise
+    return merge_arms(c, (yes, no), lambda i: evaluate(c, sides[i], scope), term.type)
 
 
 def _compare(c: Context, term: Compare, scope: Scope) -> Flag:

@@ -7,7 +7,7 @@ from typing import assert_never
 
 from modelcheck.model.error_text import NO_ITEM, no_field_clause
 from modelcheck.model.terms import Get, Item, Make, Present, Replace
-from modelcheck.model.types import Union
+from modelcheck.model.types import Type, Union
 from modelcheck.native.lower.bits import placeholder
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.failures import checked_value, fail_here, undefined_if
@@ -56,80 +56,48 @@ def _make(c: Context, term: Make, scope: Scope) -> Value:
 
 
 def _get(c: Context, term: Get, scope: Scope) -> Value:
-    subject = c.evaluate(c, term.subject, scope)
-    return field_by_form(
-        c,
-        subject,
-        term.field,
-        scope,
-        term.span,
-        lambda form, i: field_of(c, subject, form, i),
-        term.places,
+    return get_field(
+        c, c.evaluate(c, term.subject, scope), term.field, term.places, scope, term.span
     )
 
 
-def field_by_form(
+def get_field(
     c: Context,
     subject: Value,
     name: str,
+    places: Sequence[int | None],
     scope: Scope,
     span: Span | None,
-    of: Callable[[int, int], Value],
-    places: Sequence[int | None] = (),
 ) -> Value:
-    """`of(form, index of the field)` of the subject; undefined where its form has none such.
+    """The field whose index in each form is in `places`; undefined for a form without one."""
+    assert isinstance(subject.type, Union)
+    forms = subject.type.forms
+    type_ = next(f.fields[p].type for f, p in zip(forms, places, strict=True) if p is not None)
 
-    places  for each form the index of the field, if not simply where its name is
-    """
-    f, union = c.f, subject.type
-    assert isinstance(union, Union)
-    places = places or [form.position(name) for form in union.forms]
-    fields = zip(union.forms, places, strict=True)
-    none_type = next(form.fields[p].type for form, p in fields if p is not None)
-    tag = tag_of(c, subject)
-    if len(union.forms) == 1 and places[0] is not None:
-        return of(0, places[0])
-    arms: list[tuple[Value, str]] = []
-    ends: list[str] = []
-    labels = [f.label("form") for _ in places]
-    end, none = f.label("field"), f.label("none")
-    f.switch(tag, list(enumerate(labels)), none)
-    f.begin(none)
-    f.unreachable()
-    for number, (place, label) in enumerate(zip(places, labels, strict=True)):
-        f.begin(label)
-        if place is None:
-            clause = no_field_clause(name, union.forms[number].name)
-            fail_here(c, scope, "undefined", lambda _, clause=clause: clause, span)  # type: ignore[misc]
-            continue
-        value = of(number, place)
-        after = f.label("got")
-        if f.reachable:
-            arms.append((value, after))
-        f.jump(after)
-        ends.append(after)
-    return merge_arms(c, arms, end, none_type)
+    def field(form: int) -> Value:
+        if (place := places[form]) is not None:
+            return field_of(c, subject, form, place)
+        clause = no_field_clause(name, forms[form].name)
+        fail_here(c, scope, "undefined", lambda _: clause, span)
+        return placeholder(c, type_)
+
+    return field(0) if len(forms) == 1 else _by_form(c, subject, field, type_)
 
 
 def _with(c: Context, term: Replace, scope: Scope) -> Value:
-    f, old, union = c.f, c.evaluate(c, term.subject, scope), term.type
+    old, union = c.evaluate(c, term.subject, scope), term.type
     assert isinstance(union, Union)
-    tag = tag_of(c, old)
-    arms: list[tuple[Value, str]] = []
-    labels = [f.label("form") for _ in union.forms]
-    none = f.label("none")
-    f.switch(tag, list(enumerate(labels)), none)
+    return _by_form(c, old, lambda form: _with_in(c, term, union, form, old, scope), union)
+
+
+def _by_form(c: Context, subject: Value, of: Callable[[int], Value], type_: Type) -> Value:
+    """`of(form)` for the form that the subject has."""
+    assert isinstance(subject.type, Union)
+    f, labels, none = c.f, [c.f.label("form") for _ in subject.type.forms], c.f.label("none")
+    f.switch(tag_of(c, subject), list(enumerate(labels)), none)
     f.begin(none)
     f.unreachable()
-    for number, label in enumerate(labels):
-        f.begin(label)
-        if f.reachable:
-            new = _with_in(c, term, union, number, old, scope)
-            after = f.label("got")
-            if f.reachable:
-                arms.append((new, after))
-            f.jump(after)
-    return merge_arms(c, arms, f.label("replaced"), union)
+    return merge_arms(c, labels, of, type_)
 
 
 def _with_in(

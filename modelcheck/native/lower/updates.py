@@ -12,7 +12,7 @@ value that does not fit. So the latter two are noted, and the first counts.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal
 
 from attrs import evolve
@@ -82,7 +82,7 @@ def _statement(c: Context, statement: Statement, here: Chain, scope: Scope, step
         case Change(place, operator, value):
             _write(c, operator, place, value, statement.span, here, scope, step)
         case Choice():
-            _choice(c, statement, here, scope, step)
+            _choice(c, statement, here, scope, step, lower_block)
         case Repeat():
             _repeat(c, statement, here, scope, step)
         case Invoke():
@@ -100,17 +100,22 @@ def _statement(c: Context, statement: Statement, here: Chain, scope: Scope, step
     return scope
 
 
-def _choice(c: Context, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
+def _choice(
+    c: Context,
+    statement: Choice,
+    chain: Chain,
+    scope: Scope,
+    step: Step,
+    block: Callable[..., Scope],
+) -> None:
     f = c.f
     yes, no, end = f.label("if"), f.label("else"), f.label("endif")
     branch_on(c, statement.condition, scope, yes, no)
-    f.begin(yes)
-    if f.reachable:
-        lower_block(c, statement.then, (*chain, 1), scope, step)
-    f.jump(end)
-    f.begin(no)
-    if f.reachable:
-        lower_block(c, statement.otherwise, (*chain, 0), scope, step)
+    for label, side, statements in ((yes, 1, statement.then), (no, 0, statement.otherwise)):
+        f.begin(label)
+        if f.reachable:
+            block(c, statements, (*chain, side), scope, step)
+        f.jump(end)
     f.begin(end)
 
 
@@ -151,7 +156,7 @@ def lose_all(
             case Bind(name, value):
                 scope = scope.bind(name, evaluate(c, value, scope))
             case Choice():
-                _lose_in_choice(c, statement, here, scope, step)
+                _choice(c, statement, here, scope, step, lose_all)
             case Repeat():
 
                 def one(inner: Scope, s: Repeat = statement, at: Chain = here) -> None:
@@ -170,18 +175,6 @@ def lose_all(
             case _:
                 pass
     return scope
-
-
-def _lose_in_choice(c: Context, statement: Choice, chain: Chain, scope: Scope, step: Step) -> None:
-    f = c.f
-    yes, no, end = f.label("if"), f.label("else"), f.label("endif")
-    branch_on(c, statement.condition, scope, yes, no)
-    f.begin(yes)
-    lose_all(c, statement.then, (*chain, 1), scope, step)
-    f.jump(end)
-    f.begin(no)
-    lose_all(c, statement.otherwise, (*chain, 0), scope, step)
-    f.begin(end)
 
 
 def _lost_slot(c: Context, statement: Lose, scope: Scope) -> Operand | None:

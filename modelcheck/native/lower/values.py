@@ -7,7 +7,7 @@ judges.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Literal, TypeAlias, assert_never
 
 from modelcheck.model.types import (
@@ -148,21 +148,8 @@ def are_equal(c: Context, a: Value, b: Value) -> Flag:
     if isinstance(a.type, Nothing):
         return True
     if isinstance(a, Word) or isinstance(b, Word):
-        if isinstance(a.type, Bool):
-            return f.not_(_differ(c, a, b))
         return f.icmp("eq", code_of(c, a), code_of(c, b))
     return equal_bits(c, a, b, width(a.type))
-
-
-def _differ(c: Context, a: Value, b: Value) -> Flag:
-    assert isinstance(a, Word) and isinstance(b, Word)
-    if isinstance(a.flag, bool) and isinstance(b.flag, bool):
-        return a.flag != b.flag
-    if isinstance(a.flag, bool):
-        a, b = b, a
-    if isinstance(b.flag, bool):
-        return c.f.not_(a.flag) if b.flag else a.flag
-    return c.f.value(f"xor i1 {a.flag}, {b.flag}", "c")
 
 
 def equal_bits(c: Context, a: Memory, b: Memory, bits: int) -> Flag:
@@ -337,6 +324,17 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
             return value
         case _:
             assert_never(to)
+
+
+def if_fits(c: Context, value: Value, to: Type, then: Callable[[Value], Operand]) -> Operand:
+    """What `then` makes of the value in another type; 0 if that does not have it."""
+    f, result, end = c.f, c.f.alloca(hint="fits"), c.f.label("fits")
+    f.store(0, result)
+    fitting = coerce(c, value, to, lambda *_: f.jump(end))
+    if f.reachable:
+        f.store(then(fitting), result)
+    f.begin(end)
+    return f.load(result)
 
 
 def _to_range(c: Context, value: Value, to: Range, misfit: Misfit) -> Value:
@@ -555,12 +553,18 @@ def each_element(c: Context, value: Value, body: Callable[[Value], None]) -> Non
         c.f.loop(0, length_of(c, value), lambda i: body(element_at(c, value, i)))
 
 
-def merge_arms(c: Context, arms: list[tuple[Value, str]], end: str, none: Type) -> Value:
-    """One of several values, each known at the beginning of its block; goes on at `end`.
+def merge_arms(c: Context, labels: Sequence[str], of: Callable[[int], Value], none: Type) -> Value:
+    """The value `of(i)`, if control has jumped to `labels[i]`.
 
-    none  a type of the form that the value would have, if there is no arm
+    none  a type of the form that the value would have, if no arm has one
     """
-    f = c.f
+    f, end, arms = c.f, c.f.label("merged"), list[tuple[Value, str]]()
+    for number, label in enumerate(labels):
+        f.begin(label)
+        value = of(number) if f.reachable else None
+        if value is not None and f.reachable:
+            arms.append((value, f.label("arm")))
+            f.jump(arms[-1][1])
     if not arms:
         f.begin(end)
         return placeholder(c, none)

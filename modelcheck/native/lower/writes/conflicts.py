@@ -18,10 +18,10 @@ from modelcheck.model.types import (
 )
 from modelcheck.native.ir import Flag
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.parts import element_at, entry_at, field_of, length_of
+from modelcheck.native.lower.parts import element_at, entry_at, length_of
 from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.scope import Scope, Value, Word
-from modelcheck.native.lower.unions import field_by_form
+from modelcheck.native.lower.unions import get_field
 from modelcheck.native.lower.values import are_equal, coerce
 from modelcheck.native.lower.writes.deferred import Field, Update
 from modelcheck.native.lower.writes.places import (
@@ -101,7 +101,8 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
         if isinstance(at, AtField) and isinstance(key, Field):
             assert isinstance(type_, Union)
             places = fields_of(type_, at.name, at.type)
-            value, type_ = _field_inside(c, value, at.name, places, no), key.type
+            scope = Scope("null", {}, lambda site, shown: f.jump(no))
+            value, type_ = get_field(c, value, at.name, places, scope, None), key.type
         else:
             value = _part_inside(c, value, key, no)
             assert isinstance(type_, Map | Seq)
@@ -116,15 +117,6 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
         arms.append((False, f.block))
     f.begin(end)
     return f.phi_flag(arms)
-
-
-def _field_inside(
-    c: Context, value: Value, name: str, places: Sequence[int | None], no: str
-) -> Value:
-    scope = Scope("null", {}, lambda site, shown: c.f.jump(no))
-    return field_by_form(
-        c, value, name, scope, None, lambda form, i: field_of(c, value, form, i), places
-    )
 
 
 def _part_inside(c: Context, value: Value, key: Value | Field, no: str) -> Value:
