@@ -94,3 +94,12 @@ def test_it_is_said_with_the_check(tmp_path, engine):
     assert "fairness is asked for 1,200 choices: deliver 900, lose_one 300" in out
     out = CliRunner().invoke(program, [*words, "--format", "json"], standalone_mode=False).output
     assert json.loads(out)["files"][0]["checks"][0]["stats"]["fairness_instances"] == 1_200
+
+
+@pytest.mark.parametrize(
+    ("file", "check", "judged"),
+    [("commit/two_phase", "correct", True), ("benchmarks/models/twophase", "n2", False)],
+)
+def test_stats_have_the_time_of_liveness_only_if_it_was_judged(file, check, judged):
+    out = CliRunner().invoke(program, ["check", file, check, "--stats"], standalone_mode=False)
+    assert ("`always possible` judged in" in out.output) is judged
