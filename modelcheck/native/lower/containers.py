@@ -147,11 +147,11 @@ def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
     key = term.type.key
     if cardinality(key) > WRITTEN_OUT:
 
-        def entry(index: Operand) -> Value:
+        def entry(index: Operand, scope: Scope = scope) -> Value:
             return c.evaluate(c, term.body, scope.bind(term.name, unrank(c, key, index)))
 
-        with dry_run(c):
-            type_ = entry("%key").type
+        with dry_run(c, scope) as dry:
+            type_ = entry("%key", dry).type
         return map_of(c, Map(key, type_), entry)
     entries: list[Value] = []
     for k in values_of(key):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from attrs import Factory, define
+from attrs import Factory, define, evolve
 
 from modelcheck.model.model import ErrorKind, Model
 from modelcheck.model.terms import Term
@@ -57,10 +57,14 @@ class Context:
 
 
 @contextmanager
-def dry_run(c: Context) -> Iterator[None]:
-    """Code that is written meanwhile is thrown away: to learn the types of values."""
+def dry_run(c: Context, scope: Scope) -> Iterator[Scope]:
+    """Code that is written meanwhile is thrown away: to learn the types of values.
+
+    Use the scope that this yields. A failure in the other one would end the real block.
+    """
     kept, sites = c.f, len(c.sites)
-    c.f = kept.draft()
-    yield
+    c.f, mark = kept.draft(), kept.mark()
+    yield evolve(scope, fail=lambda site, shown: c.f.unreachable())
+    assert kept.mark() == mark, "a dry run has written real code"
     c.f = kept
     del c.sites[sites:]

@@ -287,8 +287,7 @@ class _Writer:
             lose_all(c, self.updates, (), quiet, step)
             f.begin(stop)
             step.loses_done = True
-        dry = evolve(scope, fail=lambda site, shown: c.f.unreachable())
-        prepare_tables(c, partial(lower_block, self.c, self.updates, (), dry), step)
+        prepare_tables(c, partial(lower_block, c, self.updates, ()), scope, step)
         inner = lower_block(c, self.updates, (), inner, step)
         apply_deferred(c, step)
         f.insert(mark, step.cleared)

@@ -31,7 +31,7 @@ from modelcheck.native.lower.collections import (
 from modelcheck.native.lower.context import Context, dry_run
 from modelcheck.native.lower.parts import bits_value
 from modelcheck.native.lower.ranks import unrank
-from modelcheck.native.lower.scope import OneOf, Value, Word
+from modelcheck.native.lower.scope import OneOf, Scope, Value, Word
 from modelcheck.native.lower.values import are_equal, each_element, join, retype, set_type
 from modelcheck.native.lower.writes.apply import apply_update
 from modelcheck.native.lower.writes.conflicts import writes_agree
@@ -93,7 +93,9 @@ class Table:
 # --- before the code of a step is written ---
 
 
-def prepare_tables(c: Context, write_updates: Callable[[Step], object], step: Step) -> None:
+def prepare_tables(
+    c: Context, write_updates: Callable[[Scope, Step], object], scope: Scope, step: Step
+) -> None:
     """Make the tables that a step needs.
 
     What an update writes has a type once there is code for it. So the code is written
@@ -102,8 +104,8 @@ def prepare_tables(c: Context, write_updates: Callable[[Step], object], step: St
     if not step.plan.repeated:
         return
     seen: dict[tuple[int, Path], dict[Chain, _Seen]] = {}
-    with dry_run(c):
-        write_updates(evolve(step, waiting=[], cleared=[], seen=seen))
+    with dry_run(c, scope) as dry:
+        write_updates(dry, evolve(step, waiting=[], cleared=[], seen=seen))
     for (position, path), updates in seen.items():
         step.tables.setdefault(position, []).append(_table(c, path, updates))
 
