@@ -12,6 +12,7 @@ from typing import Literal, TypeAlias, assert_never
 
 from modelcheck.model.types import (
     INT,
+    NOTHING,
     Bag,
     Bool,
     Int,
@@ -26,6 +27,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import cardinality, misfit, values_of
+from modelcheck.model.visit import walk
 from modelcheck.native.ir import Flag, Operand, signed
 from modelcheck.native.layout import (
     WIDEST_BIT_SET,
@@ -320,7 +322,10 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
             return _to_map(c, value, to, misfit)
         case Union():
             return _to_union(c, value, to, misfit)
-        case Bool() | Sort() | Int() | Nothing():
+        case Nothing():  # the item of `none`, the element of `{}`: no value is one
+            bail_out_if(c, True, lambda: misfit("range", 0, lambda n: (to, n)))
+            return placeholder(c, to)
+        case Bool() | Sort() | Int():
             return value
         case _:
             assert_never(to)
@@ -493,7 +498,7 @@ def _bits_to_bits(c: Context, value: Value, source: Set, to: Set, misfit: Misfit
 
 def _move_bits(c: Context, value: Value, source: Set, to: Set, fails: Misfit) -> Value:
     """Each element's bit to its rank in the other type."""
-    if isinstance(value, Word) and is_small(to):
+    if isinstance(value, Word) and is_small(to) and NOTHING not in walk(to):
         moved = _shift_bits(c, value, source, to, fails)
         if moved is not None:
             return moved
