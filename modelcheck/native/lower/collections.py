@@ -52,10 +52,6 @@ from modelcheck.native.lower.values import (
 )
 from modelcheck.native.record import words_of
 
-LONGEST_LIST = 4096
-"""The most elements of a bag that comes about in a step."""
-
-
 # --- lists that grow ---
 
 

@@ -22,7 +22,6 @@ from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.layout import WORD, Unsupported, capacity, is_bit_set, width
 from modelcheck.native.lower.bits import Cells, write_value, zero_words
 from modelcheck.native.lower.collections import (
-    LONGEST_LIST,
     combine,
     finish_list,
     insert_sorted,
@@ -414,8 +413,6 @@ def _together(type_: Type, most: int) -> Type:
         case Set(element):
             return set_type(element, most)
         case Bag(element):
-            if most > LONGEST_LIST:
-                raise Unsupported(f"a bag to which a step may add {most} values")
             return Bag(element, most)
         case _:
             return INT
