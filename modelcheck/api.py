@@ -389,14 +389,10 @@ def simulate(
     ('fails', 50)
     """
     from modelcheck.combine.search import refusing_uncompiled
-    from modelcheck.native.budget import OutOfMemory
     from modelcheck.native.simulation import simulate as engine
 
     with refusing_uncompiled():
-        try:
-            return engine.simulate(check, settings, progress)
-        except OutOfMemory as error:
-            raise MemoryError(str(error)) from None
+        return engine.simulate(check, settings, progress)
 
 
 @_refusing_long_chains()

@@ -21,6 +21,7 @@ from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refine
 from modelcheck.model.obligations import Binding
 from modelcheck.model.outcome import Found, Outcome, Stats
 from modelcheck.model.progress import Progress, Snapshot
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
@@ -31,9 +32,11 @@ from modelcheck.referee.semantics import Semantics
 
 @contextmanager
 def refusing_uncompiled() -> Iterator[None]:
-    """A model that has no machine code is refused. Raises Refused."""
+    """A model that has no machine code is refused. Raises Refused, MemoryError."""
     try:
         yield
+    except OutOfMemory as error:  # where no limit of the search applies: in a trace
+        raise MemoryError(str(error)) from None
     except Unsupported as unsupported:
         span = unsupported.span
         diagnostic = Diagnostic(

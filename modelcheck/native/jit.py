@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 import llvmlite.binding as llvm
 from attrs import define, field
@@ -67,40 +68,43 @@ def _machine(level: int) -> llvm.TargetMachine:
     )
 
 
-def _linked(text: str, parts: Sequence[str], machine: llvm.TargetMachine) -> llvm.ModuleRef:
-    context = llvm.create_context()
-    try:
-        module = llvm.parse_assembly(text, context)
-        module.verify()
-    except RuntimeError as error:
-        raise BadIR(str(error)) from error
-    others = [llvm.parse_bitcode((_BITCODE / f"{part}.bc").read_bytes(), context) for part in parts]
-    for each in (module, *others):
-        each.triple, each.data_layout = machine.triple, str(machine.target_data)
-    for each in others:
-        module.link_in(each)
-    for function in module.functions if text and parts else ():
-        if function.name in _INTERFACE and not function.is_declaration:
-            function.linkage = "internal"
-    return module
+@contextmanager
+def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, Any]]:
+    """A module with parts of the kernel, and the target machine.
+
+    Modules take more memory than a small search, and must not outlive their context. So they are
+    closed here, and not by the garbage collector.
+    """
+    machine, context = _machine(level), llvm.create_context()
+    with contextlib.ExitStack() as modules:
+        try:
+            module = modules.enter_context(llvm.parse_assembly(text, context))
+            module.verify()
+        except RuntimeError as error:
+            raise BadIR(str(error)) from error
+        module.triple, module.data_layout = machine.triple, str(machine.target_data)
+        for part in parts:
+            with llvm.parse_bitcode((_BITCODE / f"{part}.bc").read_bytes(), context) as other:
+                other.triple, other.data_layout = module.triple, module.data_layout
+                module.link_in(other)
+        for function in module.functions if text and parts else ():
+            if function.name in _INTERFACE and not function.is_declaration:
+                function.linkage = "internal"
+        yield module, machine
 
 
 def linked_text(text: str, parts: Sequence[str]) -> str:
     """A module with parts of the kernel, as the optimiser gets it. Raises BadIR."""
-    return str(_linked(text, parts, _machine(0)))
+    with _linked(text, parts, 0) as (module, _):
+        return str(module)
 
 
 def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
     """A module with parts of the kernel, as an object file for this processor. Raises BadIR."""
-    machine = _machine(level)
-    module = _linked(text, parts, machine)
-    options = llvm.create_pipeline_tuning_options(speed_level=level)
-    builder = llvm.create_pass_builder(machine, options)
-    builder.getModulePassManager().run(module, builder)
-    # Only the machine code is kept: modules take more memory than a small search does.
-    code: bytes = machine.emit_object(module)
-    module.close()
-    return code
+    with _linked(text, parts, level) as (module, machine):
+        builder = llvm.create_pass_builder(machine, llvm.create_pipeline_tuning_options(level))
+        builder.getModulePassManager().run(module, builder)
+        return bytes(machine.emit_object(module))
 
 
 def link(*codes: bytes) -> Native:

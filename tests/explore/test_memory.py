@@ -11,6 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from modelcheck import api
 from modelcheck.native import memory
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.memory import Region, available_memory
@@ -120,3 +121,9 @@ def test_levels_give_back_the_pieces_they_were_made_of(
         assert listed == states
         assert known.size(depth) == len(states)
         assert all(depth_of(known, i) == depth for i in states)
+
+
+def test_no_room_for_a_trace_is_a_memory_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.native.search.trace._CHUNK_WORDS", 1 << 55)
+    with pytest.raises(MemoryError):
+        api.check(api.load("fencing/fenced_leader")["read_before_fence"])

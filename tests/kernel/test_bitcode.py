@@ -79,3 +79,9 @@ for prepare.AT_ONCE in (0, 2):
     subprocess.run(
         [sys.executable, "-c", script], env=os.environ | {"PYTHONPATH": str(tmp_path)}, check=True
     )
+
+
+def test_an_interrupted_compiler_leaves_no_module_to_the_garbage_collector() -> None:
+    with pytest.raises(KeyboardInterrupt), jit._linked("", ["search"], 0) as (module, _):
+        raise KeyboardInterrupt
+    assert module.closed
