@@ -86,7 +86,7 @@ def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:
     help="Show the version and exit.",
 )  # fmt: skip
 def program() -> None:
-    """Explores every state a protocol can reach, and shows the shortest way it goes wrong."""
+    """Check protocols and show shortest counterexamples."""
 
 
 # --- check, trace ----------------------------------------------------------------------
@@ -118,34 +118,33 @@ def _only(checks: Iterable[str]) -> str:
 @click.argument("arguments", nargs=-1, required=True, metavar="FILE... [CHECK]...")
 @click.option(
     "--emit", type=click.Choice(["ir", "layout"]),
-    help="Instead of searching, print the LLVM IR of each search, or how a state lies in memory.",
+    help="Instead of searching, print the LLVM IR of each search, or the memory layout of a state.",
 )  # fmt: skip
 @click.option(
     "--vacuity", type=click.Choice(["error", "warn", "off"]),
-    help="What to do about properties that hold because nothing they speak of came up, and about "
-    "actions that were never enabled, in the checks that run. Without it: warn, if all checks of "
-    "the file run as it is written.",
+    help="How to report vacuous (trivially true) properties and actions that are never enabled, "
+    "in the checks that run (default: warn, if all checks of the file run without overrides).",
 )  # fmt: skip
 @click.option(
     "--explain-fairness", is_flag=True,
-    help="Of each liveness property that holds say which `fair` marks it needs: each is dropped "
-    "alone, and the property decided anew.",
+    help="Show which `fair` marks each liveness property needs, if it holds. Drops one mark at a "
+    "time and checks the property again.",
 )  # fmt: skip
 @click.option(
     "--cross-check", is_flag=True,
-    help="Compare each search with a bounded search by the solver, of a few steps, and with the "
-    "file's proofs. Where they disagree, that is a bug of ours: exit code 70, and what is needed "
-    "to see it again is saved in a directory.",
+    help="Compare each search with a few steps of bounded model checking and with the file's "
+    "proofs. A disagreement is a bug in modelcheck: it saves a reproducer in a directory and "
+    "exits with 70.",
 )  # fmt: skip
 @shared()
 def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str | None) -> None:
-    """Run the checks of files, or those of the given names.
+    """Run all checks in the files, or only the named ones.
 
     A FILE is a path (`.model` may be left out), a directory with all its *.model
     files, or the name of a shipped file: fencing/fenced_leader.
 
-    Exit code: 0 if everything came out as the files expect, 1 if not, 2 if a file or
-    the call is wrong, 3 if a limit left something open.
+    Exit code: 0 if all verdicts are as expected, 1 if not, 2 if a file or the command
+    line is invalid, 3 if a limit left something undecided.
     """
     from modelcheck.commands.check import Checking
 
@@ -170,22 +169,22 @@ def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str 
     help="Add a column with the value of a term at every step. May be repeated.",
 )  # fmt: skip
 @click.option("--svg", type=_OUT, metavar="OUT", help="Write the trace as a picture.")
-@click.option("--html", type=_OUT, metavar="OUT", help="Write a page to explore it, in one file.")
+@click.option("--html", type=_OUT, metavar="OUT", help="Write a single-file interactive page.")
 @click.option(
     "--theme", type=click.Choice(["auto", "light", "dark"]), default="auto", show_default=True,
-    help="Colours of the --svg picture; auto follows the reader's.",
+    help="Colours of the --svg picture; auto follows the viewer's colour scheme.",
 )  # fmt: skip
 @click.option(
     "--format", "format_", type=click.Choice(["text", "mermaid", "json"]), default="text",
-    show_default=True, help="What is printed.",
+    show_default=True, help="Output format.",
 )  # fmt: skip
 @shared(but="--format")
 def trace(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
-    """Show how a check fails, expected or not.
+    """Show a check's counterexample, expected or not.
 
-    CHECK may be left out if the file has only one. Without PROPERTY: the first
-    violation, or else the first example of something reachable. With it the search ends as soon
-    as it is violated. A PROPERTY may also be deadlock, range, capacity, undefined or two-writes.
+    CHECK may be left out if the file has only one. Without PROPERTY, shows the first violation,
+    or else the first reachability witness. With PROPERTY, the search stops at its first violation.
+    A PROPERTY may also be deadlock, range, capacity, undefined or two-writes.
     """
     from modelcheck.commands.trace import Tracing
 
@@ -203,16 +202,16 @@ def trace(options: Options, out: Console, file: str, check: str | None, **how: A
 @click.option("--at", type=click.IntRange(min=0), metavar="STEP", help="Open at this step.")
 @click.option(
     "--port", type=click.IntRange(0, 65535), default=0, metavar="N",
-    help="Listen on this port of 127.0.0.1; by default on any free one.",
+    help="Listen on this port of 127.0.0.1 (default: any free port).",
 )  # fmt: skip
 @click.option("--open/--no-open", "opens", default=True, help="Whether to open the browser.")
 @shared("-D", "--faults", "--seconds", "--memory", "-j", "--trace", "--color")
 def browse(options: Options, out: Console, **where: Any) -> None:
     """Explore runs in the browser, step by step.
 
-    Take any possible step, see what stops the others, change sizes and faults, run checks. The
-    page follows FILE as it is saved. Without FILE it lists the shipped protocols. A search gets
-    30 seconds, unless --seconds says otherwise.
+    Take any enabled step, see what disables the others, change sizes and faults, run checks. The
+    page reloads when you save FILE. Without FILE it lists the shipped protocols. A search stops
+    after 30 seconds unless you set --seconds.
     """
     from modelcheck.commands.browse import Browsing
 
@@ -230,11 +229,11 @@ def browse(options: Options, out: Console, **where: Any) -> None:
     default=Path("counterexamples"),
     show_default=True,
     metavar="DIR",
-    help="Where to write.",
+    help="Output directory.",
 )
 @shared("-j", "--seconds", "--memory", "--color")
 def record(options: Options, out: Console, arguments: tuple[str, ...], into: Path) -> None:
-    """Write down how the failing checks of files fail: traces to replay, and pages to read.
+    """Record counterexamples, to replay and to read.
 
     Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
     under the name of its file; DIR/README.md lists them all.
@@ -254,12 +253,12 @@ def record(options: Options, out: Console, arguments: tuple[str, ...], into: Pat
 @click.argument("traces", nargs=-1, required=True, metavar="TRACE...")
 @shared("--color")
 def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
-    """Compare recorded counterexamples with the protocols as they are now.
+    """Replay recorded counterexamples as regression tests.
 
-    A TRACE is a JSON file that `record` has written, or a directory of them. Where a run cannot
-    be taken any more, the step is named and what has changed.
+    A TRACE is a JSON file that `record` has written, or a directory of them. If the current
+    protocol no longer allows a trace, the report names the step and what has changed.
 
-    Exit code: 0 if all can be taken and still show what they were recorded for, 1 if not.
+    Exit code: 0 if all traces replay and still show the recorded violation, 1 if not.
     """
     from modelcheck.commands.replay import Replay
 
@@ -281,17 +280,17 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 )  # fmt: skip
 @click.option(
     "--format", "format_", type=click.Choice(["text", "markdown", "json"]), default="text",
-    show_default=True, help="What is printed.",
+    show_default=True, help="Output format.",
 )  # fmt: skip
-@click.option("--html", type=_OUT, metavar="OUT", help="Write a page with the run of each cell.")
+@click.option("--html", type=_OUT, metavar="OUT", help="Write a page with each cell's trace.")
 @shared("-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color")
 def matrix(
     options: Options, out: Console, file: str, check: str | None, traces: bool, html: Path | None
 ) -> None:
-    """Try every combination of what the axes of a file can be, and show the verdicts as a table.
+    """Tabulate verdicts for every combination of axis values.
 
-    An axis is a parameter declared with `axis`. Everything else is as in CHECK, or in the first
-    check of the file. Where the file has a check for a combination, what it expects applies.
+    An axis is a parameter declared with `axis`. Other settings come from CHECK, or from the first
+    check of the file. Where the file has a check for a combination, its expectations apply.
     """
     from modelcheck.commands.matrix import MatrixSearch
 
@@ -309,7 +308,7 @@ def matrix(
     "--runs",
     type=click.IntRange(min=1, max=1 << 48),
     metavar="N",
-    help="Walk N runs.  [default: 1000; with --seconds as many as there is time for]",
+    help="Number of runs.  [default: 1000; with --seconds as many as there is time for]",
 )
 @click.option(
     "--seed",
@@ -317,7 +316,7 @@ def matrix(
     metavar="S",
     default=0,
     show_default=True,
-    help="Of the random numbers. The same seed gives the same runs.",
+    help="Random seed. The same seed gives the same runs.",
 )
 @click.option(
     "--steps",
@@ -330,15 +329,15 @@ def matrix(
 @click.option(
     "--keep-going",
     is_flag=True,
-    help="Walk all runs, even when all that the check lists was met, or a surprise.",
+    help="Do all runs, even after finding every expected result or an unexpected one.",
 )
 @shared("-D", "--faults", "--seconds", "-j", "--format", "--color")
 def simulate(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
-    """Walk random runs of a check, where there are too many states to visit.
+    """Simulate random runs of a check too large to search.
 
-    CHECK may be left out if the file has only one. The walking ends when all that the check
-    lists was met, or something it does not expect. A violation is shown with its trace,
-    shortened. That nothing was met proves nothing: the exit code is then 3.
+    CHECK may be left out if the file has only one. Simulation stops once it finds everything
+    the check lists, or an unexpected result. Each violation comes with a shortened trace.
+    Finding no violation proves nothing: the exit code is then 3.
     """
     from modelcheck.commands.simulate import simulate
 
@@ -363,16 +362,16 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
 )
 @click.option(
     "--trace", metavar="PROPERTY",
-    help="Of whose trace; by default that of the first violation.",
+    help="Property whose trace to use (default: first violation).",
 )  # fmt: skip
 @shared(
     "-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--format", "--color"
 )
 def why_not(options: Options, out: Console, file: str, check: str, **question: Any) -> None:
-    """Say what disables an action, and where the nearest state is in which it can be taken.
+    """Explain why an action is disabled.
 
-    An ARGUMENT is a value as traces show it, or `_` for any; without one, all choices
-    are asked about. The state is the initial one, unless --at or --trace says otherwise.
+    Also finds the nearest state that enables it. An ARGUMENT is a value as traces show it, or `_`
+    for any (default: all choices). Uses the initial state unless you give --at or --trace.
     """
     from modelcheck.commands.why_not import Question, WhyNot
 
@@ -397,29 +396,29 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
     "--seed",
     type=click.IntRange(min=0, max=(1 << 32) - 1),
     metavar="S",
-    help="Of the solver's random choices.  [default: 0]",
+    help="Random seed for the solver.  [default: 0]",
 )
 @click.option(
     "--certificate",
     type=click.Path(file_okay=False, path_type=Path),
     metavar="DIR",
-    help="Write every query into DIR, in SMT-LIB, so that another solver may answer it.",
+    help="Write every query into DIR, in SMT-LIB, for another solver to check.",
 )
 @click.option(
     "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
-    help="Instead of proofs: search CHECKs from their initial states, K steps far.",
+    help="Instead of proofs, run bounded model checking on CHECKs, to depth K.",
 )  # fmt: skip
 @shared("-D", "--faults", "-j", "--format", "--color")
 def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
-    """Carry out the proofs of files, or those of the given names.
+    """Run all proofs in the files, or only the named ones.
 
     A proof holds for every size of the sorts and every value of the parameters that it leaves
-    open; what -D sets is no longer open. With --bounded the words after the files are names of
+    open; -D fixes one to a single value. With --bounded the words after the files are names of
     checks, and -D and --faults change them.
 
     Exit code: 0 if everything is proved, 1 if something is violated or not inductive, 2 if a
-    file or the call is wrong, 3 if the solver has no answer. A bounded search that finds no
-    violation has decided nothing: 3.
+    file or the command line is invalid, 3 if the solver has no answer or a bounded search finds
+    no violation.
     """
     from modelcheck.commands.prove import Proving
 
@@ -447,7 +446,7 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
     help="Change nothing; exit with 1 if a file would be changed.",
 )
 def format_(files: tuple[str, ...], only_check: bool) -> int:
-    """Lay files out in the one way, in place.
+    """Format files in place.
 
     `-` reads the standard input and writes to the standard output.
     """
@@ -462,7 +461,7 @@ def format_(files: tuple[str, ...], only_check: bool) -> int:
 def explain(id_: str | None, list_: bool) -> int:
     """Explain a diagnostic by its id.
 
-    The id stands in brackets in the first line of a diagnostic: two-writes.
+    The id appears in brackets in the first line of a diagnostic: two-writes.
     """
     from modelcheck.report import explanations
 
@@ -482,10 +481,9 @@ def explain(id_: str | None, list_: bool) -> int:
 @program.command("list")
 @click.argument("files", nargs=-1, metavar="[FILE]...")
 def list_(files: tuple[str, ...]) -> int:
-    """List checks and what they expect, and proofs.
+    """List checks, their expectations, and proofs.
 
-    Without FILE: those of the files that come with modelcheck, under the names by
-    which `check` and `trace` find them.
+    Without FILE, lists the shipped files under the names that `check` and `trace` accept.
     """
     from modelcheck import shipped
     from modelcheck.commands.console import Console

@@ -69,60 +69,59 @@ class Bytes(click.ParamType):  # type: ignore[type-arg]
 _SHARED = (
     click.option(
         "-D", "settings", multiple=True, metavar="NAME=VALUE", callback=_settings,
-        help="Set a parameter or the size of a sort to another value than the check does. "
-        "What the file expects still applies.",
+        help="Override a parameter or the size of a sort. The file's expectations still apply.",
     ),
     click.option(
         "--faults", metavar="BUDGETS",
-        help="Fault budgets instead of the check's: `crash=2,suspect=any`, or `none`.",
+        help="Override the check's fault budgets: `crash=2,suspect=any`, or `none`.",
     ),
     click.option(
         "--states", type=click.IntRange(min=1), metavar="N",
-        help="Stop when N states have been seen, at the end of a level.",
+        help="Stop after N states, at the end of that search level.",
     ),
     click.option(
         "--depth", type=click.IntRange(min=0), metavar="N",
-        help="Look no further than N steps from the initial states.",
+        help="Search at most N steps from the initial states.",
     ),
     click.option(
         "--seconds", type=Seconds(min=0), metavar="T", help="Stop after T seconds."
     ),
     click.option(
         "--memory", type=Bytes(), metavar="SIZE",
-        help="Stop when states and the table of those seen would take more: 500M, 8G. "
-        "Without it: four fifths of what is free.",
+        help="Memory limit for states and their hash table: 500M, 8G "
+        "(default: 80% of free memory).",
     ),
     click.option(
         "-j", "threads", type=click.IntRange(min=1, max=256), metavar="N",
-        help="Search with N threads; by default, one for each processor. "
+        help="Search with N threads (default: one per processor). "
         "The results do not depend on it.",
     ),
     click.option(
         "--keep-going", is_flag=True,
-        help="Search every state, even when all that the check lists is decided.",
+        help="Search every state, even when all the check's expectations are decided.",
     ),
     click.option(
         "--engine", type=click.Choice(["native", "referee"]), default="native",
         show_default=True,
-        help="What searches: machine code made for the model, or the slow engine that decides "
-        "what is right.",
+        help="Search engine: native compiles the model to machine code; referee is the slow "
+        "reference implementation.",
     ),
     click.option(
         "--trace", "trace_order", type=click.Choice(["calm", "least"]), default="calm",
         show_default=True,
-        help="Which of the shortest traces is shown: the one with the fewest changes of the "
-        "acting process and the fewest faults, or the least in the order of the file.",
+        help="Which shortest trace to show: calm has the fewest process switches and faults; "
+        "least is the first in file order.",
     ),
     click.option(
-        "--stats", is_flag=True, help="Say what the search cost: time, memory, bits of a state."
+        "--stats", is_flag=True, help="Print search statistics: time, memory, bits per state."
     ),
     click.option(
         "--format", "format_", type=click.Choice(["text", "json"]), default="text",
-        show_default=True, help="What is printed.",
+        show_default=True, help="Output format.",
     ),
     click.option(
         "--color", type=click.Choice(["auto", "always", "never"]), default="auto",
-        show_default=True, help="Whether to use colours.",
+        show_default=True, help="When to use colours.",
     ),
 )  # fmt: skip
 
