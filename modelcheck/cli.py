@@ -231,8 +231,9 @@ def browse(options: Options, out: Console, **where: Any) -> None:
     metavar="DIR",
     help="Output directory.",
 )
+@click.option("--no-new-pages", is_flag=True, help="Write JSON, and update existing pages only.")
 @shared("-j", "--seconds", "--memory", "--color")
-def record(options: Options, out: Console, arguments: tuple[str, ...], into: Path) -> None:
+def record(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
     """Record counterexamples, to replay and to read.
 
     Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
@@ -240,7 +241,7 @@ def record(options: Options, out: Console, arguments: tuple[str, ...], into: Pat
     """
     from modelcheck.commands.record import Recording
 
-    recording = Recording(options, out, into)
+    recording = Recording(options, out, how["into"], not how["no_new_pages"])
     if recording.prepare():
         try:
             for file, names in _load(out, arguments):

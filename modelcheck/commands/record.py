@@ -28,12 +28,14 @@ INDEX = "README.md"
 class Recording:
     """Loads files, searches their checks, and writes.
 
-    into  the directory, in which a file's records lie under the file's name
+    into       the directory, in which a file's records lie under the file's name
+    new_pages  whether a check that has no page yet gets one
     """
 
     options: Options
     out: Console
     into: Path
+    new_pages: bool = True
 
     def prepare(self) -> bool:
         """Whether the directory can be written to without spoiling what is not ours."""
@@ -70,8 +72,9 @@ class Recording:
                 left.remove(name)
                 continue
             with self.out.guarded(f"record of {name} of {file.path}"):
-                data = recorded.write(called, file.about, outcome, violated)
-                made = {f"{name}.json": data, **page.pages(called, file.about, outcome, violated)}
+                made = {f"{name}.json": recorded.write(called, file.about, outcome, violated)}
+                if self.new_pages or (directory / f"{name}.md").exists():
+                    made |= page.pages(called, file.about, outcome, violated)
                 for each_name, text in made.items():
                     write_file(directory / each_name, text)
                 _remove(directory, name, but=made)
@@ -89,7 +92,7 @@ class Recording:
     def index(self) -> None:
         """Write the index of everything that is recorded in the directory, if there is anything."""
         with self.out.guarded(f"index of {self.into.as_posix()}"):
-            found = [each for _, each in known(self.into)]
+            found = [(each, path.with_suffix(".md").exists()) for path, each in known(self.into)]
             if found:
                 write_file(self.into / INDEX, page.index(found))
 

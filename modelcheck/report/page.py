@@ -63,8 +63,8 @@ def _code(text: str) -> str:
 # --- the index -----------------------------------------------------------------------
 
 
-def index(recorded: Iterable[Recorded]) -> str:
-    """The pages by the folder and the file that they belong to, in the order given."""
+def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
+    """The records by folder and file. Each links to its page if it has one, else to its JSON."""
     lines = [
         TITLE,
         "",
@@ -73,7 +73,7 @@ def index(recorded: Iterable[Recorded]) -> str:
         "compares the traces with the protocols as they are now.",
     ]
     folder = file = None
-    for each in recorded:
+    for each, has_page in recorded:
         if each.file.rpartition("/")[0] != folder:
             folder = each.file.rpartition("/")[0]
             lines += ["", f"## {folder}"] if folder else []
@@ -81,7 +81,7 @@ def index(recorded: Iterable[Recorded]) -> str:
             file = each.file
             lines += ["", f"**{file.rpartition('/')[2]}**: {prose(each.about)}", ""]
         runs = ", ".join(_said(run) for run in each.runs)
-        line = f"- [{each.check}]({each.file}/{each.check}.md): {runs}"
+        line = f"- [{each.check}]({each.file}/{each.check}.{'md' if has_page else 'json'}): {runs}"
         lines.append(f"{line}. {prose(each.story)}" if each.story else line)
     return "\n".join(lines) + "\n"
 

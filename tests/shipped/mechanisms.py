@@ -88,7 +88,7 @@ def _row(claim: Claim, outcome: Outcome) -> str:
     name = f"[{claim.id}]({claim.source})" if claim.source else claim.id
     shown = f"`{claim.check}`"
     if violations(outcome):
-        shown = f"[{shown}](../counterexamples/{claim.file}/{claim.check}.md)"
+        shown = f"[{shown}](../counterexamples/{claim.file}/{claim.check}.json)"
     said = (
         ", ".join(finding(f) for f in outcome.found if is_listed(outcome.check, f.name)) or "holds"
     )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from xml.etree.ElementTree import fromstring
+
 import pytest
 from click.testing import CliRunner
 
@@ -39,7 +41,7 @@ def test_a_recorded_run_can_be_taken_and_shows_what_it_was_recorded_for(file: st
 
 
 def test_the_index_lists_what_is_there() -> None:
-    known = [read(path.read_text("utf-8")) for path in RECORDS]
+    known = [(read(path.read_text("utf-8")), path.with_suffix(".md").exists()) for path in RECORDS]
     assert (KEPT / INDEX).read_text("utf-8") == index(known)
 
 
@@ -50,9 +52,11 @@ def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.M
     for path in sorted((KEPT / file).glob("*.json")):
         found = outcome(file, path.stem)
         violated = violations(found)
-        again = "run `modelcheck record protocols`, and read the difference"
+        again = "run `modelcheck record protocols --no-new-pages`, and read the difference"
         assert path.read_text("utf-8") == write(file, about, found, violated), again
-        for name, text in pages(file, about, found, violated).items():
+        made = pages(file, about, found, violated)
+        assert fromstring(made[f"{path.stem}.svg"]).tag.endswith("svg")
+        for name, text in made.items() if path.with_suffix(".md").exists() else ():
             assert path.with_name(name).read_text("utf-8") == text, again
 
 
