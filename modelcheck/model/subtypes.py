@@ -34,7 +34,7 @@ def within(inner: Type, outer: Type) -> bool:
         case Option(a), Option(b):
             return within(a, b)
         case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
-            return within(a, b) and (n is None or (m is not None and m <= n))
+            return within(a, b) and _holds_as_many(n, m)
         case Map(key, a), Map(other, b):
             return key == other and within(a, b)
         case Union(), Union():
@@ -43,6 +43,10 @@ def within(inner: Type, outer: Type) -> bool:
             )
         case _:
             return False
+
+
+def _holds_as_many(bound: int | None, other: int | None) -> bool:
+    return bound is None or (other is not None and other <= bound)
 
 
 def _form_within(inner: Form, outer: Form) -> bool:
@@ -67,7 +71,7 @@ def covers(target: Type, source: Type) -> bool:
         case Option(item), Option(other_item):
             return covers(item, other_item)
         case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
-            return covers(a, b) and (m is None or (n is not None and n <= m))
+            return covers(a, b) and _holds_as_many(m, n)
         case Map(_, value), Map(_, other_value):
             return covers(value, other_value)
         case _:

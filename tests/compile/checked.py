@@ -35,7 +35,6 @@ _WRITES = (
 
 _CONSTANT_IN_RECORD = re.compile(r"  call void @within\(i64 \d+, i64 (\d+), i64 RECORD\)\n")
 
-_WRITE_BITS = bits.write_bits
 
 _SAID = "line %ld writes up to byte %ld of %ld"
 _WITHIN = f"""@within.said = private constant [{len(_SAID) + 2} x i8] c"{_SAID}\\0A\\00"
@@ -153,9 +152,11 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
         "load_pointer": lambda f, cell, hint="p": checks.load_pointer(f, cell, hint),
     }
 
+    unchecked = bits.write_bits
+
     def write_bits(self: Any, base: str, offset: Operand, bits: int, code: Operand) -> None:
         checks.write_bits(self.f, base, offset, bits)
-        _WRITE_BITS(self, base, offset, bits, code)
+        unchecked(self, base, offset, bits, code)
 
     with (
         mock.patch.multiple(Function, **methods),

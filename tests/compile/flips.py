@@ -291,7 +291,7 @@ FLIPS = [
     Flip(Function, "loop", _plus(1, 0), "sequences", "starts late"),
     Flip(Function, "loop", _plus(-1, 1), "sequences", "ends early"),
     Flip(Function, "loop", _plus(1, 1), "sequences", "ends late"),
-    Flip(Function, "phi", _phi_first, "sets"),
+    Flip(Function, "phi", _phi_first, "options"),
     Flip(Function, "phi_flag", _phi_flag_true, "maps"),
     *(
         Flip(Function, "icmp", _predicate(wrong, right), by, f"{right} as {wrong}")

@@ -12,6 +12,7 @@ from typing import Any
 
 from attrs import evolve
 
+from modelcheck.model import subtypes
 from modelcheck.model.terms import Binder
 from modelcheck.solver.formulas import (
     algebra,
@@ -287,7 +288,7 @@ FLIPS = [
     Flip(unknowns, "typed_entries", _always(True), "values"),
     # What fits
     Flip(bounds, "covers", _always(True), "rest"),
-    Flip(bounds, "_holds_as_many", _always(True), "sets"),
+    Flip(subtypes, "_holds_as_many", _always(True), "sets"),
     Flip(bounds, "judge", _nothing, "rest"),
     Flip(bounds, "_judge_forms", _nothing, "values"),
     Flip(bounds, "_judge_members", _nothing, "sets"),
