@@ -8,12 +8,16 @@ from statistics import median
 
 import pytest
 from click.testing import CliRunner
+from shipped.mechanisms import outcome
+from shipped.test_counterexamples import KEPT, RECORDS
 
 from modelcheck.cli import program
+from modelcheck.commands.record import violations
+from modelcheck.report.page import pages
 from modelcheck.report.picture.svg import COLOURS
 from tests.report.runs import hostile, relay
 
-pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("page")]
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("shipped")]
 
 ROOT = Path(__file__).resolve().parents[2]
 FENCED = "trace", "fencing/fenced_leader", "read_before_fence"
@@ -125,9 +129,14 @@ def test_the_number_of_every_epoch_can_be_read(scheme):
 
 
 def test_no_text_leaves_a_recorded_picture(tab):
-    pictures = sorted((ROOT / "counterexamples").rglob("*.svg"))
+    pictures = []
+    for path in RECORDS:
+        file = path.parent.relative_to(KEPT).as_posix()
+        found = outcome(file, path.stem)
+        made = pages(file, "", found, violations(found))
+        pictures += [text for name, text in made.items() if name.endswith(".svg")]
     assert len(pictures) > 200
-    tab.set_content("".join(f"<div>{each.read_text('utf-8')}</div>" for each in pictures))
+    tab.set_content("".join(f"<div>{each}</div>" for each in pictures))
     assert tab.evaluate(OUTSIDE) == []
 
 

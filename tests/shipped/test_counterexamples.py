@@ -17,6 +17,8 @@ from modelcheck.report.recorded import read, write
 from .mechanisms import ROOT, load, outcome
 from .test_protocols import FILES, failures
 
+pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
+
 KEPT = ROOT / "counterexamples"
 RECORDS = sorted(KEPT.rglob("*.json"))
 

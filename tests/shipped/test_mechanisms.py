@@ -8,6 +8,8 @@ import pytest
 
 from .mechanisms import DATA, PAGE, Claim, claims, expected, load, outcome, page
 
+pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
+
 EVERY = claims()
 
 

@@ -17,6 +17,8 @@ from modelcheck.model.outcome import VIOLATED
 
 from .mechanisms import PROTOCOLS, load, outcome
 
+pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
+
 FILES = [
     path.relative_to(PROTOCOLS).with_suffix("").as_posix()
     for path in sorted(PROTOCOLS.rglob("*.model"))
