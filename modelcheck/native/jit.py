@@ -7,17 +7,18 @@ import ctypes
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
-from pathlib import Path
 from typing import Any, TypeAlias
 
 import llvmlite.binding as llvm
 from attrs import define, field
 
+from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
+
 NativeFunction: TypeAlias = Callable[..., int]
 """Takes addresses and integers; gives an i64. It runs without Python's lock."""
 
 
-_BITCODE = Path(__file__).parent / "kernel" / "bitcode"
+_BITCODE = FOLDER / "bitcode"
 
 _INTERFACE = ("step", "judge", "inside", "accept", "map", "arrive", "emit", "fair", "history")
 """What model and kernel call of each other. Nobody else does, so LLVM may inline and drop them."""
@@ -75,6 +76,8 @@ def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, 
     Modules take more memory than a small search, and must not outlive their context. So they are
     closed here, and not by the garbage collector.
     """
+    if parts and (_BITCODE / "checksum").read_text("ascii") != CHECKSUM:
+        raise BadIR("the kernel has changed: run `python -m modelcheck.native.kernel.build`")
     machine, context = _machine(level), llvm.create_context()
     with contextlib.ExitStack() as modules:
         try:

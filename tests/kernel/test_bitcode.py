@@ -85,3 +85,9 @@ def test_an_interrupted_compiler_leaves_no_module_to_the_garbage_collector() -> 
     with pytest.raises(KeyboardInterrupt), jit._linked("", ["search"], 0) as (module, _):
         raise KeyboardInterrupt
     assert module.closed
+
+
+def test_bitcode_of_another_source_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(jit, "CHECKSUM", "0")
+    with pytest.raises(jit.BadIR, match=r"kernel\.build"):
+        jit.object_code("", 0, ["search"])

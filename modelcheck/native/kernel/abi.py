@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import re
+import zlib
 from enum import IntEnum
 from functools import cache
 from pathlib import Path
@@ -17,6 +18,9 @@ FOLDER = Path(__file__).parent
 _SOURCE = "".join(path.read_text("utf-8") for path in sorted(FOLDER.glob("*.[ch]")))
 _CODE = re.sub(r"/\*.*?\*/", "", _SOURCE, flags=re.DOTALL)
 _STRUCTS = {name: body for body, name in re.findall(r"typedef struct {([^}]*)} (\w+);", _CODE)}
+
+CHECKSUM = str(zlib.crc32(" ".join(_CODE.split()).encode()))
+"""Of the C code. With bitcode of other code, Python would write to the wrong fields."""
 
 C = SimpleNamespace(
     **{

@@ -11,7 +11,7 @@ import shutil
 import subprocess
 import sys
 
-from modelcheck.native.kernel.abi import FOLDER
+from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
 
 CLANG = "clang-14"
 PARTS = sorted(path.stem for path in FOLDER.glob("*.c"))
@@ -43,3 +43,4 @@ if __name__ == "__main__":
         sys.exit(f"error: building the kernel needs {CLANG}")
     for each in PARTS:
         (FOLDER / "bitcode" / f"{each}.bc").write_bytes(bitcode(each))
+    (FOLDER / "bitcode" / "checksum").write_text(CHECKSUM, "ascii")
