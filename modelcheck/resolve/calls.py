@@ -150,7 +150,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
             help=(applied.help or f"{example}, with a collection of that kind",),
         )
         return e.wrong(term.span)
-    return applied
+    return e.checked(applied, term.span)
 
 
 def wrong_count(
