@@ -1,4 +1,4 @@
-"""Joins bounded search and the referee: what the solver found is a run, or it is not told.
+"""Bounded model checking: the referee replays every run that the solver finds.
 
 The solver names states. Here every run is taken again, step by step, by the
 meaning itself: that gives the steps their names, and a mistake in the formulas

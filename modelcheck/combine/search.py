@@ -1,4 +1,4 @@
-"""What a native search finds, put together.
+"""Runs the native engine, and completes its findings with the interpreter.
 
 Invariants, step properties, `reachable`, deadlock and the four errors come from
 the native search, `always possible`, `refines` and liveness from native passes

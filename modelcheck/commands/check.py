@@ -33,7 +33,7 @@ from modelcheck.model.agreement import Agreement
 from modelcheck.model.conclude import without_fairness
 from modelcheck.model.model import ERROR_KINDS, Check
 from modelcheck.model.outcome import Outcome
-from modelcheck.report import crossed, fairness, summary
+from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.refusals import no_checks
 from modelcheck.report.words import surprises
 from modelcheck.why import vacuity
@@ -170,7 +170,7 @@ class Checking:
             compared = api.cross_check(outcome, self._proofs(file))
             outcome = evolve(outcome, compared=compared)
             if isinstance(compared, Agreement):
-                self.out.say(f"  {crossed.remark(compared)}")
+                self.out.say(f"  {cross_check.remark(compared)}")
                 return outcome
             command = ["modelcheck", "check", "{}", name, "--cross-check"]
             command += map(shlex.quote, self.options.words)

@@ -27,7 +27,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.model.outcome import Found, Outcome
-from modelcheck.report import records, snippet, violation
+from modelcheck.report import json_output, snippet, violation
 
 
 @define
@@ -68,7 +68,7 @@ class Console:
         """Print the JSON document, if any work was begun: whole, even if interrupted now."""
         if not (self.as_json and self._begun):
             return
-        document = records.document(self._diagnostics.values(), self.outcomes.items())
+        document = json_output.document(self._diagnostics.values(), self.outcomes.items())
         files = document.pop("files") + [{"path": p, **said} for p, said in self.files.items()]
         with interruption.held():
             self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))

@@ -25,7 +25,7 @@ from modelcheck.commands.terminal import (
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import VIOLATED
 from modelcheck.model.proof import Proved, Standing
-from modelcheck.report import bounded, proof, proof_record
+from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.refusals import no_checks, no_proofs
 from modelcheck.report.words import judged
 from modelcheck.solver.queries import Settings
@@ -60,7 +60,7 @@ class Proving:
             for name in names or [each.name for each in file.proofs]:
                 for proved in self._proved(file, name):
                     self.out.codes.append(_CODES[proved.standing])
-                    results.append(proof_record.record(proved))
+                    results.append(proof_json.record(proved))
                     say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
                     with self.out.guarded(f"report of {name} of {file.path}"):
                         say(proof.report(proved, self._command(file, name), terminal_width()))

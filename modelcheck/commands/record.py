@@ -17,7 +17,7 @@ from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.expectations import is_listed
 from modelcheck.model.outcome import VIOLATED, Found, Outcome
-from modelcheck.report import page, recorded, summary
+from modelcheck.report import markdown, recorded, summary
 from modelcheck.report.recorded import Recorded
 from modelcheck.text import plural
 
@@ -41,7 +41,7 @@ class Recording:
         """Whether the directory can be written to without spoiling what is not ours."""
         with self.out.guarded(f"looking into {self.into.as_posix()}"):
             index = self.into / INDEX
-            if index.exists() and not _read(index).startswith(page.TITLE):
+            if index.exists() and not _read(index).startswith(markdown.TITLE):
                 raise Refused([_not_ours(index)])
         return not self.out.codes
 
@@ -74,7 +74,7 @@ class Recording:
             with self.out.guarded(f"record of {name} of {file.path}"):
                 made = {f"{name}.json": recorded.write(called, file.about, outcome, violated)}
                 if self.new_pages or (directory / f"{name}.md").exists():
-                    made |= page.pages(called, file.about, outcome, violated)
+                    made |= markdown.pages(called, file.about, outcome, violated)
                 for each_name, text in made.items():
                     write_file(directory / each_name, text)
                 _remove(directory, name, but=made)
@@ -94,7 +94,7 @@ class Recording:
         with self.out.guarded(f"index of {self.into.as_posix()}"):
             found = [(each, path.with_suffix(".md").exists()) for path, each in known(self.into)]
             if found:
-                write_file(self.into / INDEX, page.index(found))
+                write_file(self.into / INDEX, markdown.index(found))
 
 
 def violations(outcome: Outcome) -> list[Found]:

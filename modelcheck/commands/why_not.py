@@ -35,7 +35,7 @@ from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import MOST, State, Value, cardinality, show, values_of
 from modelcheck.referee.semantics import Semantics
-from modelcheck.report import records, summary
+from modelcheck.report import json_output, summary
 from modelcheck.report.cells import step_name
 from modelcheck.report.itf import encode_state
 from modelcheck.report.lanes import table
@@ -186,7 +186,7 @@ class WhyNot:
         if not place.initial:
             after, sure = nearest_from(semantics, place.state, action, wanted, _MOST_FROM_STATE)
             if after is not None:
-                self._record("from_there", records.run_of(check.model, after))
+                self._record("from_there", json_output.run_of(check.model, after))
                 steps = plural(len(after.steps) - 1, "step")
                 self._show_way(check, after, f"after {steps} from there", "there")
             elif sure:
@@ -194,7 +194,7 @@ class WhyNot:
             else:
                 first = f"the first {_MOST_FROM_STATE:,} states"
                 self.out.say_apart(f"from there on it is taken in none of {first}")
-        self._record("from_start", records.run_of(check.model, found.trace))
+        self._record("from_start", json_output.run_of(check.model, found.trace))
         count = len(found.trace.steps) - 1
         where = f"after {plural(count, 'step')} from the start" if count else "at the start"
         self._show_way(check, found.trace, where, "init")

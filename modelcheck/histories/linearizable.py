@@ -1,4 +1,4 @@
-"""Whether operations appear to happen one at a time: every way in which they may have, followed.
+"""Decides linearizability by subset construction over the orders of operations.
 
 A *configuration* is one way: the object's state, which operations have taken
 effect and with what answer, and which abandoned ones have not. `Possible` is the

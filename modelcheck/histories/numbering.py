@@ -1,4 +1,4 @@
-"""What a model's calls and returns may have come to: histories, by number.
+"""Numbers the histories of calls and returns, so that a state can hold one.
 
 A *history* is for each claim all that may have happened to its object (`orders`).
 Histories are numbered as they come up, so that a state has one word for its own.

@@ -1,4 +1,4 @@
-"""Whether what has looked at one instance in different ways says the same. Worded by `report`."""
+"""The result of a cross-check: whether search, bounded search and proofs agree."""
 
 from __future__ import annotations
 

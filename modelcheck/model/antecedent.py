@@ -1,4 +1,4 @@
-"""What must have come up for a line of a property to say anything.
+"""The conditions under which a line of a property is not vacuous.
 
 Three questions are asked of a line, each of the states (or steps) that the line
 is judged in, until one answers it:

@@ -1,4 +1,4 @@
-"""The clauses that say why an evaluation has no value or a step cannot be taken.
+"""The wording of evaluation errors, the same for every engine.
 
 One wording for every engine: an engine finds the place and the values.
 """

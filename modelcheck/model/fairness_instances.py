@@ -1,4 +1,4 @@
-"""How many promises the `fair` marks of a model are: one for each choice they are asked for.
+"""Counts fairness instances: one for each choice of a fair action's arguments.
 
 They are counted by the types of the arguments, whether or not every choice ever comes up: that is
 what the file promises, and what the loop of a counterexample has to be fair to.

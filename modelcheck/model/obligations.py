@@ -1,4 +1,4 @@
-"""What is found of obligations, whoever has looked for it."""
+"""The results of checking liveness obligations, the same for every engine."""
 
 from __future__ import annotations
 

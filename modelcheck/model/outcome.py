@@ -101,7 +101,7 @@ class Vacuity(Enum):
 
 @frozen
 class Coverage:
-    """What came up of a line of a property: see `antecedent`."""
+    """Which conditions of a line of a property ever held: see `antecedent`."""
 
     chosen: bool
     triggered: bool
@@ -229,7 +229,7 @@ class Needs:
 
 @frozen
 class Measured:
-    """What a search cost, apart from time.
+    """Statistics of the native engine, for `--stats`.
 
     threads  that searched
     compile  seconds to make the model machine code

@@ -1,4 +1,4 @@
-"""How far a running search is, for those who wait for it."""
+"""Progress reports of a running search."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Machine code made by a process of its own, which can be ended and takes its memory with it.
+"""Compiles long code in a subprocess, which can be killed and frees its memory.
 
 The optimising compiler leaves some 15 MB behind in the process it runs in: as much as a search
 of 700,000 small states takes. Run as a program, this is that process: a module in, its object

@@ -1,4 +1,4 @@
-"""How much memory there is, and memory that no Python object owns a copy of."""
+"""The free memory of the process, and raw memory for machine code."""
 
 from __future__ import annotations
 

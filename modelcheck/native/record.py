@@ -1,4 +1,4 @@
-"""What detailed code writes down of each step and each failure: a record of 64-bit words.
+"""The record that detailed code writes for each step and each failure.
 
 WHAT      one of the kinds below
 INDEX     the number of the action, or of the property

@@ -1,4 +1,4 @@
-"""Threads in which native code runs, while this one stays free to be interrupted."""
+"""A thread pool for machine code. The main thread stays free for Ctrl-C."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whether every fair run does what it owes, on the complete graph.
+"""Checks liveness under fairness on the complete graph.
 
 Slow and obvious: for every obligation, and every choice of its binders, first
 whether it *blocks* (the goal is owed and no path of actions leads to it), and

@@ -1,4 +1,4 @@
-"""The graph of what a temporal obligation still owes.
+"""The product of the state graph with a pending obligation.
 
 `p ~> q` needs one bit beside the state: set where p holds and q does not,
 cleared where q holds. `eventually g` needs one too: not yet. The other two

@@ -1,4 +1,4 @@
-"""What is judged state by state and step by step, while the search goes on.
+"""Checks invariants, step properties and deadlock during the search.
 
 Invariants and `reachable` in every state, step properties on every step, and,
 whatever a check names, deadlock and the four errors. Only the nearest places

@@ -1,4 +1,4 @@
-"""The one trace that is shown, of all shortest ones.
+"""Chooses one of the shortest traces.
 
 Among the shortest paths to any of the targets: the fewest changes of the acting
 process, then the fewest faults, then the least initial state, then step by step

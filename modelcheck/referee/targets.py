@@ -1,4 +1,4 @@
-"""Where something was found, of which the nearest matter."""
+"""The states and steps that a trace may lead to."""
 
 from __future__ import annotations
 

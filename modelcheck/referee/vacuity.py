@@ -1,4 +1,4 @@
-"""Whether what a property speaks of ever came up, line by line.
+"""Notes for each line of a property whether its condition ever held.
 
 `forall n: A implies B` says nothing if A is never true, `forall m in inbox: B`
 nothing if the inbox is always empty, `step P on a(x)` nothing if `a` never

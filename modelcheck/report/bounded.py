@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck.model.outcome import Outcome
-from modelcheck.report import records
+from modelcheck.report import json_output
 from modelcheck.report.sampled import left_open, met
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import settings
@@ -47,7 +47,7 @@ def told(outcome: Outcome, bound: int) -> str:
 
 def record(outcome: Outcome, bound: int) -> dict[str, Any]:
     """The check in the JSON document; docs/json.md says what is not as in others."""
-    entry = records.check(outcome)
+    entry = json_output.check(outcome)
     violated = verdict(outcome, bound) == "violated"
     # Nobody counted these.
     entry |= {"verdict": "violated" if violated else "bounded", "distinct": None, "depth": None}

@@ -14,7 +14,7 @@ from typing import Any
 
 from modelcheck.model.matrix import Cell, Matrix
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
-from modelcheck.report import records
+from modelcheck.report import json_output
 from modelcheck.report.words import beside, judged
 from modelcheck.text import plural, visible
 
@@ -65,7 +65,7 @@ def record(matrix: Matrix) -> dict[str, Any]:
             {
                 "place": dict(at(matrix, cell)),
                 "in_file": cell.named,
-                **records.check(outcome),
+                **json_output.check(outcome),
             }
             for cell, outcome in matrix.cells
         ],

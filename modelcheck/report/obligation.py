@@ -1,4 +1,4 @@
-"""A broken temporal promise: what was owed since when, and why it never comes."""
+"""A violated liveness property: since when its goal is pending, and why."""
 
 from __future__ import annotations
 

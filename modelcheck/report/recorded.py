@@ -20,7 +20,7 @@ from attrs import frozen
 
 from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report.cells import step_name
-from modelcheck.report.records import run_of
+from modelcheck.report.json_output import run_of
 from modelcheck.report.words import expectation
 
 SCHEMA = 1

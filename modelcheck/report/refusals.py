@@ -1,4 +1,4 @@
-"""What the command line refuses about files that are in order."""
+"""Diagnostics for wrong calls on valid files."""
 
 from __future__ import annotations
 

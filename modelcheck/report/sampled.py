@@ -18,7 +18,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.sample import Sampled
-from modelcheck.report import records
+from modelcheck.report import json_output
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import beside, expectation, finding, judged, settings
 from modelcheck.text import plural, visible, wrap
@@ -125,7 +125,7 @@ def origin(sampled: Sampled, found: Found) -> list[str]:
 def record(sampled: Sampled) -> dict[str, Any]:
     """The check in the JSON document; docs/simulate.md describes what is not as in others."""
     outcome = sampled.outcome
-    entry = records.check(outcome)
+    entry = json_output.check(outcome)
     violated = verdict(sampled) == "violated"
     # Nobody counted these.
     entry |= {"verdict": "violated" if violated else "sampled", "distinct": None, "depth": None}

@@ -20,7 +20,7 @@ from modelcheck.model.values import State
 from modelcheck.report.cells import call
 from modelcheck.report.disabled import obstacle
 from modelcheck.report.itf import encode
-from modelcheck.report.records import place
+from modelcheck.report.json_output import place
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.violation import told_by
 from modelcheck.source import Span, one_line

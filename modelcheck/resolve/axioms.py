@@ -1,4 +1,4 @@
-"""Axioms of which everything is set: they are true, or the settings are not meant."""
+"""Checks that the settings of a check satisfy the axioms."""
 
 from __future__ import annotations
 

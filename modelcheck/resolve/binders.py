@@ -24,12 +24,12 @@ from modelcheck.resolve.builtins import (
     number_of_values,
     size_interval,
 )
-from modelcheck.resolve.elaborating import Elaborating
-from modelcheck.resolve.forms import (
+from modelcheck.resolve.constructors import (
     LARGEST_DOMAIN,
     big,
     too_wide,
 )
+from modelcheck.resolve.elaborating import Elaborating
 from modelcheck.resolve.scope import (
     Bound,
     Lets,
@@ -158,13 +158,13 @@ def quantified(e: Elaborating, term: tree.Quantified, scope: Scope) -> core.Term
             body = e.condition(term.body, inner).term
             most = _choices(e, binders)
             type_: Type = INT if most is None else Range(0, most)
-            return e.checked(core.Count(binders, body, type=type_, span=span), span)
+            return e.within_64_bits(core.Count(binders, body, type=type_, span=span), span)
         case "sum":
             body = e.number(term.body, inner)
             if isinstance(body.type, Nothing):  # of no value at all, unless an error was told
                 return core.Sum(binders, body, type=Range(0, 0), span=span)
             type_ = intervals.times(_choices(e, binders), body.type)
-            return e.checked(core.Sum(binders, body, type=type_, span=span), span)
+            return e.within_64_bits(core.Sum(binders, body, type=type_, span=span), span)
         case "the":
             body = e.condition(term.body, inner).term
             if len(binders) != 1:

@@ -20,10 +20,10 @@ from modelcheck.resolve.builtins import (
     Unfit,
     element_type,
 )
-from modelcheck.resolve.elaborating import Elaborating, Reads, shortened
-from modelcheck.resolve.forms import (
+from modelcheck.resolve.constructors import (
     number_of,
 )
+from modelcheck.resolve.elaborating import Elaborating, Reads, shortened
 from modelcheck.resolve.intervals import narrowed
 from modelcheck.resolve.names import (
     BoundValue,
@@ -150,7 +150,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
             help=(applied.help or f"{example}, with a collection of that kind",),
         )
         return e.wrong(term.span)
-    return e.checked(applied, term.span)
+    return e.within_64_bits(applied, term.span)
 
 
 def wrong_count(

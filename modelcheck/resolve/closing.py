@@ -16,8 +16,8 @@ from modelcheck.model.variables import Owner, Variable
 from modelcheck.model.visit import dependence
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import subsets_of
+from modelcheck.resolve.constructors import universe
 from modelcheck.resolve.elaborating import bare
-from modelcheck.resolve.forms import universe
 from modelcheck.resolve.intervals import exactly, is_number, narrowed
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity
 from modelcheck.resolve.scope import Scope, Site

@@ -1,4 +1,4 @@
-"""What every elaboration needs: places for mistakes, agreement of types, notes of what was read.
+"""The context of type checking: diagnostics, coercions, and the variables read.
 
 `Elaborating` is the part of the elaborator that the kinds of terms share; the
 kinds themselves are functions in the modules beside this one, and `terms`
@@ -285,7 +285,7 @@ class Elaborating(ABC):
         most = size.high if isinstance(size, Range) else None
         return core.AsBag(term, type=Bag(term.type.element, most), span=term.span)
 
-    def checked(self, term: core.Term, span: Span) -> core.Term:
+    def within_64_bits(self, term: core.Term, span: Span) -> core.Term:
         """A number, refused if it might leave 64 bits."""
         if intervals.fits_64_bits(term.type):
             return term

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from modelcheck.model.types import Union
 from modelcheck.parse import tree
+from modelcheck.resolve.constructors import wrong_arguments
 from modelcheck.resolve.elaborating import Elaborating, bare, shortened
-from modelcheck.resolve.forms import wrong_arguments
 from modelcheck.resolve.names import FormEntity
-from modelcheck.resolve.reading import unknown_name
+from modelcheck.resolve.references import unknown_name
 from modelcheck.resolve.scope import Scope
 
 

@@ -13,7 +13,7 @@ from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import Option, Type
 from modelcheck.parse import tree
-from modelcheck.resolve.forms import number_of
+from modelcheck.resolve.constructors import number_of
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import Module, ObjectEntity
 from modelcheck.resolve.scope import Scope

@@ -47,8 +47,10 @@ def negative(e: Elaborating, term: tree.Negative, operand: tree.Term, scope: Sco
     zero = core.Number(0, type=Range(0, 0), span=term.span)
     type_ = intervals.arithmetic("-", zero.type, inner.type)
     if isinstance(inner, core.Number):
-        return e.checked(core.Number(-inner.value, type=type_, span=term.span), term.span)
-    return e.checked(core.Arithmetic("-", zero, inner, type=type_, span=term.span), term.span)
+        return e.within_64_bits(core.Number(-inner.value, type=type_, span=term.span), term.span)
+    return e.within_64_bits(
+        core.Arithmetic("-", zero, inner, type=type_, span=term.span), term.span
+    )
 
 
 def binary(e: Elaborating, term: tree.Binary, scope: Scope) -> core.Term:
@@ -95,7 +97,9 @@ def _arithmetic(
         if isinstance(right.type, Nothing):
             return e.wrong(term.span)
     type_ = intervals.arithmetic(operator, left.type, right.type)
-    return e.checked(core.Arithmetic(operator, left, right, type=type_, span=term.span), term.span)
+    return e.within_64_bits(
+        core.Arithmetic(operator, left, right, type=type_, span=term.span), term.span
+    )
 
 
 def _is_operand(e: Elaborating, term: core.Term, span: Span, operator: str, scope: Scope) -> bool:

@@ -22,7 +22,7 @@ from modelcheck.model.model import (
 from modelcheck.model.types import BOOL, INT, NOTHING, Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
-from modelcheck.resolve.forms import number_of
+from modelcheck.resolve.constructors import number_of
 from modelcheck.resolve.names import (
     BoundType,
     BoundValue,

@@ -33,7 +33,7 @@ from modelcheck.model.visit import read_in
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import domain_of
 from modelcheck.resolve.builtins import number_of_values
-from modelcheck.resolve.forms import big
+from modelcheck.resolve.constructors import big
 from modelcheck.resolve.names import Module
 from modelcheck.resolve.scope import Scope, Site
 from modelcheck.resolve.terms import Elaborator

@@ -16,8 +16,8 @@ from modelcheck.model.variables import Owner, Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
 from modelcheck.resolve.calls import parameter_types
+from modelcheck.resolve.constructors import number_of
 from modelcheck.resolve.elaborating import shortened
-from modelcheck.resolve.forms import number_of
 from modelcheck.resolve.intervals import changed, fits_64_bits, is_number, narrowed
 from modelcheck.resolve.markers import Markers
 from modelcheck.resolve.names import EffectEntity, GroupEntity, LetEntity, Module

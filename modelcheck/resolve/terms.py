@@ -21,6 +21,11 @@ from modelcheck.model.types import (
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind, quantified
 from modelcheck.resolve.calls import call
+from modelcheck.resolve.constructors import (
+    make,
+    upper_word,
+    with_fields,
+)
 from modelcheck.resolve.containers import (
     index_of,
     map_term,
@@ -31,11 +36,6 @@ from modelcheck.resolve.containers import (
     subset,
 )
 from modelcheck.resolve.elaborating import Elaborating, is_literal
-from modelcheck.resolve.forms import (
-    make,
-    upper_word,
-    with_fields,
-)
 from modelcheck.resolve.intervals import narrowed
 from modelcheck.resolve.names import (
     BoundValue,
@@ -43,7 +43,7 @@ from modelcheck.resolve.names import (
 )
 from modelcheck.resolve.operators import binary, compare, negative
 from modelcheck.resolve.patterns import match_pattern
-from modelcheck.resolve.reading import get, lower_word, next_state
+from modelcheck.resolve.references import get, lower_word, next_state
 from modelcheck.resolve.scope import (
     Condition,
     Scope,
@@ -102,7 +102,7 @@ class Elaborator(Elaborating):
                 return upper_word(self, term, scope)
             case tree.IntLiteral(value):
                 number = core.Number(value, type=Range(value, value), span=term.span)
-                return self.checked(number, term.span)
+                return self.within_64_bits(number, term.span)
             case tree.BoolLiteral(truth):
                 return core.Truth(truth, span=term.span)
             case tree.NoneLiteral():

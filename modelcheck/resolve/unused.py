@@ -1,4 +1,4 @@
-"""What a protocol declares and nothing uses: a slip of the pen, or left over from a change."""
+"""Warns of unused declarations."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What was asked, as files that another solver can answer.
+"""Writes the queries as SMT-LIB files, for another solver to check.
 
 Each file is one question in SMT-LIB 2, and says what the answer must be: `unsat` for
 what a proof rests on, `sat` for the one that shows that the proof is about something: an

@@ -1,4 +1,4 @@
-"""Questions to the solver: in parallel, each within its time, each from a fresh start.
+"""Runs solver queries in parallel, each with a time limit and a fresh solver.
 
 A question is asked in a context of its own, so that answers do not depend on
 what was asked before or beside it. One that is not answered is asked again, in

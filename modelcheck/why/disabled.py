@@ -1,4 +1,4 @@
-"""What keeps an action from being taken in a state: for each choice of its arguments one obstacle.
+"""Why an action is disabled in a state: one reason for each choice of arguments.
 
 The questions are those of `semantics`, in its order; here each is answered even
 where the answer is no.

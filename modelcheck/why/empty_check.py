@@ -1,4 +1,4 @@
-"""That a check has nothing to judge: there is no state, or nothing ever happens."""
+"""Refuses a check that has no initial state, or no step."""
 
 from __future__ import annotations
 

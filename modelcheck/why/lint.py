@@ -1,4 +1,4 @@
-"""What is odd about the actions of a file: never enabled in any check, or none of them fair."""
+"""Warns of actions that no check enabled, and of liveness without fairness."""
 
 from __future__ import annotations
 

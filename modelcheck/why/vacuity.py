@@ -1,4 +1,4 @@
-"""What holds for a reason that says nothing: vacuously, or for want of faults.
+"""Warns of vacuous properties, after the checks of a file have run.
 
 All checks of a file are looked at together: a line that one of them gives
 something to say is not vacuous.

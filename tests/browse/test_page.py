@@ -13,7 +13,7 @@ from shipped.test_counterexamples import KEPT, RECORDS
 
 from modelcheck.cli import program
 from modelcheck.commands.record import violations
-from modelcheck.report.page import pages
+from modelcheck.report.markdown import pages
 from modelcheck.report.picture.svg import COLOURS
 from tests.report.runs import hostile, relay
 

@@ -220,7 +220,9 @@ def test_no_success_is_claimed_if_the_rest_was_not_run(here: Path) -> None:
 
 
 def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
-    out = at(here, "SIGTERM", "report.records.document", "check", "short.model", "--format", "json")
+    out = at(
+        here, "SIGTERM", "report.json_output.document", "check", "short.model", "--format", "json"
+    )
     assert len(json.loads(out)["files"][0]["checks"]) == 2
 
 

@@ -15,8 +15,8 @@ from modelcheck.model.types import Option, Range
 from modelcheck.native.ir import Function
 from modelcheck.native.lower import (
     bits,
+    collection_terms,
     collections,
-    containers,
     domains,
     failures,
     parts,
@@ -375,9 +375,9 @@ FLIPS = [
     Flip(terms, "_exists", _nothing, "sets"),
     Flip(terms, "_compare", _negated, "numbers"),
     Flip(terms, "_divide", _second_arm, "numbers", "without Euclid's correction"),
-    Flip(containers, "_clamped", _identity(1), "sequences"),
-    Flip(containers, "_fits", _always(True), "around"),
-    Flip(containers, "is_majority", _negated, "around"),
+    Flip(collection_terms, "_clamped", _identity(1), "sequences"),
+    Flip(collection_terms, "_fits", _always(True), "around"),
+    Flip(collection_terms, "is_majority", _negated, "around"),
     Flip(failures, "undefined_if", _nothing, "sequences"),
     Flip(failures, "checked_value", _identity(1), "unions"),
     Flip(bits, "offset_of", _operand(3, lambda slot: 0), "around"),

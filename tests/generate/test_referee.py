@@ -32,11 +32,11 @@ for seed in map(int, sys.argv[2:]):
 def digest(seed: int) -> str:
     """A digest of everything that the referee says of a model's checks, traces included."""
     from modelcheck.referee import engine
-    from modelcheck.report import records
+    from modelcheck.report import json_output
 
     said = [
         repr(
-            records.check(engine.check(check, FEW_STATES, keep_going=True))
+            json_output.check(engine.check(check, FEW_STATES, keep_going=True))
             | {"seconds": 0, "stats": 0}
         )
         for check in load(model(seed).files).checks()

@@ -6,7 +6,7 @@ from typing import Any
 
 from modelcheck import api
 from modelcheck.model.model import Check
-from modelcheck.report.records import check as as_record
+from modelcheck.report.json_output import check as as_record
 from modelcheck.report.violation import report
 from modelcheck.source import Source
 

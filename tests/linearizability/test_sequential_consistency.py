@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.report.records import check as as_record
+from modelcheck.report.json_output import check as as_record
 from modelcheck.report.violation import report
 
 from .texts import cell, shipped, stronger

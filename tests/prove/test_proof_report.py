@@ -7,7 +7,7 @@ from attrs import evolve
 from modelcheck.model.proof import Concluded, Counterexample, Proved, Reach, Standing, Suggestion
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.report.proof import report, summary, verdict
-from modelcheck.report.proof_record import record
+from modelcheck.report.proof_json import record
 
 from .tokens import (
     INSTANCE,

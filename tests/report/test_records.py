@@ -12,7 +12,7 @@ from modelcheck.model.outcome import Found, Outcome, Stats, Verdict
 from modelcheck.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
 from modelcheck.model.values import Value
 from modelcheck.report.itf import encode, encode_state
-from modelcheck.report.records import document
+from modelcheck.report.json_output import document
 
 FOUND = Found("NoLostUpdate", "step", Verdict.FAILS, 10, TRACE)
 OUTCOME = Outcome(

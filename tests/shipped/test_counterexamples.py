@@ -11,7 +11,7 @@ from modelcheck.cli import program
 from modelcheck.commands.record import INDEX, violations
 from modelcheck.commands.replay import follow
 from modelcheck.report.lanes import table
-from modelcheck.report.page import index, pages
+from modelcheck.report.markdown import index, pages
 from modelcheck.report.recorded import read, write
 
 from .mechanisms import ROOT, load, outcome

@@ -1,4 +1,4 @@
-"""Until when the states that a search has found may be gone through, and how far that is."""
+"""The time limit and the progress of passes over the stored states."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whether every fair run does what it owes, on the states that a search has stored.
+"""Checks liveness under fairness on the stored states.
 
 As `referee.liveness`, with the same findings, for millions of states. What a goal's being owed adds
 to a state need not be stored: while it is owed the goal does not hold, so the states in which a

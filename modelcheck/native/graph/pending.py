@@ -1,4 +1,4 @@
-"""The shortest way to a state in which a goal is owed, when that depends on the way."""
+"""The shortest trace to a state with a pending obligation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What can only be judged when the search has ended: `always possible`, `refines`, liveness."""
+"""Checks `always possible`, `refines` and liveness after the search."""
 
 from __future__ import annotations
 

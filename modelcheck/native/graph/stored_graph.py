@@ -1,4 +1,4 @@
-"""The graph of the stored states with fairness, looked at state by state."""
+"""The stored states as a graph in Python, to find the loop of a lasso."""
 
 from __future__ import annotations
 

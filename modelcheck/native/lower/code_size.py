@@ -1,4 +1,4 @@
-"""How much code a term comes to, to decide what may be unrolled."""
+"""Estimates the size of a term's code, to decide what to unroll."""
 
 from __future__ import annotations
 

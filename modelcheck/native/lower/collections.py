@@ -1,4 +1,4 @@
-"""Sets, bags, sequences and maps: put together, asked, taken apart.
+"""Operations on lowered collections: membership, union, slices and the like.
 
 Sets over few values are bit sets. Other sets and bags are lists in canonical
 order: an element is inserted at its place, which costs the list's length.

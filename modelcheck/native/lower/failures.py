@@ -1,4 +1,4 @@
-"""Where an evaluation ends without a value, and what can be shown of it."""
+"""Code for evaluation errors: `range`, `capacity` and `undefined`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Guards that can be asked early: before the choices that they do not depend on.
+"""Hoists guards out of the loops over arguments that they do not depend on.
 
 A guard is asked as soon as the names in it are bound. It must not overtake what may
 end without a value: then a failure that the meaning reports would go unseen. So it

@@ -1,4 +1,4 @@
-"""Markers in a step, `call`, `return` and `abandon`: the history goes on.
+"""Lowers `call`, `return` and `abandon`, which extend the history.
 
 A state has the number of its history; the successor's is replaced at every
 marker, in the order of the text.

@@ -1,4 +1,4 @@
-"""Taking values apart and putting them together by their type: unions, options, lists, maps."""
+"""Accessors and constructors of packed values: tags, fields, elements, entries."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A model whose states also say whether a goal is owed: one bit behind the others.
+"""The product of a model with one bit: whether an obligation is pending.
 
 The bit follows from the state that is left and the one that is reached: owed before, or the
 premise holds, and not the goal. All of it is known of the states of a finished search, so the

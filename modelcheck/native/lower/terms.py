@@ -88,12 +88,12 @@ from modelcheck.native.layout import (
     placed,
 )
 from modelcheck.native.lower.bits import Cells, offset_of, placeholder, read_value
-from modelcheck.native.lower.collections import all_bits, is_empty, is_subset
-from modelcheck.native.lower.containers import (
+from modelcheck.native.lower.collection_terms import (
     container_term,
     is_majority,
     is_member,
 )
+from modelcheck.native.lower.collections import all_bits, is_empty, is_subset
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_choice, evaluate_number
 from modelcheck.native.lower.failures import checked_value, fail_here, slot_of, undefined_if
@@ -103,7 +103,7 @@ from modelcheck.native.lower.parts import (
     tag_of,
 )
 from modelcheck.native.lower.scope import Scope, Value, Word
-from modelcheck.native.lower.unions import union_term
+from modelcheck.native.lower.union_terms import union_term
 from modelcheck.native.lower.values import are_equal, merge_arms, set_type
 
 _INLINE_DEPTH = 200

@@ -1,4 +1,4 @@
-"""Operations on values by their type: unions, options, equality, order, and changes of type.
+"""Equality, order and type conversion of lowered values.
 
 A value may have a narrower type than the place it goes to: `coerce` re-codes
 it, and judges what does not fit, part by part in the order in which the meaning

@@ -1,4 +1,4 @@
-"""Everything about the steps from one state, told by detailed code.
+"""Lists the steps of one state, with their arguments and failures.
 
 The search only counts; this says which step it was, with which arguments, who
 took it, and why one failed. It serves traces, and tests that compare engines

@@ -1,4 +1,4 @@
-"""The arena, the table and the words the kernel shares with Python; how they grow.
+"""Allocates and grows the arena and the hash table.
 
 What must hold:
 

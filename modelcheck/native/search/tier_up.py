@@ -1,4 +1,4 @@
-"""Better machine code while a search runs.
+"""Tier-up: a long search switches to optimised machine code.
 
 Code that is not optimised is there at once, and most searches are over before
 optimised code would be. A search that goes on for a while has the same module

@@ -1,4 +1,4 @@
-"""The one trace that is shown, of all shortest ones; no state knows its predecessor.
+"""Rebuilds a shortest trace from the levels, without predecessor pointers.
 
 A level is known as a whole, so the steps into it are found by stepping the level
 before once more. Backwards, level by level, every state that lies on a shortest

@@ -1,4 +1,4 @@
-"""From where an event was met to a finding with a trace."""
+"""Builds the trace of a violation that a random run has met."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A walk that leads to something, made shorter.
+"""Shortens a random run that leads to a violation.
 
 Four ways, none of which looks at all there is: a loop is cut out; steps are left out, and those
 that are then not possible with them; a way round between two states of the walk is looked for, and

@@ -1,4 +1,4 @@
-"""Native code that walks, and what one thread of it needs."""
+"""Compiles random walks, and drives those of one thread."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Under which condition an evaluation is where it is, and where it has ended without a value.
+"""The path condition of a symbolic evaluation, and when it has failed.
 
 Evaluation goes from left to right and ends at the first failure; so the
 condition of a failure is that its place is reached, that something is wrong

@@ -1,4 +1,4 @@
-"""Values of which the solver knows the scalars.
+"""Symbolic values: structures whose scalars are Z3 terms.
 
 A *scalar* is an `Expr`: a truth value, a number, or a member of a sort (a number
 where the sort has a size, else a constant of a sort of the solver). All else is

@@ -1,4 +1,4 @@
-"""Values of which nothing is known, and when a value is within its type.
+"""Fresh symbolic values, and the constraints of their types.
 
 A variable of the state over a type of any size is an uninterpreted function, one for
 each shape of its arguments.

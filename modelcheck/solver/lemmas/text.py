@@ -1,4 +1,4 @@
-"""Terms as the language writes them: of those that mined lemmas are made of."""
+"""Prints a mined lemma in the specification language."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Doing updates: their places found, their values judged, written into the successor."""
+"""Applies updates: finds the place, checks the bounds, writes the successor."""
 
 from __future__ import annotations
 

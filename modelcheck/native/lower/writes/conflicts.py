@@ -21,7 +21,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.parts import element_at, entry_at, length_of
 from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.scope import Scope, Value, Word
-from modelcheck.native.lower.unions import get_field
+from modelcheck.native.lower.union_terms import get_field
 from modelcheck.native.lower.values import are_equal, coerce
 from modelcheck.native.lower.writes.deferred import Field, Update
 from modelcheck.native.lower.writes.places import (

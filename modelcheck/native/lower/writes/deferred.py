@@ -1,4 +1,4 @@
-"""Updates, and how they wait for the end of the step, when it is known what the others write."""
+"""Updates that are deferred to the end of the step, since they may conflict."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which updates of an action may meet: write the same place, or overlapping ones, in one step.
+"""Finds the updates of an action that may conflict: write overlapping places.
 
 An update that meets no other, not even itself in another pass of a loop, can be
 done at once. The others are put off to the end of the step, where it is known

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck.model.proof import Concluded, Counterexample, Proved, Query
+from modelcheck.report.json_output import place
+from modelcheck.report.json_output import run_of as entries_of
 from modelcheck.report.proof import run_of, verdict
-from modelcheck.report.records import place
-from modelcheck.report.records import run_of as entries_of
 
 
 def record(proved: Proved) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""What a search was compared with, as a remark below its line."""
+"""The line that says what a search was cross-checked with."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Terms over sets, bags, sequences and maps as code."""
+"""Lowers terms over collections, with the operations of `collections`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lower-case words and dots: bound names, variables of the state, fields of records, `x'`."""
+"""Resolves lower-case names and dots: bound names, variables, fields, `x'`."""
 
 from __future__ import annotations
 
