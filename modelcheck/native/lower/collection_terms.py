@@ -151,7 +151,7 @@ def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
             return c.evaluate(c, term.body, scope.bind(term.name, unrank(c, key, index)))
 
         with dry_run(c, scope) as dry:
-            type_ = entry("%key", dry).type
+            type_ = entry(c.f.name("key"), dry).type
         return map_of(c, Map(key, type_), entry)
     entries: list[Value] = []
     for k in values_of(key):
