@@ -13,7 +13,7 @@ from itertools import combinations
 from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Universe, Values
 from modelcheck.model.types import INT, Bag, Range, Seq, Set, Type
 from modelcheck.model.values import cardinality, values_of
-from modelcheck.native.ir import Operand
+from modelcheck.native.ir import Operand, signed
 from modelcheck.native.layout import Unsupported, capacity, is_bit_set, is_dense, is_small
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.collections import bit_at
@@ -21,7 +21,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.parts import each_rank, element_at, length_of
 from modelcheck.native.lower.ranks import looked_up, unrank
 from modelcheck.native.lower.scope import Scope, Value, Word
-from modelcheck.native.lower.values import are_equal
+from modelcheck.native.lower.values import are_equal, retype
 
 _LITTLE = 40
 _MUCH = 600
@@ -97,7 +97,7 @@ def each_value(
             first, last = c.evaluate(c, low, scope), c.evaluate(c, high, scope)
             _each_number(c, first, last, body, weight)
         case Subsets(whole):
-            _each_subset(c, c.evaluate(c, whole, scope), body, weight)
+            _each_subset(c, retype(c, c.evaluate(c, whole, scope), whole.type), body, weight)
 
 
 def _is_unrolled(c: Context, count: int, weight: int) -> bool:
@@ -230,7 +230,7 @@ def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight
         if _is_unrolled(c, 1 << len(bits), weight):
             sizes = range(len(bits) + 1)
             for chosen in sorted(each for k in sizes for each in combinations(bits, k)):
-                code = sum(1 << i for i in chosen)
+                code = signed(sum(1 << i for i in chosen))
                 inside = f.icmp("eq", f.and_(whole.operand, code), code)
                 f.when(inside, lambda code=code: body(Word(to, code)))  # type: ignore[misc]
             return
