@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Literal
 
-from modelcheck.model.types import NOTHING, Bag, Nothing, Range, Seq, Set, Type
+from modelcheck.model.types import Bag, Range, Seq, Set, Type
 from modelcheck.model.values import cardinality
 from modelcheck.native.ir import Flag, Operand, low_bits
 from modelcheck.native.layout import (
@@ -240,8 +240,8 @@ def extreme_of(c: Context, which: Literal["min", "max"], collection: Value) -> V
     """The least or greatest number of a collection that is not empty."""
     f, type_ = c.f, collection.type
     assert isinstance(type_, Set | Bag | Seq)
-    if isinstance(type_.element, Nothing):
-        return placeholder(c, NOTHING)
+    if cardinality(type_.element) == 0:
+        return placeholder(c, type_.element)
     if isinstance(type_, Set) and is_bit_set(type_):
         return _extreme_bit(c, which, collection, type_)
     if isinstance(type_, Seq):

@@ -114,6 +114,11 @@ _INLINE_DEPTH = 200
 
 def evaluate(c: Context, term: Term, scope: Scope) -> Value:
     """The term's value; control goes on only where it has one."""
+    value = _evaluate(c, term, scope)
+    return placeholder(c, term.type) if value.type == NOTHING else value
+
+
+def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
     match term:
         case Truth(value):
             return Word(BOOL, value)

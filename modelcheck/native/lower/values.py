@@ -579,8 +579,6 @@ def merge_arms(c: Context, labels: Sequence[str], of: Callable[[int], Value], no
     met: list[tuple[Value, str]] = []
     for value, label in arms:
         f.begin(label)
-        converted = retype(c, value, type_)
-        met.append((converted, f.block))
-        f.jump(end)
+        _add_arm(c, met, retype(c, value, type_), end)
     f.begin(end)
     return phi_of(c, type_, met)
