@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from typing import assert_never
 
+from attrs import evolve
+
 from modelcheck.model.types import (
     INT,
     Bag,
     Bool,
+    DeclaredRange,
+    Field,
     Form,
     Int,
     Map,
@@ -152,3 +156,88 @@ def _forms_agree(left: Form, right: Form) -> bool:
             for a, b in zip(left.fields, right.fields, strict=True)
         )
     )
+
+
+def hull(left: Int | Range, right: Int | Range) -> Int | Range:
+    """The smallest interval with both; an empty range adds nothing."""
+    together: Int | Range = INT
+    if left == right:
+        together = left
+    elif isinstance(left, Range) and isinstance(right, Range):
+        if left.low > left.high:
+            together = right
+        elif right.low > right.high:
+            together = left
+        else:
+            together = Range(min(left.low, right.low), max(left.high, right.high))
+    return evolve(together, declared=_in_common(left, right))
+
+
+def _in_common(left: Int | Range, right: Int | Range) -> DeclaredRange | None:
+    """The declared type that has the numbers of both; a number of no type may be in any."""
+    declared = left.declared or right.declared
+    if declared is None or (right.declared or declared) != declared:
+        return None
+    return declared if all(_within(each, declared.numbers) for each in (left, right)) else None
+
+
+def _within(part: Int | Range, whole: Int | Range) -> bool:
+    """Whether the numbers of the one are among those of the other, as far as that is known."""
+    if isinstance(part, Range) and isinstance(whole, Range):
+        return part.low > part.high or (whole.low <= part.low and part.high <= whole.high)
+    return INT in (part, whole) or part == whole
+
+
+def join(left: Type, right: Type) -> Type | None:
+    """The smallest type with the values of both; None if they disagree.
+
+    An option if one of them is.
+    """
+    if isinstance(left, Nothing):
+        return right
+    if isinstance(right, Nothing):
+        return left
+    if isinstance(left, Int | Range) and isinstance(right, Int | Range):
+        return hull(left, right)
+    if isinstance(left, Option) or isinstance(right, Option):
+        item = join(
+            left.item if isinstance(left, Option) else left,
+            right.item if isinstance(right, Option) else right,
+        )
+        return None if item is None else Option(item)
+    if not agree(left, right):
+        return None
+    match left, right:
+        case Set(a), Set(b):
+            element = join(a, b)
+            return None if element is None else Set(element)
+        case Bag(a, k), Bag(b, m):
+            element = join(a, b)
+            return None if element is None else Bag(element, _larger(k, m))
+        case Seq(a, k), Seq(b, m):
+            element = join(a, b)
+            return None if element is None else Seq(element, _larger(k, m))
+        case Map(key, a), Map(_, b):
+            value = join(a, b)
+            return None if value is None else Map(key, value)
+        case Union(), Union():
+            return _join_unions(left, right)
+        case _:
+            return left
+
+
+def _larger(left: int | None, right: int | None) -> int | None:
+    return None if left is None or right is None else max(left, right)
+
+
+def _join_unions(left: Union, right: Union) -> Type:
+    if left == right:
+        return left
+    forms = []
+    for a, b in zip(left.forms, right.forms, strict=True):
+        fields = []
+        for x, y in zip(a.fields, b.fields, strict=True):
+            joined = join(x.type, y.type)
+            fields.append(Field(x.name, x.type if joined is None else joined))
+        forms.append(Form(a.name, tuple(fields)))
+    return Union(left.name, tuple(forms))

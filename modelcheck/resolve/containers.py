@@ -6,6 +6,7 @@ from typing import Literal
 
 from modelcheck.diagnostics import Label
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     NOTHING,
     Bag,
@@ -27,7 +28,7 @@ from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import (
     Scope,
 )
-from modelcheck.resolve.types import describe, join
+from modelcheck.resolve.types import describe
 from modelcheck.source import Span
 
 

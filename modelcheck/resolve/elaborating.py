@@ -21,7 +21,7 @@ from attrs import Factory, define, evolve, field
 
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model import terms as core
-from modelcheck.model.subtypes import agree
+from modelcheck.model.subtypes import agree, covers, join
 from modelcheck.model.types import (
     NOTHING,
     Bag,
@@ -52,7 +52,7 @@ from modelcheck.resolve.scope import (
     Site,
     wrap,
 )
-from modelcheck.resolve.types import TypeTable, describe, fits, join
+from modelcheck.resolve.types import TypeTable, describe, fits
 from modelcheck.source import Span
 
 CLOSED = Site("a constant term", state=False)
@@ -276,7 +276,10 @@ class Elaborating(ABC):
             return evolve(term, type=intervals.narrowed(type_, Option(NOTHING)))
         if isinstance(term.type, Option):
             return term
-        return core.Present(term, type=intervals.narrowed(type_, Option(term.type)), span=term.span)
+        own = Option(term.type)  # engines trust that a term's type has its value
+        wanted = intervals.narrowed(type_, own)
+        fitting = agree(wanted, own) and covers(wanted, own)
+        return core.Present(term, type=wanted if fitting else own, span=term.span)
 
     def as_bag(self, term: core.Term) -> core.Term:
         if not isinstance(term.type, Set):

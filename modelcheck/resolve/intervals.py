@@ -12,10 +12,10 @@ from typing import TypeGuard
 
 from attrs import evolve
 
+from modelcheck.model.subtypes import hull
 from modelcheck.model.types import (
     INT,
     Bag,
-    DeclaredRange,
     Int,
     Map,
     Nothing,
@@ -38,36 +38,6 @@ def is_number(type_: Type) -> TypeGuard[Int | Range]:
 def fits_64_bits(type_: Type) -> bool:
     """Whether all values of the number type can be held in 64 bits; `Int` is judged later."""
     return not isinstance(type_, Range) or (type_.low >= LOWEST and type_.high <= HIGHEST)
-
-
-def hull(left: Int | Range, right: Int | Range) -> Int | Range:
-    """The smallest interval with both; an empty range adds nothing."""
-    together: Int | Range = INT
-    if left == right:
-        together = left
-    elif isinstance(left, Range) and isinstance(right, Range):
-        if left.low > left.high:
-            together = right
-        elif right.low > right.high:
-            together = left
-        else:
-            together = Range(min(left.low, right.low), max(left.high, right.high))
-    return evolve(together, declared=_in_common(left, right))
-
-
-def _in_common(left: Int | Range, right: Int | Range) -> DeclaredRange | None:
-    """The declared type that has the numbers of both; a number of no type may be in any."""
-    declared = left.declared or right.declared
-    if declared is None or (right.declared or declared) != declared:
-        return None
-    return declared if all(_within(each, declared.numbers) for each in (left, right)) else None
-
-
-def _within(part: Int | Range, whole: Int | Range) -> bool:
-    """Whether the numbers of the one are among those of the other, as far as that is known."""
-    if isinstance(part, Range) and isinstance(whole, Range):
-        return part.low > part.high or (whole.low <= part.low and part.high <= whole.high)
-    return INT in (part, whole) or part == whole
 
 
 def arithmetic(operator: str, left: Type, right: Type) -> Int | Range:

@@ -9,6 +9,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Label
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     Bag,
     Nothing,
@@ -32,7 +33,7 @@ from modelcheck.resolve.names import BoundType
 from modelcheck.resolve.scope import (
     Scope,
 )
-from modelcheck.resolve.types import describe, join
+from modelcheck.resolve.types import describe
 from modelcheck.source import Span
 
 

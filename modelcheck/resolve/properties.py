@@ -19,6 +19,7 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
+from modelcheck.model.subtypes import join
 from modelcheck.model.types import BOOL, INT, NOTHING, Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
@@ -33,7 +34,6 @@ from modelcheck.resolve.names import (
 )
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
-from modelcheck.resolve.types import join
 from modelcheck.source import Span
 
 ARGUMENT = Site("an argument", ghosts=True)

@@ -8,6 +8,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Label, listing, near
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     INT,
     NOTHING,
@@ -32,7 +33,7 @@ from modelcheck.resolve.names import (
 from modelcheck.resolve.scope import (
     Scope,
 )
-from modelcheck.resolve.types import describe, join
+from modelcheck.resolve.types import describe
 from modelcheck.resolve.variables import (
     all_variables,
     ambiguous_member,

@@ -8,6 +8,7 @@ from attrs import define, evolve
 
 from modelcheck.diagnostics import Label
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     NOTHING,
     Bag,
@@ -51,7 +52,7 @@ from modelcheck.resolve.scope import (
     either,
     wrap,
 )
-from modelcheck.resolve.types import describe, join
+from modelcheck.resolve.types import describe
 from modelcheck.source import Span
 
 

@@ -36,7 +36,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.parse import tree
-from modelcheck.resolve.intervals import hull, is_number
+from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import (
     BoundType,
     BoundValue,
@@ -365,61 +365,6 @@ def fits(type_: Type, wanted: Type) -> bool:
     return (
         isinstance(wanted, Bag) and isinstance(type_, Set) and agree(type_.element, wanted.element)
     )
-
-
-def join(left: Type, right: Type) -> Type | None:
-    """The smallest type with the values of both; None if they disagree.
-
-    An option if one of them is.
-    """
-    if isinstance(left, Nothing):
-        return right
-    if isinstance(right, Nothing):
-        return left
-    if is_number(left) and is_number(right):
-        return hull(left, right)
-    if isinstance(left, Option) or isinstance(right, Option):
-        item = join(
-            left.item if isinstance(left, Option) else left,
-            right.item if isinstance(right, Option) else right,
-        )
-        return None if item is None else Option(item)
-    if not agree(left, right):
-        return None
-    match left, right:
-        case Set(a), Set(b):
-            element = join(a, b)
-            return None if element is None else Set(element)
-        case Bag(a, k), Bag(b, m):
-            element = join(a, b)
-            return None if element is None else Bag(element, _larger(k, m))
-        case Seq(a, k), Seq(b, m):
-            element = join(a, b)
-            return None if element is None else Seq(element, _larger(k, m))
-        case Map(key, a), Map(_, b):
-            value = join(a, b)
-            return None if value is None else Map(key, value)
-        case Union(), Union():
-            return _join_unions(left, right)
-        case _:
-            return left
-
-
-def _larger(left: int | None, right: int | None) -> int | None:
-    return None if left is None or right is None else max(left, right)
-
-
-def _join_unions(left: Union, right: Union) -> Type:
-    if left == right:
-        return left
-    forms = []
-    for a, b in zip(left.forms, right.forms, strict=True):
-        fields = []
-        for x, y in zip(a.fields, b.fields, strict=True):
-            joined = join(x.type, y.type)
-            fields.append(Field(x.name, x.type if joined is None else joined))
-        forms.append(Form(a.name, tuple(fields)))
-    return Union(left.name, tuple(forms))
 
 
 def describe(type_: Type) -> str:

@@ -279,7 +279,7 @@ FLIPS = [
     Flip(symbols, "_merge_members", _arms_swapped, "sets"),
     Flip(symbols, "_merge_slots", _arms_swapped, "sequences"),
     Flip(symbols, "_merge_slots", _result(_without_last), "sequences", "without the last"),
-    Flip(symbols, "_wider", _identity(0), "mixed"),
+    Flip(symbols, "wider", _identity(0), "mixed"),
     Flip(symbols, "shapes", _result(_without_last), "quantifiers"),
     Flip(Bounds, "of", _always(True), "rest"),
     Flip(unknowns, "_typed_forms", _always(()), "values"),

@@ -65,6 +65,7 @@ from modelcheck.solver.formulas.symbols import (
     scalar,
     shapes,
     universe,
+    wider,
 )
 from modelcheck.solver.formulas.unknowns import anything, typed
 
@@ -428,5 +429,5 @@ def concat(left: Slots, right: Slots) -> Slots:
                 result = each if result is None else merge(here, each, result)
         assert result is not None
         slots.append(result)
-    element = right.element if left.element == NOTHING else left.element
+    element = wider(left.element, right.element)
     return Slots(element, plus(left.length, right.length), tuple(slots))

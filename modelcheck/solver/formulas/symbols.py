@@ -27,6 +27,7 @@ from typing import Any, NamedTuple, TypeAlias, assert_never
 import z3
 from attrs import define
 
+from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     Bag,
     Bool,
@@ -297,7 +298,7 @@ def same(left: Sym, right: Sym) -> Expr:
         case Counts(), Counts():
             return _same_tables(left, right, left.count, right.count, 0)
         case Entries(), Entries():
-            if _has_tables(left.key):
+            if is_small(left.key):
                 pairs = ((entry, right.table[k]) for k, entry in left.table.items())
                 return every(same(a, b) for a, b in pairs)
             return every(
@@ -336,10 +337,6 @@ def _no_longer(slots: Slots, most: int) -> Expr:
     return True if len(slots.slots) <= most else slots.length <= most
 
 
-def _has_tables(type_: Type) -> bool:
-    return is_small(type_)
-
-
 def _same_tables(
     left: Members | Counts,
     right: Members | Counts,
@@ -347,11 +344,11 @@ def _same_tables(
     of_right: Callable[[Sym], Expr],
     nothing: Expr,
 ) -> Expr:
-    if _has_tables(left.element) and _has_tables(right.element):
+    if is_small(left.element) and is_small(right.element):
         keys = {**left.table, **right.table}
         pairs = ((left.table.get(k, nothing), right.table.get(k, nothing)) for k in keys)
         return every(equal(a, b) for a, b in pairs)
-    element = right.element if isinstance(left.element, Nothing) else left.element
+    element = wider(left.element, right.element)
     return every(
         for_all(shape.variables, equal(of_left(shape.value), of_right(shape.value)))
         for shape in shapes(element, "x")
@@ -375,8 +372,8 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
             return _merge_members(condition, then, otherwise)
         case Counts(), Counts():
             a, b = then, otherwise
-            element = _wider(a.element, b.element)
-            if _has_tables(a.element) and _has_tables(b.element):
+            element = wider(a.element, b.element)
+            if is_small(a.element) and is_small(b.element):
                 keys = {**a.table, **b.table}
                 return counts_of(
                     element,
@@ -384,7 +381,7 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
                 )
             return Counts(element, lambda v: choose(condition, a.count(v), b.count(v)))
         case Entries(), Entries():
-            if _has_tables(then.key):
+            if is_small(then.key):
                 table = otherwise.table
                 return entries_of(
                     then.key, {k: merge(condition, v, table[k]) for k, v in then.table.items()}
@@ -393,7 +390,7 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
             return Entries(then.key, lambda v: merge(condition, first.at(v), second.at(v)))
         case Slots(), Slots():
             return Slots(
-                _wider(then.element, otherwise.element),
+                wider(then.element, otherwise.element),
                 choose(condition, then.length, otherwise.length),
                 _merge_slots(condition, then.slots, otherwise.slots),
             )
@@ -410,8 +407,8 @@ def _merge_fields(
 
 
 def _merge_members(condition: Expr, then: Members, otherwise: Members) -> Members:
-    element = _wider(then.element, otherwise.element)
-    if _has_tables(then.element) and _has_tables(otherwise.element):
+    element = wider(then.element, otherwise.element)
+    if is_small(then.element) and is_small(otherwise.element):
         keys = {**then.table, **otherwise.table}
         a, b = then.table, otherwise.table
         return members_by(
@@ -420,8 +417,9 @@ def _merge_members(condition: Expr, then: Members, otherwise: Members) -> Member
     return Members(element, lambda v: choose(condition, then.has(v), otherwise.has(v)))
 
 
-def _wider(left: Type, right: Type) -> Type:
-    return right if isinstance(left, Nothing) else left
+def wider(left: Type, right: Type) -> Type:
+    """A type with the elements of both: quantifiers over a collection range over its type."""
+    return join(left, right) or left
 
 
 def _merge_slots(

@@ -1,0 +1,26 @@
+"""The solver on the cases whose names begin with `solver_`: it finds what a search finds."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.outcome import VIOLATED, Outcome
+from modelcheck.model.proof import Standing
+
+FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
+
+
+def violations(outcome: Outcome) -> dict[str, int | None]:
+    return {each.name: each.steps for each in outcome.found if each.verdict in VIOLATED}
+
+
+@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
+    file = api.load_file(path)
+    searched = api.check(file["it"], engine="referee", keep_going=True)
+    assert violations(api.bounded(file["it"], searched.stats.depth)) == violations(searched)
+    for proved in file.prove() if file.proofs else ():
+        assert (proved.standing is Standing.PROVED) == (not violations(searched))
