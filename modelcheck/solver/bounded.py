@@ -317,12 +317,12 @@ class _Unrolling:
         }
         while here and not self.late:
             answer, reason = self._any_of(here.values())
-            if answer is None:
+            only = next(iter(here)) if len(here) == 1 else None
+            if answer is None or (answer and not self._see(here, steps, last, only)):
                 self._ask_one_by_one(here, steps, last, reason)
                 return
             if not answer:
                 return
-            self._see(here, steps, last)
             here = {name: each for name, each in here.items() if name in self.open}
 
     def _ask_one_by_one(
@@ -339,7 +339,7 @@ class _Unrolling:
                 self.unsolved[name] = steps, reason
                 self.open.discard(name)
             if answer:
-                self._see(here, steps, last)
+                self._see(here, steps, last, name)
 
     def _any_of(self, conditions: Iterable[z3.BoolRef]) -> tuple[bool | None, str]:
         """Whether some run satisfies one of the conditions; None if that is not known, and why."""
@@ -358,15 +358,18 @@ class _Unrolling:
             return None, words(why_unknown(self._solver))
         return status == z3.sat, ""
 
-    def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int) -> None:
-        """Keep the run that the solver has just found, for all that it meets."""
+    def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, asked: str | None) -> bool:
+        """Keep the run that the solver has just found, for all that it is known to meet, if any.
+
+        asked  the only condition that was asked for. A model does not evaluate quantifiers
+        """
         decoder = Decoder(self._solver.model())
-        hit = [name for name, each in here.items() if name in self.open and decoder.truth(each)]
-        assert hit, "the solver's run meets what was asked for"
+        hit = [n for n in here if n in self.open and (n == asked or decoder.truth(here[n]))]
         states = tuple(self._names.state(decoder, self.formulas.model, i) for i in range(last + 1))
         for name in hit:
             self.met[name] = Witness(steps, states)
             self.open.discard(name)
+        return bool(hit)
 
 
 @define(eq=False)

@@ -254,6 +254,8 @@ def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
                 return entry
             if hit is not False:
                 result = entry if result is None else merge(hit, entry, result)
+        if not table:
+            raise Unsupported("a lookup in a map without keys")
         return next(iter(table.values())) if result is None else result
 
     return Entries(key, at, table)
