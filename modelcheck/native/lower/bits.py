@@ -197,9 +197,6 @@ def copy_bits(
 ) -> None:
     """Any number of bits, over what is there; the two places do not overlap."""
     f = c.f
-    if bits <= WORD:
-        write_bits(c, to, to_offset, bits, read_bits(c, base, offset, bits))
-        return
     constant = isinstance(to_offset, int) and isinstance(offset, int)
     if constant and bits <= _UNROLLED_WORDS * WORD:
         for at in range(0, bits, WORD):
@@ -316,8 +313,6 @@ def placeholder(c: Context, type_: Type) -> Value:
 def _closed(type_: Type) -> Type:
     """A type of the same form that has a width."""
     match type_:
-        case Int():
-            return type_
         case Option(item):
             return Option(_finite(item))
         case Set(element, bound):

@@ -87,7 +87,7 @@ def _write_property(
             bound[bound_name] = Word(type_, f.truth(f"%v{index}"))
         else:
             bound[bound_name] = Word(type_, f"%v{index}")
-    result = (bound["result"], True) if each.reads_result else None
+    result = bound["result"] if each.reads_result else None
 
     def fail(site: Site, shown: Sequence[Value]) -> None:
         kind = ERROR_KINDS.index(site.kind)

@@ -90,14 +90,14 @@ class Scope:
     names   the bound names
     fail    where evaluation without a value goes
     after   a pointer to the state after the step, None where there is no step
-    result  what the step's operation returned, and whether it did; None where there is none
+    result  what the step's operation returned; None where there is none
     """
 
     state: str
     names: Mapping[str, Value]
     fail: Fail
     after: str | None = None
-    result: tuple[Value, Flag] | None = None
+    result: Value | None = None
 
     def bind(self, name: str, value: Value) -> Scope:
         """The scope with one name more."""

@@ -10,7 +10,6 @@ from collections.abc import Sequence
 from typing import Any, assert_never
 
 from modelcheck.model.error_text import (
-    NO_RESULT,
     division_clause,
     the_clause,
 )
@@ -142,7 +141,8 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             later = Scope(scope.after, scope.names, scope.fail, None, scope.result)
             return evaluate(c, inner, later)
         case Result():
-            return _result(c, term, scope)
+            assert scope.result is not None, "only steps that return a value are judged"
+            return scope.result
         case Let(name, bound, body):
             return evaluate(c, body, scope.bind(name, evaluate(c, bound, scope)))
         case Call():
@@ -301,15 +301,6 @@ def _read(c: Context, term: Read, scope: Scope) -> Value:
     return read_value(c, scope.state, offset, entry.type, hint)
 
 
-def _result(c: Context, term: Result, scope: Scope) -> Value:
-    if scope.result is None:
-        fail_here(c, scope, "undefined", lambda _: NO_RESULT, term.span)
-        return placeholder(c, term.type)
-    value, returned = scope.result
-    undefined_if(c, c.f.not_(returned), scope, lambda _: NO_RESULT, term.span)
-    return value
-
-
 def _call(c: Context, term: Call, scope: Scope) -> Value:
     function = term.function
     names: dict[str, Value] = {}
@@ -394,9 +385,7 @@ def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope)
         term.span,
         [Word(INT, b)],
     )
-    if isinstance(a, int) and isinstance(b, int):
-        if b <= 0:
-            return 0
+    if isinstance(a, int) and isinstance(b, int) and b > 0:
         return a // b if operator == "div" else a % b
     if not f.reachable:
         return 0

@@ -137,8 +137,6 @@ def _masked(c: Context, condition: Flag, value: Value) -> Value:
         return Word(value.type, f.select(condition, value.operand, 0))
     zero = zero_of(c, value.type)
     assert isinstance(zero, Memory)
-    if not f.reachable:
-        return value
     base = f.value(f"select i1 {constant(condition)}, ptr {value.base}, ptr {zero.base}", "base")
     return Memory(value.type, base, f.select(condition, value.offset, 0))
 
