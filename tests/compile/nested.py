@@ -16,7 +16,7 @@ from attrs import frozen
 
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, Liveness, Refinement
+from modelcheck.model.model import AlwaysPossible, Check, Liveness, Refinement
 from modelcheck.native.layout import Unsupported
 from tests import outcomes
 from tests.generate.loading import load
@@ -166,7 +166,10 @@ def agree(seed: int) -> None:
     text, check = draw(seed)
     try:
         compare(check.model, 8)
-        if any(isinstance(each, Liveness | Refinement) for each in check.model.properties):
+        if any(
+            isinstance(each, Liveness | Refinement | AlwaysPossible)
+            for each in check.model.properties
+        ):
             outcomes.compare(check, ({"keep_going": True}, Limits(states=150)), threads=(1,))
     except Exception as error:
         if isinstance(error, Unsupported) and error.span and "1,048,576 bits" in error.what:
