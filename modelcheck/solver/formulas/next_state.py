@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, TypeAlias
 
 import z3
+from attrs import evolve
 
 from modelcheck.model.model import Model
 from modelcheck.model.subtypes import covers
@@ -46,6 +47,7 @@ from modelcheck.solver.formulas.symbols import (
     same,
     scalar,
     universe,
+    wider,
 )
 from modelcheck.solver.formulas.updates import Into, Write, Written
 
@@ -242,7 +244,9 @@ def _into(
 ) -> Sym:
     """The value, at whose end of the path the write happens, if it hits."""
     if not path:
-        return _leaf(old, write, renaming, hit)
+        return _leaf(
+            old if write.operator != "+=" else _with_room(old, type_), write, renaming, hit
+        )
     step, rest = path[0], path[1:]
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(old, Tagged)
@@ -265,6 +269,15 @@ def _into(
         for i, each in enumerate(old.slots)
     )
     return Slots(old.element, old.length, slots)
+
+
+def _with_room(old: Sym, type_: Type) -> Sym:
+    """A set or bag over all that its place may hold: after `lose` it has the type of a literal."""
+    if isinstance(old, Members | Counts):
+        assert isinstance(type_, Set | Bag)
+        if not covers(old.element, type_.element):
+            return evolve(old, element=wider(old.element, type_.element))
+    return old
 
 
 def _at_key(
