@@ -318,7 +318,7 @@ def _is(sym: Sym, variable: Any) -> bool:
 
 def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr) -> Sym:
     """The value at the end of the path after the write."""
-    condition = both(hit, renamed_expr(write.condition, renaming))
+    condition = both(renamed_expr(hit, renaming), renamed_expr(write.condition, renaming))
     value = renamed(write.value, renaming)
     done = [variable for variable, _ in renaming]
     open_ = [v for v in write.variables if not any(v.eq(d) for d in done)]
