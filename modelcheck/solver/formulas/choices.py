@@ -272,22 +272,30 @@ def _listed(
     binders: Sequence[Binder], body: Term, frame: Frame
 ) -> Iterator[tuple[Expr, Any, Expr]]:
     """Every choice: whether there is one, the body's value, how often it occurs."""
-    for condition, weight in walk(binders, frame):
+    for condition, weight in walk(binders, frame, counting=True):
         yield condition, scalar(frame.value(body)), weight
 
 
 def walk(
-    binders: Sequence[Binder], frame: Frame, condition: Expr = True, weight: Expr = 1
+    binders: Sequence[Binder],
+    frame: Frame,
+    condition: Expr = True,
+    weight: Expr = 1,
+    *,
+    counting: bool = False,
 ) -> Iterator[tuple[Expr, Expr]]:
     """Every choice of the binders, put into the frame while it is yielded; its condition, weight.
 
     Raises Unsupported where a domain has no list.
+
+    counting  whether an element that a set lists twice must come once
     """
     if not binders:
         yield condition, weight
         return
     first = binders[0]
-    for option in alternatives(first, frame):
+    of_set = isinstance(first.domain, Values) and isinstance(first.domain.term.type, Set)
+    for option in alternatives(first, frame, once=counting and of_set):
         if option.variables:
             raise Unsupported("counting, adding up or choosing among values of any number")
         if option.condition is False:
@@ -301,7 +309,7 @@ def walk(
                 bind_lets(first, frame)
                 chosen = both(condition, option.condition, fits)
                 more = option.weight if _is_one(weight) else weight * option.weight
-                yield from walk(binders[1:], frame, chosen, more)
+                yield from walk(binders[1:], frame, chosen, more, counting=counting)
 
 
 def _is_one(weight: Expr) -> bool:
