@@ -121,7 +121,7 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
             if is_small(element):
                 return [
                     Alternative(lift(element, value), bit)
-                    for value, bit in collection.table.items()
+                    for value, bit in sorted(collection.table.items())
                     if bit is not False
                 ]
             if collection.items is not None:
@@ -134,7 +134,7 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
             if is_small(element):
                 return [
                     Alternative(lift(element, value), less(0, n), weight=n)
-                    for value, n in collection.table.items()
+                    for value, n in sorted(collection.table.items())
                     if n is not False
                 ]
             return [
