@@ -60,7 +60,12 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
         case Bag(element, bound):
             assert isinstance(sym, Counts) and isinstance(source, Bag)
             if not is_small(sym.element):
-                return  # what a bag over so many values holds was judged when it was made
+                count_of = sym.count
+                members = Members(sym.element, lambda v: less(0, count_of(v)))
+                _judge_members(element, None, members, source.element, frame)
+                if not is_small(element):
+                    return
+                sym = Counts(element, count_of)
             for value, count in sym.table.items():
                 wrong = misfit(element, value)
                 if wrong is not None:
@@ -113,9 +118,11 @@ def _judge_members(
             number = total(choose(bit, 1, 0) for bit in sym.table.values())
             reach.fail("capacity", less(bound, number))
         return
-    if covers(element, source):
+    if covers(element, source) and not is_small(element):
         return
     for shape in shapes(sym.element, "x"):
         fits = typed(element, shape.value, frame.space.bounds)
         outside = both(sym.has(shape.value), negated(fits))
         reach.fail("range", exists(shape.variables, outside))
+    if bound is not None and is_small(element):
+        _judge_members(element, bound, Members(element, sym.has), element, frame)
