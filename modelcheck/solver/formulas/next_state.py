@@ -416,7 +416,16 @@ def _judge(base: Sequence[Sym], after: Sequence[Sym], write: Write, frame: Frame
         for condition, type_, value in _leaves(base, after, write, write.place.variable.type):
             if condition is not False and not covers(type_, source):
                 with frame.reach.under(condition):
+                    _judge_added(type_, write, frame)
                     judge(type_, value, source, frame)
+
+
+def _judge_added(type_: Type, write: Write, frame: Frame) -> None:
+    """Of many values a table takes those of its type: the others are not seen after the step."""
+    if write.operator == "+=" and isinstance(type_, Set | Bag) and is_small(type_.element):
+        assert isinstance(write.value, Members | Counts)
+        if not is_small(write.value.element):
+            judge(evolve(type_, bound=None), write.value, write.source, frame)
 
 
 def _source(write: Write) -> Type:
