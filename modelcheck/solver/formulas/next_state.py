@@ -409,10 +409,11 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
 
 def _judge(base: Sequence[Sym], after: Sequence[Sym], write: Write, frame: Frame) -> None:
     """Notes that what is at the place after the step does not fit there."""
-    if write.variables:
+    place = write.place.type
+    if write.variables and not (isinstance(place, Set) and is_small(place.element)):
         return
     source = _source(write)
-    with frame.reach.under(write.condition):
+    with frame.reach.quantified(write.variables, write.condition):
         for condition, type_, value in _leaves(base, after, write, write.place.variable.type):
             if condition is not False and not covers(type_, source):
                 with frame.reach.under(condition):
@@ -424,7 +425,7 @@ def _judge_added(type_: Type, write: Write, frame: Frame) -> None:
     """Of many values a table takes those of its type: the others are not seen after the step."""
     if write.operator == "+=" and isinstance(type_, Set | Bag) and is_small(type_.element):
         assert isinstance(write.value, Members | Counts)
-        if not is_small(write.value.element):
+        if write.variables or not is_small(write.value.element):
             judge(evolve(type_, bound=None), write.value, write.source, frame)
 
 
