@@ -20,8 +20,8 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
-from modelcheck.model.values import misfit
-from modelcheck.solver.formulas.algebra import both, choose, exists, less, negated, total
+from modelcheck.model.values import Value, is_finite, misfit
+from modelcheck.solver.formulas.algebra import Expr, both, choose, exists, less, negated, total
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
     Counts,
@@ -31,6 +31,7 @@ from modelcheck.solver.formulas.symbols import (
     Sym,
     Tagged,
     is_small,
+    lift,
     shapes,
 )
 from modelcheck.solver.formulas.unknowns import typed
@@ -70,6 +71,7 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                 wrong = misfit(element, value)
                 if wrong is not None:
                     reach.fail(wrong[0], less(0, count))
+                _judge_open(element, value, less(0, count), frame)
             if bound is not None:
                 reach.fail("capacity", less(bound, total(sym.table.values())))
         case Seq(element, bound):
@@ -93,6 +95,13 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             assert_never(type_)
 
 
+def _judge_open(element: Type, value: Value, there: Expr, frame: Frame) -> None:
+    """Of a known element: the bounds that a proof leaves open, which `misfit` does not see."""
+    if not is_finite(element):
+        fits = typed(element, lift(element, value), frame.space.bounds)
+        frame.reach.fail("range", both(there, negated(fits)))
+
+
 def _judge_forms(
     types: list[list[Type]], sources: list[list[Type]], sym: Tagged, frame: Frame
 ) -> None:
@@ -114,6 +123,7 @@ def _judge_members(
             wrong = misfit(element, value)
             if wrong is not None:
                 reach.fail(wrong[0], bit)
+            _judge_open(element, value, bit, frame)
         if bound is not None:
             number = total(choose(bit, 1, 0) for bit in sym.table.values())
             reach.fail("capacity", less(bound, number))
