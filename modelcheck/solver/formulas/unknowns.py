@@ -25,6 +25,7 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
+from modelcheck.model.values import misfit
 from modelcheck.solver.formulas.algebra import (
     Expr,
     at_most,
@@ -199,7 +200,8 @@ def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
             if is_small(element):
                 bits = list(sym.table.values())
                 bound = None if bound is None or bound >= len(bits) else bound
-                return _within(bound, [choose(bit, 1, 0) for bit in bits])
+                outside = (negated(bit) for v, bit in sym.table.items() if misfit(element, v))
+                return both(*outside, _within(bound, [choose(bit, 1, 0) for bit in bits]))
             return every(
                 for_all(s.variables, implied(sym.has(s.value), s.typed))
                 for s in shapes(element, "x", bounds)
@@ -208,7 +210,8 @@ def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
             assert isinstance(sym, Counts)
             if is_small(element):
                 counts = list(sym.table.values())
-                return both(*(n >= 0 for n in counts), _within(bound, counts))
+                outside = (equal(n, 0) for v, n in sym.table.items() if misfit(element, v))
+                return both(*outside, *(n >= 0 for n in counts), _within(bound, counts))
             return every(
                 for_all(
                     s.variables,
