@@ -93,7 +93,7 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
         case Values(term):
             collection = frame.value(term)
             found = _of_collection(collection, frame)
-            return _first_only(found) if once and _may_repeat(collection) else found
+            return _first_only(found, frame) if once and _may_repeat(collection) else found
         case Interval(low, high):
             first, last = frame.value(low), frame.value(high)
             return _of_interval(scalar(first), scalar(last), low.type, high.type)
@@ -157,11 +157,14 @@ def _may_repeat(collection: Sym) -> bool:
     return isinstance(collection, Slots)
 
 
-def _first_only(options: list[Alternative]) -> list[Alternative]:
+def _first_only(options: list[Alternative], frame: Frame) -> list[Alternative]:
     """Each value where it first occurs."""
     found: list[Alternative] = []
     for each in options:
-        earlier = some(both(e.condition, same(each.value, e.value)) for e in options[: len(found)])
+        earlier = some(
+            both(e.condition, same(each.value, e.value, frame.space.bounds))
+            for e in options[: len(found)]
+        )
         found.append(each._replace(condition=both(each.condition, negated(earlier))))
     return found
 
@@ -319,7 +322,9 @@ def _is_one(weight: Expr) -> bool:
 def _collect(term: Collect, frame: Frame) -> Members:
     element = term.type.element if isinstance(term.type, Set) else NOTHING
     try:
-        return members_of(element, list(_heads(term, frame.apart(), record=frame)))
+        return members_of(
+            element, list(_heads(term, frame.apart(), record=frame)), frame.space.bounds
+        )
     except Unsupported:
         return _collect_any(term, element, frame)
 
@@ -338,7 +343,9 @@ def _collect_any(term: Collect, element: Type, frame: Frame) -> Members:
 
     def has(value: Sym) -> Expr:
         frame_ = kept.apart()
-        return _somewhere(term.binders, frame_, lambda: same(frame_.value(term.head), value))
+        return _somewhere(
+            term.binders, frame_, lambda: same(frame_.value(term.head), value, frame.space.bounds)
+        )
 
     # What has no value is asked for once, where the comprehension stands.
     _somewhere(term.binders, frame, lambda: (frame.value(term.head), True)[1])
@@ -393,7 +400,7 @@ def _the(term: The, frame: Frame) -> Sym:
         fits = both(condition, frame.truth(term.body))
         if isinstance(term.binder.domain, Values):
             # A sequence may hold a value twice: it counts once.
-            earlier = some(both(c, same(value, other)) for c, other in found)
+            earlier = some(both(c, same(value, other, frame.space.bounds)) for c, other in found)
             fits = both(fits, negated(earlier))
         found.append((fits, value))
     number = total(choose(c, 1, 0) for c, _ in found)

@@ -49,6 +49,7 @@ from modelcheck.solver.formulas.algebra import (
 )
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
+    Bounds,
     Counts,
     Entries,
     Members,
@@ -97,7 +98,9 @@ def _literal(term: _Literal, frame: Frame) -> Sym:
         case SetOf(items):
             assert isinstance(term.type, Set)
             values = _values(items, frame)
-            return members_of(term.type.element, [(True, each) for each in values])
+            return members_of(
+                term.type.element, [(True, each) for each in values], frame.space.bounds
+            )
         case BagOf(items):
             assert isinstance(term.type, Bag)
             values = _values(items, frame)
@@ -159,7 +162,7 @@ def _question(term: _Question, frame: Frame) -> Sym:
     match term:
         case In():
             element = frame.value(term.element)
-            return contains(frame.value(term.collection), element)
+            return contains(frame.value(term.collection), element, frame.space.bounds)
         case Subset():
             return _subset(
                 _members(frame.value(term.left)), _members(frame.value(term.right)), frame
@@ -186,7 +189,7 @@ def _members(value: Sym) -> Members:
     return value
 
 
-def contains(collection: Sym, element: Sym) -> Expr:
+def contains(collection: Sym, element: Sym, bounds: Bounds | None = None) -> Expr:
     """Whether the element is in a set, bag or sequence."""
     match collection:
         case Members():
@@ -195,7 +198,7 @@ def contains(collection: Sym, element: Sym) -> Expr:
             return less(0, collection.count(element))
         case Slots():
             return some(
-                both(less(i, collection.length), same(each, element))
+                both(less(i, collection.length), same(each, element, bounds))
                 for i, each in enumerate(collection.slots)
             )
         case _:

@@ -178,14 +178,14 @@ def _clash(base: Sequence[Sym], first: Write, second: Write, frame: Frame) -> Ex
         return False
     if first.operator == second.operator == ":=":
         outer, inner = sorted((first, second), key=lambda w: len(w.path))
-        return both(there, negated(_agree(outer, inner)))
+        return both(there, negated(_agree(outer, inner, frame)))
     if len(first.path) != len(second.path):
         return there
     changes = first.operator != ":=" and second.operator != ":="
     return False if changes and not isinstance(second.place.type, Seq) else there
 
 
-def _agree(outer: Write, inner: Write) -> Expr:
+def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
     """Whether the value assigned to a place has, inside, the value assigned there."""
     value, type_ = outer.value, outer.place.type
     conditions: list[Expr] = []
@@ -215,7 +215,7 @@ def _agree(outer: Write, inner: Write) -> Expr:
             if conditions[-1] is False:
                 return False
             value, type_ = pick(value, minus(index, 1)), type_.element
-    return both(*conditions, same(value, inner.value))
+    return both(*conditions, same(value, inner.value, frame.space.bounds))
 
 
 # --- writing -----------------------------------------------------------------------

@@ -212,12 +212,14 @@ def present(item: Sym) -> Tagged:
     return tagged(1, 2, (item,))
 
 
-def members_of(element: Type, items: Sequence[tuple[Expr, Sym]]) -> Members:
+def members_of(
+    element: Type, items: Sequence[tuple[Expr, Sym]], bounds: Bounds | None = None
+) -> Members:
     """The set of the values whose conditions hold."""
     listed = tuple(item for item in items if item[0] is not False)
 
     def has(value: Sym) -> Expr:
-        return some(both(condition, same(value, each)) for condition, each in listed)
+        return some(both(condition, same(value, each, bounds)) for condition, each in listed)
 
     return Members(element, has, listed)
 
@@ -290,11 +292,15 @@ def scalar(sym: Sym) -> Any:
 # --- equality, choice --------------------------------------------------------------
 
 
-def same(left: Sym, right: Sym) -> Expr:
-    """Whether two values are equal."""
+def same(left: Sym, right: Sym, bounds: Bounds | None = None) -> Expr:
+    """Whether two values are equal.
+
+    bounds  without them maps over an open range must agree outside it too: that will do to define
+            a state, not to compare two values
+    """
     match left, right:
         case Tagged(), Tagged():
-            return both(equal(left.tag, right.tag), *_same_fields(left, right))
+            return both(equal(left.tag, right.tag), *_same_fields(left, right, bounds))
         case Members(), Members():
             return _same_tables(left, right, left.has, right.has, False)
         case Counts(), Counts():
@@ -302,17 +308,19 @@ def same(left: Sym, right: Sym) -> Expr:
         case Entries(), Entries():
             if is_small(left.key):
                 pairs = ((entry, right.table[k]) for k, entry in left.table.items())
-                return every(same(a, b) for a, b in pairs)
+                return every(same(a, b, bounds) for a, b in pairs)
             return every(
-                for_all(shape.variables, implied(shape.typed, same(left.at(v), right.at(v))))
-                for shape in shapes(left.key, "k")
+                for_all(
+                    shape.variables, implied(shape.typed, same(left.at(v), right.at(v), bounds))
+                )
+                for shape in shapes(left.key, "k", bounds)
                 for v in [shape.value]
             )
         case Slots(), Slots():
             return both(
                 equal(left.length, right.length),
                 *(
-                    either_outside(i, left.length, same(a, b))
+                    either_outside(i, left.length, same(a, b, bounds))
                     for i, (a, b) in enumerate(zip(left.slots, right.slots, strict=False))
                 ),
                 _no_longer(left, len(right.slots)),
@@ -322,10 +330,10 @@ def same(left: Sym, right: Sym) -> Expr:
             return equal(scalar(left), scalar(right))
 
 
-def _same_fields(left: Tagged, right: Tagged) -> Iterator[Expr]:
+def _same_fields(left: Tagged, right: Tagged, bounds: Bounds | None) -> Iterator[Expr]:
     for form, (a, b) in enumerate(zip(left.forms, right.forms, strict=True)):
         if a and b:
-            fields = every(same(x, y) for x, y in zip(a, b, strict=True))
+            fields = every(same(x, y, bounds) for x, y in zip(a, b, strict=True))
             yield implied(left.is_form(form), fields)
 
 
