@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, TypeAlias, assert_never
 
+import z3
+
 from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import (
     AsBag,
@@ -65,6 +67,7 @@ from modelcheck.solver.formulas.symbols import (
     same,
     scalar,
     shapes,
+    taken_apart,
     universe,
     wider,
 )
@@ -150,9 +153,25 @@ def _map(term: MapOf, frame: Frame) -> Sym:
 
     def at(value: Sym) -> Sym:
         kept.names[term.name] = value
-        return kept.value(term.body)
+        # Who asks may quantify over the key: a majority in the body is a function of it.
+        known = {each.get_id() for each in kept.reach.bound}
+        variables = [each for each in _variables(value) if each.get_id() not in known]
+        with kept.reach.quantified(variables, True):
+            return kept.value(term.body)
 
     return Entries(key, at)
+
+
+def _variables(key: Sym) -> list[Any]:
+    """The variables of shapes in a key: theirs are the names that the solver has made up."""
+    found: dict[int, Any] = {}
+    todo = [each for _, _, scalars in taken_apart(key) for each in scalars if z3.is_expr(each)]
+    while todo:
+        each = todo.pop()
+        if each.get_id() not in found:
+            found[each.get_id()] = each
+            todo += each.children()
+    return [each for each in found.values() if z3.is_const(each) and "!" in each.decl().name()]
 
 
 # --- questions ---------------------------------------------------------------------
