@@ -140,6 +140,8 @@ def agree(left: Type, right: Type) -> bool:
 
 def keys_agree(left: Type, right: Type) -> bool:
     """Whether two maps under these keys have the same keys: known bounds must be equal."""
+    if isinstance(left, Option) and isinstance(right, Option):
+        return keys_agree(left.item, right.item)
     if isinstance(left, Range) and isinstance(right, Range):
         return left == right
     if isinstance(left, Int) and isinstance(right, Int) and INT not in (left, right):
