@@ -99,19 +99,19 @@ def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
     if write.slot is not None:
         value = value[write.slot]
     type_, path = variable.type, []
-    for step in write.path:
-        index, type_ = _enter(type_, value, step, write.place.span or write.span)
+    for at, step in zip(write.place.path, write.path, strict=True):
+        index, type_ = _enter(type_, value, at, step, write.place.span or write.span)
         value = value[index]
         path.append(index)
     return _Target(variable.position, write.slot, tuple(path)), type_
 
 
-def _enter(type_: Type, value: Any, step: Step, span: Span | None) -> tuple[int, Type]:
+def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -> tuple[int, Type]:
     """Where one step of a path leads: the index in Python's tuple, and the type there."""
     if isinstance(step, str):
-        assert isinstance(type_, Union)
+        assert isinstance(type_, Union) and isinstance(at, AtField)
         form = type_.forms[value[0]]
-        index = form.position(step)
+        index = fields_of(type_, step, at.type)[value[0]]
         if index is None:
             raise undefined(no_field_clause(step, form.name), span)
         return index + 1, form.fields[index].type
@@ -180,11 +180,7 @@ def _agree(outer: Write, inner: Write) -> bool:
     type_, value, covered = outer.place.type, outer.value, len(outer.path)
     try:
         for at, step in zip(inner.place.path[covered:], inner.path[covered:], strict=True):
-            if isinstance(at, AtField):
-                assert isinstance(type_, Union)
-                if fields_of(type_, at.name, at.type)[value[0]] is None:
-                    return False
-            index, type_ = _enter(type_, value, step, None)
+            index, type_ = _enter(type_, value, at, step, None)
             value = value[index]
     except Failed:
         return False

@@ -1,4 +1,4 @@
-"""The solver on the cases whose names begin with `solver_`: it finds what a search finds."""
+"""On the cases `solver_*` and `field_*` the solver finds what a search finds."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from modelcheck.model.outcome import VIOLATED, Outcome
 from modelcheck.model.proof import Standing
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
+FILES += sorted(Path(__file__).parent.glob("field_*.model"))
 
 
 def violations(outcome: Outcome) -> dict[str, int | None]:
@@ -20,7 +21,8 @@ def violations(outcome: Outcome) -> dict[str, int | None]:
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     file = api.load_file(path)
-    searched = api.check(file["it"], engine="referee", keep_going=True)
-    assert violations(api.bounded(file["it"], searched.stats.depth)) == violations(searched)
+    check = file[next(iter(file))]
+    searched = api.check(check, engine="referee", keep_going=True)
+    assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
     for proved in file.prove() if file.proofs else ():
         assert (proved.standing is Standing.PROVED) == (not violations(searched))

@@ -9,8 +9,9 @@ import z3
 from attrs import evolve
 
 from modelcheck.model.model import Model
-from modelcheck.model.subtypes import covers
-from modelcheck.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
+from modelcheck.model.statements import AtField
+from modelcheck.model.subtypes import covers, within
+from modelcheck.model.types import INT, Bag, Form, Int, Map, Range, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.solver.formulas.algebra import (
     Expr,
@@ -49,6 +50,7 @@ from modelcheck.solver.formulas.symbols import (
     universe,
     wider,
 )
+from modelcheck.solver.formulas.unknowns import anything
 from modelcheck.solver.formulas.updates import Into, Write, Written
 
 
@@ -69,7 +71,7 @@ def state_after(model: Model, frame: Frame, written: Written) -> list[Sym]:
         position = write.place.variable.position
         after[position] = _put(after[position], write, frame)
     for write in written.writes:
-        _judge(base, after, write, frame)
+        _judge(after, write, frame)
     return after
 
 
@@ -124,27 +126,31 @@ def _resolve(base: Sequence[Sym], write: Write, frame: Frame) -> None:
     if write.variables or not write.path:
         return  # with variables: who hits nothing writes nothing
     value, type_ = _start(base, write), write.place.variable.type
-    for step in write.path:
-        value, type_ = _enter(value, type_, step, frame)
+    for at, step in zip(write.place.path, write.path, strict=True):
+        value, type_ = _enter(value, type_, at, step, frame)
 
 
-def _enter(value: Sym, type_: Type, step: Into, frame: Frame) -> tuple[Sym, Type]:
-    """Where one step of a path leads; of a field that several forms have, the first type."""
+def _position(form: Form, at: object) -> int | None:
+    """Of the field that a step of a path names, if the form has it with that type."""
+    assert isinstance(at, AtField)
+    index = form.position(at.name)
+    return None if index is None or not within(form.fields[index].type, at.type) else index
+
+
+def _enter(value: Sym, type_: Type, at: object, step: Into, frame: Frame) -> tuple[Sym, Type]:
+    """Where one step of a path leads, and the type there."""
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(value, Tagged)
         found: Sym | None = None
-        found_type: Type | None = None
         for number, (form, fields) in enumerate(zip(type_.forms, value.forms, strict=True)):
-            position = form.position(step)
+            position = _position(form, at)
             if position is None:
                 frame.reach.fail("undefined", value.is_form(number))
             elif fields is not None:
                 here = fields[position]
                 found = here if found is None else merge(value.is_form(number), here, found)
-                found_type = found_type or form.fields[position].type
-        if found is None or found_type is None:
-            raise Unsupported("a path into a field that is never there")
-        return found, found_type
+        assert isinstance(at, AtField)
+        return anything(at.type) if found is None else found, at.type
     key, key_type = step
     if isinstance(type_, Map):
         return entry(value, type_.key, key, key_type, frame), type_.value
@@ -187,35 +193,10 @@ def _clash(base: Sequence[Sym], first: Write, second: Write, frame: Frame) -> Ex
 
 def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
     """Whether the value assigned to a place has, inside, the value assigned there."""
-    value, type_ = outer.value, outer.place.type
-    conditions: list[Expr] = []
-    for step in inner.path[len(outer.path) :]:
-        if isinstance(step, str):
-            assert isinstance(type_, Union) and isinstance(value, Tagged)
-            found: Sym | None = None
-            types: list[Type] = []
-            for number, (form, fields) in enumerate(zip(type_.forms, value.forms, strict=True)):
-                position = form.position(step)
-                if position is None:
-                    conditions.append(negated(value.is_form(number)))
-                elif fields is not None:
-                    here = fields[position]
-                    found = here if found is None else merge(value.is_form(number), here, found)
-                    types.append(form.fields[position].type)
-            if found is None:
-                return False
-            value, type_ = found, types[0]
-        elif isinstance(type_, Map):
-            assert isinstance(value, Entries)
-            value, type_ = value.at(step[0]), type_.value
-        else:
-            assert isinstance(type_, Seq) and isinstance(value, Slots)
-            index = scalar(step[0])
-            conditions.append(both(less(0, index), negated(less(value.length, index))))
-            if conditions[-1] is False:
-                return False
-            value, type_ = pick(value, minus(index, 1)), type_.element
-    return both(*conditions, same(value, inner.value, frame.space.bounds))
+    value, type_, apart = outer.value, outer.place.type, frame.apart()
+    for at, step in list(zip(inner.place.path, inner.path, strict=True))[len(outer.path) :]:
+        value, type_ = _enter(value, type_, at, step, apart)
+    return both(apart.reach.fine(), same(value, inner.value, frame.space.bounds))
 
 
 # --- writing -----------------------------------------------------------------------
@@ -252,7 +233,7 @@ def _into(
         assert isinstance(type_, Union) and isinstance(old, Tagged)
         forms: list[tuple[Sym, ...] | None] = []
         for form, fields in zip(type_.forms, old.forms, strict=True):
-            position = form.position(step)
+            position = _position(form, write.place.path[-len(path)])
             if position is None or fields is None:
                 forms.append(fields)
                 continue
@@ -407,14 +388,14 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
 # --- judging -----------------------------------------------------------------------
 
 
-def _judge(base: Sequence[Sym], after: Sequence[Sym], write: Write, frame: Frame) -> None:
+def _judge(after: Sequence[Sym], write: Write, frame: Frame) -> None:
     """Notes that what is at the place after the step does not fit there."""
     place = write.place.type
     if write.variables and not (isinstance(place, Set) and is_small(place.element)):
         return
     source = _source(write)
     with frame.reach.quantified(write.variables, write.condition):
-        for condition, type_, value in _leaves(base, after, write, write.place.variable.type):
+        for condition, type_, value in _leaves(after, write):
             if condition is not False and not covers(type_, source):
                 with frame.reach.under(condition):
                     _judge_added(type_, write, frame)
@@ -444,42 +425,26 @@ def _source(write: Write) -> Type:
             return INT
 
 
-def _leaves(
-    base: Sequence[Sym], after: Sequence[Sym], write: Write, type_: Type
-) -> list[tuple[Expr, Type, Sym]]:
+def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:
     """The value at the place after the step, for each form that its path may lead through."""
-    found: list[tuple[Expr, Type, Sym, Sym]] = [
-        (True, type_, _start(base, write), _start(after, write))
-    ]
-    for step in write.path:
-        inner: list[tuple[Expr, Type, Sym, Sym]] = []
-        for condition, here, old, new in found:
+    found: list[tuple[Expr, Type, Sym]] = [(True, write.place.variable.type, _start(after, write))]
+    for at, step in zip(write.place.path, write.path, strict=True):
+        outer, found = found, []
+        for condition, here, value in outer:
             if isinstance(step, str):
-                assert isinstance(here, Union)
-                assert isinstance(old, Tagged) and isinstance(new, Tagged)
-                for number, form in enumerate(here.forms):
-                    position, a, b = form.position(step), old.forms[number], new.forms[number]
-                    if position is not None and a is not None and b is not None:
-                        inner.append(
-                            (
-                                both(condition, old.is_form(number)),
-                                form.fields[position].type,
-                                a[position],
-                                b[position],
-                            )
-                        )
+                assert isinstance(here, Union) and isinstance(value, Tagged)
+                for number, (form, fields) in enumerate(zip(here.forms, value.forms, strict=True)):
+                    if fields is not None and (index := _position(form, at)) is not None:
+                        there = both(condition, value.is_form(number))
+                        found.append((there, form.fields[index].type, fields[index]))
             elif isinstance(here, Map):
-                assert isinstance(old, Entries) and isinstance(new, Entries)
-                inner.append((condition, here.value, old.at(step[0]), new.at(step[0])))
+                assert isinstance(value, Entries)
+                found.append((condition, here.value, value.at(step[0])))
             else:
-                assert isinstance(here, Seq)
-                assert isinstance(old, Slots) and isinstance(new, Slots)
-                if not old.slots or not new.slots:
-                    continue  # no element is there, before or after
-                position = minus(scalar(step[0]), 1)
-                inner.append((condition, here.element, pick(old, position), pick(new, position)))
-        found = inner
-    return [(condition, here, new) for condition, here, _, new in found]
+                assert isinstance(here, Seq) and isinstance(value, Slots)
+                if value.slots:
+                    found.append((condition, here.element, pick(value, minus(scalar(step[0]), 1))))
+    return found
 
 
 # --- renaming ----------------------------------------------------------------------

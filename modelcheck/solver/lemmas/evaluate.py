@@ -111,7 +111,7 @@ def _part(term: Get | Lookup) -> Reader:
         return lambda state, names: entries(state, names)[keys[key(state, names)]]
     union, subject = term.subject.type, reader(term.subject)
     assert isinstance(union, Union)
-    places = [form.position(term.field) for form in union.forms]
+    places = term.places
 
     def field(state: State, names: dict[str, Any]) -> Any:
         value = subject(state, names)

@@ -17,6 +17,8 @@ from modelcheck.model.error_text import (
     outside_clause,
 )
 from modelcheck.model.model import ERROR_KINDS
+from modelcheck.model.statements import AtField
+from modelcheck.model.terms import fields_of
 from modelcheck.model.types import (
     INT,
     Map,
@@ -112,12 +114,13 @@ def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target
         offset = offset_of(c, entry.offset, entry.stride, write.slot)
     type_, positions = entry.type, list[Operand | Field]()
     span = write.place.span or write.span
-    for key in write.keys:
+    for part, key in zip(write.place.path, write.keys, strict=True):
         if not f.reachable:
             return None
         here = read_value(c, step.out, offset, type_)
         if isinstance(key, Field):
-            offset, type_ = _field_place(c, write, key, here, offset, span, step, missing)
+            assert isinstance(part, AtField)
+            offset, type_ = _field_place(c, write, part, key, here, offset, span, step, missing)
             positions.append(key)
             continue
         index, at, type_ = _key_place(c, write, key, here, type_, span, step, missing)
@@ -129,6 +132,7 @@ def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target
 def _field_place(
     c: Context,
     write: Update,
+    part: AtField,
     field: Field,
     here: Value,
     offset: Operand,
@@ -136,15 +140,15 @@ def _field_place(
     step: Step,
     missing: str,
 ) -> tuple[Operand, Type]:
-    """Where the form has the field. With a field of another type nothing is noted: the update
-    is there for each type.
+    """Where the form has the field. The update is lowered once for each type that the field may
+    have, so a form with another of these types is skipped.
     """
     f, union = c.f, here.type
     assert isinstance(union, Union)
-    tag = tag_of(c, here)
+    tag, places = tag_of(c, here), fields_of(union, part.name, part.type)
     at: Operand = 0
     for number, form in enumerate(union.forms):
-        place, is_here = form.position(field.name), f.icmp("eq", tag, number)
+        place, is_here = places[number], f.icmp("eq", tag, number)
         if place is None:
             clause = no_field_clause(field.name, form.name)
 
