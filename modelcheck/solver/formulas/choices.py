@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations
+from operator import itemgetter
 from typing import Any, NamedTuple, assert_never
 
 import z3
@@ -74,12 +75,14 @@ class Alternative(NamedTuple):
     condition  whether it is in the domain
     variables  of the solver, that the value is made of; none if it is one value
     weight     how often it occurs
+    ordered    whether it has its place in the order of values
     """
 
     value: Sym
     condition: Expr
     variables: tuple[Any, ...] = ()
     weight: Expr = 1
+    ordered: bool = True
 
 
 def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Alternative]:
@@ -125,7 +128,10 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
                     if bit is not False
                 ]
             if collection.items is not None:
-                return [Alternative(value, condition) for condition, value in collection.items]
+                items = collection.items
+                ordered = len(items) == 1 or all(isinstance(value, int) for _, value in items)
+                listed = sorted(items, key=itemgetter(1)) if ordered else items
+                return [Alternative(value, there, ordered=ordered) for there, value in listed]
             return [
                 _of_shape(shape, collection.has(shape.value))
                 for shape in shapes(element, "x", frame.space.bounds)
@@ -252,7 +258,7 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
             if option.condition is False:
                 continue
             frame.names[first.name] = option.value
-            with reach.quantified(option.variables, option.condition):
+            with reach.quantified(option.variables, option.condition, ordered=option.ordered):
                 fits = accepted(first, frame)
                 if fits is False:
                     continue
@@ -265,6 +271,8 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
             else:
                 part = exists(option.variables, both(chosen, inner))
             parts.append(part)
+            if not option.ordered:
+                continue  # a later one may come first
             if part is (not universal):
                 break
             reach.settle(part if universal else negated(part))

@@ -73,9 +73,14 @@ class PathCondition:
         self.path.append(condition)
 
     @contextmanager
-    def quantified(self, variables: Sequence[Any], domain: Expr) -> Iterator[None]:
-        """What is evaluated inside speaks of any of the variables, which lie in the domain."""
-        if not variables:
+    def quantified(
+        self, variables: Sequence[Any], domain: Expr, ordered: bool = True
+    ) -> Iterator[None]:
+        """What is evaluated inside speaks of any of the variables, which lie in the domain.
+
+        ordered  without variables: whether it is known what was evaluated before
+        """
+        if ordered and not variables:
             with self.under(domain):
                 yield
             return
