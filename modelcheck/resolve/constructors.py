@@ -8,6 +8,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Label, did_you_mean, listing, near
 from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
     Form,
     Nothing,
@@ -211,7 +212,8 @@ def with_fields(e: Elaborating, term: tree.With, scope: Scope) -> core.Term:
             for position in [form.position(name.name)]
             if position is not None
         ]
-        if len(types) < len(possible) or not types or name.name in seen:
+        alike = types and all(agree(each, types[0]) for each in types)
+        if len(types) < len(possible) or not alike or name.name in seen:
             all_fields = [f.name for form in type_.forms for f in form.fields]
             close = near(name.name, all_fields)
             e.collector.error(

@@ -302,18 +302,23 @@ class Elaborating(ABC):
         return self.wrong(span)
 
     def refuse_shadowing(
-        self, name: str, span: Span, scope: Scope, *, matched: bool = False
+        self,
+        name: str,
+        span: Span,
+        scope: Scope,
+        *,
+        matched: bool = False,
+        also: Span | None = None,
     ) -> None:
-        """Refuse to bind a name that is known; `matched` says that a pattern binds it."""
+        """Refuse to bind a name that is known; `matched` says that a pattern binds it.
+
+        also  where it is bound besides, if the scope does not show that
+        """
         self.bound[name] = span
-        bound = scope.names.get(name)
-        if bound is not None:
-            where = bound.span
-        else:
-            entity = scope.module.find_lower(name)
-            if entity is None:
-                return
-            where = entity.span
+        known = scope.names.get(name) or scope.module.find_lower(name)
+        where = also if known is None else known.span
+        if where is None:
+            return
         self.collector.error(
             "shadowed-name",
             f"`{name}` already has a meaning here",

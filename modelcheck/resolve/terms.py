@@ -19,6 +19,7 @@ from modelcheck.model.types import (
     Set,
     Type,
 )
+from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind, quantified
 from modelcheck.resolve.calls import call
@@ -189,8 +190,12 @@ class Elaborator(Elaborating):
             self.collector,
             lambda name, span: self._parameter_named(name, span, scope),
         )
+        # Each name evaluates the subject again, which would overwrite one that it binds itself.
+        parts = walk(subject, called=False) if len(bound) > 1 else ()
+        binding = (e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf))
+        inner = {each.name: each.span or term.span for each in binding}
         for name, _, span in bound:
-            self.refuse_shadowing(name, span, scope, matched=True)
+            self.refuse_shadowing(name, span, scope, matched=True, also=inner.get(name))
         whole = evolve(condition.term, span=term.span)
         if isinstance(subject.type, Nothing):
             whole = self.wrong(term.span)
