@@ -185,10 +185,12 @@ class ModelFile(pytest.File):
         return _failure(self, excinfo, 1) or super().repr_failure(excinfo)
 
 
-class CheckItem(pytest.Item):
-    """A check: it passes if every verdict is decided and is what the file expects."""
+class _Item(pytest.Item):
+    """A check or a proof; `verb` is the command that shows it again."""
 
-    def __init__(self, *, info: CheckInfo, **keywords: Any) -> None:
+    verb: str
+
+    def __init__(self, *, info: CheckInfo | ProofInfo, **keywords: Any) -> None:
         super().__init__(**keywords)
         self.info = info
 
@@ -196,6 +198,25 @@ class CheckItem(pytest.Item):
     def file(self) -> File:
         assert isinstance(self.parent, ModelFile)
         return self.parent.file
+
+    def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
+        return _failure(self, excinfo, self.info.span.line) or super().repr_failure(excinfo, style)
+
+    def reportinfo(self) -> tuple[Path, int, str]:
+        owner = self.file.protocol or self.path.stem
+        return self.path, self.info.span.line - 1, f"{owner}.{self.name}"
+
+    @property
+    def command(self) -> str:
+        from modelcheck import shipped
+
+        return join(["modelcheck", self.verb, shipped.called(self.file.path), self.name])
+
+
+class CheckItem(_Item):
+    """A check: it passes if every verdict is decided and is what the file expects."""
+
+    verb = "trace"
 
     def runtest(self) -> None:
         from modelcheck import api
@@ -235,32 +256,11 @@ class CheckItem(pytest.Item):
         for warning in found:
             self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
 
-    def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        return _failure(self, excinfo, self.info.span.line) or super().repr_failure(excinfo, style)
 
-    def reportinfo(self) -> tuple[Path, int, str]:
-        owner = self.file.protocol or self.path.stem
-        return self.path, self.info.span.line - 1, f"{owner}.{self.name}"
-
-    @property
-    def command(self) -> str:
-        """What shows a trace of the check, if the name of a property is added."""
-        from modelcheck import shipped
-
-        return join(["modelcheck", "trace", shipped.called(self.file.path), self.name])
-
-
-class ProofItem(pytest.Item):
+class ProofItem(_Item):
     """A proof: it passes if everything is proved."""
 
-    def __init__(self, *, info: ProofInfo, **keywords: Any) -> None:
-        super().__init__(**keywords)
-        self.info = info
-
-    @property
-    def file(self) -> File:
-        assert isinstance(self.parent, ModelFile)
-        return self.parent.file
+    verb = "prove"
 
     def runtest(self) -> None:
         from modelcheck import api
@@ -273,20 +273,6 @@ class ProofItem(pytest.Item):
         if proved.standing is not Standing.PROVED:
             raise NotProved(proved)
         self.add_report_section("call", "modelcheck", describe(proved, width=_width(self.config)))
-
-    def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        return _failure(self, excinfo, self.info.span.line) or super().repr_failure(excinfo, style)
-
-    def reportinfo(self) -> tuple[Path, int, str]:
-        owner = self.file.protocol or self.path.stem
-        return self.path, self.info.span.line - 1, f"{owner}.{self.name}"
-
-    @property
-    def command(self) -> str:
-        """What carries the proof out again."""
-        from modelcheck import shipped
-
-        return join(["modelcheck", "prove", shipped.called(self.file.path), self.name])
 
 
 @contextmanager
@@ -335,7 +321,7 @@ class Place(NamedTuple):
 
 
 def _failure(
-    node: ModelFile | CheckItem | ProofItem, excinfo: pytest.ExceptionInfo[BaseException], line: int
+    node: ModelFile | _Item, excinfo: pytest.ExceptionInfo[BaseException], line: int
 ) -> Report | None:
     """What is to be said of an exception; None if it is not one of ours."""
     from modelcheck import shipped

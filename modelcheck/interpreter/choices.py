@@ -121,9 +121,7 @@ def quantified_meaning(term: Quantified, of: Of) -> Meaning:
             return _forall(choices(term.binders, of), of(term.body))
         case Exists():
             return _exists(choices(term.binders, of), of(term.body))
-        case Count():
-            return _count(choices(term.binders, of, occurrences=True), of(term.body))
-        case Sum():
+        case Count() | Sum():  # true counts as 1
             return _sum(choices(term.binders, of, occurrences=True), of(term.body))
         case Collect():
             walk, head = choices(term.binders, of), of(term.head)
@@ -157,17 +155,6 @@ def _exists(walk: Choices, body: Meaning) -> Meaning:
         return False
 
     return exists
-
-
-def _count(walk: Choices, body: Meaning) -> Meaning:
-    def count(frame: Frame) -> int:
-        number = 0
-        for _ in walk(frame):
-            if body(frame):
-                number += 1
-        return number
-
-    return count
 
 
 def _sum(walk: Choices, body: Meaning) -> Meaning:

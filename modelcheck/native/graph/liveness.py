@@ -10,6 +10,7 @@ some fair run goes on from every state.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import closing
 from typing import Literal, Protocol
 
 from attrs import evolve, field, frozen
@@ -24,7 +25,12 @@ from modelcheck.native.graph.components import ComponentFinder, Components
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap, Passes
 from modelcheck.native.graph.pending import shortest_pending
-from modelcheck.native.graph.possible import BackwardReachability, make_indexed, places_of
+from modelcheck.native.graph.possible import (
+    PossibilityChecker,
+    make_indexed,
+    places_of,
+    spread_back,
+)
 from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.graph.stored_graph import StoredGraph, TooFar
 from modelcheck.native.kernel.link import with_kernel
@@ -150,13 +156,10 @@ class FairRuns:
 
     def truths(self) -> Truths:
         """The predicates in every state. Raises OutOfTime, OutOfMemory, Stopped."""
-        passes = Passes(self.run.store, self._code.places, self.deadline)
-        try:
+        with closing(Passes(self.run.store, self._code.places, self.deadline)) as passes:
             truths = self._code.judge(self.run.explored, passes)
             make_indexed(passes)
             return truths
-        finally:
-            passes.close()
 
     def answer(
         self, lines: int, claims: Sequence[BoundObligation], truths: Truths
@@ -187,20 +190,16 @@ class FairRuns:
     def _first_broken(
         self, claims: Sequence[BoundObligation], truths: Truths
     ) -> Broken | TraceOmitted | None:
-        finder = ComponentFinder(self._code.native, self._code.program, self.run.store)
         broken: list[Broken | TraceOmitted] = []
-        try:
+        with closing(
+            ComponentFinder(self._code.native, self._code.program, self.run.store)
+        ) as finder:
             for claim in claims:
                 blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
-                judge = _Judge(self, finder, claim, truths)
-                try:
+                with closing(_Judge(self, finder, claim, truths)) as judge:
                     found = judge.broken(blocks_only=blocks)
-                finally:
-                    judge.close()
                 if found is not None:
                     broken.append(found)
-        finally:
-            finder.close()
         return min(broken, key=order, default=None)
 
     # --- for broken claims ---
@@ -208,12 +207,9 @@ class FairRuns:
     def back_from(self, bits: Bitmap) -> None:
         """Set also the states from which actions lead to one that is set."""
         run = self.run
-        back = BackwardReachability(run.model, run.shape, run.settings.threads, self.level)
-        passes = Passes(run.store, back.places, self.deadline)
-        try:
-            back.spread(bits, passes)
-        finally:
-            passes.close()
+        back = PossibilityChecker(run.model, (), run.shape, run.settings.threads, self.level)
+        with closing(Passes(run.store, back.places, self.deadline)) as passes:
+            spread_back(back.native, bits, passes)
 
     def is_set(self, bits: Bitmap) -> Test:
         """The test whether a state's bit is set."""

@@ -87,22 +87,6 @@ class PossibilityChecker:
         return None
 
 
-class BackwardReachability:
-    """Code that goes back along actions, and where it works. Raises Unsupported."""
-
-    def __init__(self, model: Model, shape: Shape, threads: int, level: int) -> None:
-        program = lower(evolve(without_faults(model), properties=(), stops=None), level)
-        self.native = with_kernel("possible", program.module, shape, level)
-        self.places = places_of(program, threads)
-
-    def spread(self, bits: Bitmap, passes: Passes) -> None:
-        """Set the bits of the states from which actions lead to one that is set.
-
-        Raises OutOfTime.
-        """
-        spread_back(self.native, bits, passes)
-
-
 def places_of(program: Program, threads: int) -> list[Pass]:
     """A place for each thread to run the code in."""
     return [Pass(shape_of(program)) for _ in range(threads)]

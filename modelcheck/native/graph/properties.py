@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
+from contextlib import closing
 from functools import partial
 
 from attrs import evolve, frozen
@@ -194,11 +195,8 @@ class GraphChecker:
 
     def _in_passes(self, places: list[Pass], judge: Callable[[Passes], None]) -> None:
         """Judge what goes over all states."""
-        passes = Passes(self.run.store, places, self._deadline)
-        try:
+        with closing(Passes(self.run.store, places, self._deadline)) as passes:
             judge(passes)
-        finally:
-            passes.close()
 
     # --- always possible ---
 
