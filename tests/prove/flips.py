@@ -348,7 +348,6 @@ FLIPS = [
     Flip(containers, "is_key", _always(True), "mixed"),
     Flip(containers, "element_at", _operand(1, _plus_one), "rest"),
     Flip(containers, "pick", _operand(1, _plus_one), "sequences"),
-    Flip(containers, "_clamp", _identity(0), "mixed"),
     Flip(containers, "_slice", _result(_longer), "sequences"),
     Flip(containers, "concat", _swapped, "mixed"),
     # Choices

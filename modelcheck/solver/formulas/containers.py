@@ -417,11 +417,6 @@ def pick(sequence: Slots, position: Any) -> Sym:
     return result
 
 
-def _clamp(number: Any, low: Any, high: Any) -> Any:
-    raised = choose(less(number, low), low, number)
-    return choose(less(high, raised), high, raised)
-
-
 def _slice(term: Slice, frame: Frame) -> Sym:
     sequence = _slots(frame.value(term.sequence))
     low = scalar(frame.value(term.low))
