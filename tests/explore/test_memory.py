@@ -12,6 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from modelcheck import api
+from modelcheck.model.limits import Limits
 from modelcheck.native import memory
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.memory import Region, available_memory
@@ -127,3 +128,9 @@ def test_no_room_for_a_trace_is_a_memory_error(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr("modelcheck.native.search.trace._CHUNK_WORDS", 1 << 55)
     with pytest.raises(MemoryError):
         api.check(api.load("fencing/fenced_leader")["read_before_fence"])
+
+
+def test_the_bytes_of_a_search_do_not_depend_on_its_budget() -> None:
+    check = api.load("fencing/fenced_leader")["fenced"]
+    small, large = (api.check(check, Limits(memory=n << 30)).stats.measured for n in (1, 8))
+    assert small.bytes == large.bytes

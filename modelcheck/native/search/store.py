@@ -105,7 +105,8 @@ class Store:
         self.c = struct("Store")
         self._segment_words = self.c.allocate("segments", segments)
         self.workers = [Worker(self.c, self.shape) for _ in range(threads)]
-        self._elsewhere = self.c.bytes + threads * self.workers[0].c.bytes
+        # Not the list of segments: it is hardly touched, and its length follows the free memory.
+        self._elsewhere = threads * self.workers[0].c.bytes
         self._add_segment()
         self._set_table(self.shape.tuning.lines)
 
