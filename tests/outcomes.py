@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import Any, TypeAlias
 
+import pytest
+
 from modelcheck import api
+from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import Outcome
@@ -32,9 +36,14 @@ def differences(native: Outcome, referee: Outcome) -> Iterator[str]:
 
 
 def compare(check: Check, *ends: End, threads: tuple[int, ...] = THREADS) -> None:
-    """Fail unless counts, verdicts, traces, reasons and warnings are the same."""
+    """Fail unless counts, verdicts, traces, reasons and warnings are the same, or the refusals."""
     for how, limits in ends:
-        right = api.check(check, limits, "referee", **how)
+        try:
+            right = api.check(check, limits, "referee", **how)
+        except Refused as refused:  # there is nothing to judge
+            with pytest.raises(Refused, match=re.escape(str(refused))):
+                api.check(check, limits, "native", **how)
+            continue
         for number in threads:
             ours = api.check(check, limits, "native", threads=number, **how)
             assert not list(differences(ours, right)), (check.name, how, limits, number)
