@@ -82,7 +82,8 @@ def test_a_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -
 def confirm(path: Path, name: str, tmp_path: Path) -> None:
     """Every answer about the finite instance of size 2, without exception."""
     (info,) = (each for each in loaded(path).proofs if each.name == name)
-    replaced = tuple((each, "2") for each in info.general)
+    maps = {"BADGE": "each n in Node: n"}
+    replaced = tuple((each, maps.get(each, "2")) for each in info.general)
     for each in certified(path, name, tmp_path, replaced):
         assert not each["quantifiers"]
         assert answer(tmp_path / name / each["file"]) == each["answer"], each
