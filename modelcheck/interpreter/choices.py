@@ -11,8 +11,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations
 from typing import Any, TypeAlias, assert_never
 
-from modelcheck.interpreter.frame import Frame, Meaning, Of, undefined
+from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, undefined
 from modelcheck.model.error_text import the_clause
+from modelcheck.model.members import is_unordered
+from modelcheck.model.outcome import Failure
 from modelcheck.model.terms import (
     Binder,
     Collect,
@@ -118,9 +120,10 @@ def quantified_meaning(term: Quantified, of: Of) -> Meaning:
     """The meaning of a quantifier, count, sum, comprehension or `the`."""
     match term:
         case Forall():
-            return _forall(choices(term.binders, of), of(term.body))
+            refuted = decider(term.binders, of(term.body), False, of)
+            return lambda frame: not refuted(frame)
         case Exists():
-            return _exists(choices(term.binders, of), of(term.body))
+            return decider(term.binders, of(term.body), True, of)
         case Count() | Sum():  # true counts as 1
             return _sum(choices(term.binders, of, occurrences=True), of(term.body))
         case Collect():
@@ -137,24 +140,31 @@ def _each(walk: Choices, body: Meaning, frame: Frame) -> Iterable[Any]:
         yield body(frame)
 
 
-def _forall(walk: Choices, body: Meaning) -> Meaning:
-    def forall(frame: Frame) -> bool:
-        for _ in walk(frame):  # noqa: SIM110
-            if not body(frame):
-                return False
-        return True
+def decider(binders: Sequence[Binder], body: Meaning, deciding: bool, of: Of) -> Meaning:
+    """Whether the body is `deciding` for some choice; the first such choice stays in the frame.
 
-    return forall
+    Members have no order: one without a value is an error only if no other one decides.
+    """
+    if not binders:
+        return lambda frame: bool(body(frame)) is deciding
+    binder, rest = binders[0], decider(binders[1:], body, deciding, of)
+    name, domain, accept = binder.name, domain_values(binder.domain, of), acceptance(binder, of)
+    skipped = Failed if is_unordered(binder) else ()
 
-
-def _exists(walk: Choices, body: Meaning) -> Meaning:
-    def exists(frame: Frame) -> bool:
-        for _ in walk(frame):  # noqa: SIM110
-            if body(frame):
-                return True
+    def decides(frame: Frame) -> bool:
+        first: Failure | None = None
+        for value in domain(frame):
+            frame.names[name] = value
+            try:
+                if (accept is None or accept(frame)) and rest(frame):
+                    return True
+            except skipped as failed:
+                first = first or failed.failure
+        if first is not None:
+            raise Failed(first)
         return False
 
-    return exists
+    return decides
 
 
 def _sum(walk: Choices, body: Meaning) -> Meaning:

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from attrs import Factory, define, evolve, frozen
 
-from modelcheck.interpreter.choices import choices
+from modelcheck.interpreter.choices import choices, decider
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.terms import (
@@ -161,11 +161,10 @@ class _Search:
         return next(each for each in operands if bool(self.meanings.of(each)(frame)) is value)
 
     def _choose(self, term: Forall | Exists, body: Term, frame: Frame, value: bool) -> Blame:
-        for _ in choices(term.binders, self.meanings.of)(frame):
-            if bool(self.meanings.of(body)(frame)) is value:
-                self.witnesses += _chosen(term.binders, frame)
-                return self.explain(body, frame, value)
-        raise AssertionError("a quantifier's value comes from one of its choices")
+        decided = decider(term.binders, self.meanings.of(body), value, self.meanings.of)(frame)
+        assert decided, "a quantifier's value comes from one of its choices"
+        self.witnesses += _chosen(term.binders, frame)
+        return self.explain(body, frame, value)
 
     def _leaf(self, term: Term, frame: Frame, value: bool) -> Blame:
         parts = tuple(dict.fromkeys(self._parts(term, frame)))
@@ -180,9 +179,9 @@ class _Search:
         of = self.meanings.of
         frame = evolve(frame, names=dict(frame.names))
         said = 0
-        for _ in choices(term.binders, of)(frame):
-            if bool(of(term.body)(frame)) is not value:
-                continue
+        if settled:
+            decider(term.binders, of(term.body), value, of)(frame)
+        for _ in choices(() if settled else term.binders, of)(frame):
             if said == _MOST_CHOICES:
                 yield "and so on for the other choices"
                 return
@@ -192,8 +191,6 @@ class _Search:
             with_ = ", ".join(f"{name} = {shown}" for name, shown in chosen.items())
             yield f"for {with_}: {clause(why, chosen)}"
             said += 1
-            if settled:
-                return
         if not said:
             yield f"there is no {' and '.join(f'`{b.name}`' for b in term.binders)} to choose"
 

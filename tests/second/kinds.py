@@ -185,6 +185,18 @@ def has_members(kind: Kind) -> bool:
             return False
 
 
+def has_sort(kind: Kind | None) -> bool:
+    """Whether its values may contain members of a sort."""
+    match kind:
+        case Forms(_, forms):
+            return any(has_sort(of) for form in forms for _, of in form.fields)
+        case Maybe(of) | SetOf(of) | BagOf(of) | SeqOf(of):
+            return has_sort(of)
+        case MapTo(key, to):
+            return has_sort(key) or has_sort(to)
+    return isinstance(kind, Sort)
+
+
 def length(kind: SetOf | BagOf | SeqOf) -> int:
     """How many elements there are at most."""
     most = inf if kind.most is None else kind.most

@@ -84,6 +84,22 @@ def in_order(values: Iterable[Value]) -> Iterable[Value]:
     return sorted(values) if isinstance(values, frozenset) else dict.fromkeys(values)
 
 
+def some(values: Iterable[Value], of_members: bool, holds: Callable[[Value], Value]) -> bool:
+    """`exists`. Among members an error counts only if it holds for none."""
+    errors = []
+    for value in in_order(values):
+        try:
+            if holds(value):
+                return True
+        except Wrong as error:
+            errors.append(error)
+            if not of_members:
+                break
+    if errors:
+        raise errors[0]
+    return False
+
+
 def each_of(values: Iterable[Value]) -> Iterable[Value]:
     """Each occurrence."""
     return sorted(values) if isinstance(values, frozenset) else values

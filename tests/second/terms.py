@@ -17,6 +17,7 @@ from .kinds import (
     Sort,
     Truth,
     has_members,
+    has_sort,
     length,
     plain,
     size,
@@ -327,8 +328,18 @@ class Terms(Scope):
         how = self.rnd.choice(("forall", "exists"))
         with self.inside():
             over, body = self.binders(), self.truth(depth)
-        plain = f"{'all' if how == 'forall' else 'any'}($1 $0)"
-        return make(TRUTH, f"{how} $any0: $any1", plain, over, body, level="any")
+            kinds = {each.model: each.kind for each in self.names}
+        loops = []
+        for binder in over.parts:
+            name, (domain, *condition) = binder.model.split()[0], binder.parts
+            skips = has_sort(kinds[name]) and not isinstance(domain.kind, SeqOf)
+            plain = f"some($0, {skips}, lambda {name}:{' $1 and' if condition else ''}"
+            loops.append(Part(binder.model, plain, binder.parts))
+        holes = [f"${i}" for i in range(len(loops))]
+        model = f"{how} {', '.join(holes).replace('$', '$any')}: $any{len(loops)}"
+        negation = "not" if how == "forall" else ""
+        plain = f"({negation} {' '.join(holes)} {negation} ${len(loops)}{')' * len(loops)})"
+        return make(TRUTH, model, plain, *loops, body, level="any")
 
     def compared(self, depth: int) -> Part | None:
         """Two values of one kind."""

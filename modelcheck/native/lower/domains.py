@@ -54,8 +54,7 @@ def each_choice(
         body(scope)
         return
     binder, rest = binders[0], binders[1:]
-    within = c.weights.chosen(rest, inside)
-    weight = 1 + within + c.weights.of(binder.where) if binder.where else 1 + within
+    weight = weight_of_pass(c, binders, inside)
 
     def one(value: Value) -> None:
         skip = c.f.label("skip")
@@ -64,6 +63,12 @@ def each_choice(
         c.f.begin(skip)
 
     each_value(c, binder.domain, scope, one, weight, occurrences=occurrences)
+
+
+def weight_of_pass(c: Context, binders: Sequence[Binder], inside: int) -> int:
+    """Of the code for one value of the first binder, around a body of the weight `inside`."""
+    where = binders[0].where
+    return 1 + c.weights.chosen(binders[1:], inside) + (c.weights.of(where) if where else 0)
 
 
 def apply_where(c: Context, binder: Binder, scope: Scope, otherwise: str) -> Scope:

@@ -9,10 +9,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, assert_never
 
+from attrs import evolve
+
 from modelcheck.model.error_text import (
     division_clause,
     the_clause,
 )
+from modelcheck.model.members import is_unordered
 from modelcheck.model.terms import (
     Absent,
     And,
@@ -94,14 +97,20 @@ from modelcheck.native.lower.collection_terms import (
 )
 from modelcheck.native.lower.collections import all_bits, is_empty, is_subset
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.domains import each_choice, evaluate_number
+from modelcheck.native.lower.domains import (
+    apply_where,
+    each_choice,
+    each_value,
+    evaluate_number,
+    weight_of_pass,
+)
 from modelcheck.native.lower.failures import checked_value, fail_here, slot_of, undefined_if
 from modelcheck.native.lower.parts import (
     is_present,
     make_none,
     tag_of,
 )
-from modelcheck.native.lower.scope import Scope, Value, Word
+from modelcheck.native.lower.scope import Scope, Site, Value, Word
 from modelcheck.native.lower.union_terms import union_term
 from modelcheck.native.lower.values import are_equal, merge_arms, set_type
 
@@ -249,10 +258,10 @@ def branch_on(c: Context, term: Term, scope: Scope, yes: str, no: str) -> None:
         case Let(name, bound, body):
             branch_on(c, body, scope.bind(name, evaluate(c, bound, scope)), yes, no)
         case Forall(binders, body):
-            _forall(c, binders, body, scope, no)
+            _quantify(c, binders, Not(body), scope, no)
             f.jump(yes)
         case Exists(binders, body):
-            _exists(c, binders, body, scope, yes)
+            _quantify(c, binders, body, scope, yes)
             f.jump(no)
         case _:
             f.branch(evaluate_flag(c, term, scope), yes, no)
@@ -267,22 +276,44 @@ def _all(c: Context, operands: Sequence[Term], scope: Scope, yes: str, no: str) 
     c.f.jump(yes)
 
 
-def _forall(c: Context, binders: Sequence[Binder], body: Term, scope: Scope, no: str) -> None:
-    def one(inner: Scope) -> None:
-        further = c.f.label("holds")
-        branch_on(c, body, inner, further, no)
-        c.f.begin(further)
+def _quantify(
+    c: Context, binders: Sequence[Binder], deciding: Term, scope: Scope, decided: str
+) -> None:
+    """Jump to `decided` if the term holds for some choice.
 
-    each_choice(c, binders, scope, one, c.weights.of(body))
+    Members for which it has no value are skipped. If no other one decides, the loop runs a second
+    time, and then the first of them fails.
+    """
+    f = c.f
+    if not binders:
+        further = f.label("undecided")
+        branch_on(c, deciding, scope, decided, further)
+        f.begin(further)
+        return
+    binder, rest = binders[0], binders[1:]
+    skips = is_unordered(binder)
+    if skips:
+        skipped, second, again = f.alloca(hint="skipped"), f.alloca(hint="second"), f.label("again")
+        f.store(0, skipped)
+        f.store(0, second)
+        f.begin(again)
 
+    def one(value: Value) -> None:
+        skip, inner = f.label("skip"), scope.bind(binder.name, value)
 
-def _exists(c: Context, binders: Sequence[Binder], body: Term, scope: Scope, yes: str) -> None:
-    def one(inner: Scope) -> None:
-        further = c.f.label("fails")
-        branch_on(c, body, inner, yes, further)
-        c.f.begin(further)
+        def fail(site: Site, shown: Sequence[Value]) -> None:
+            f.when(f.truth(f.load(second)), lambda: scope.fail(site, shown))
+            f.store(1, skipped)
+            f.jump(skip)
 
-    each_choice(c, binders, scope, one, c.weights.of(body))
+        inner = apply_where(c, binder, evolve(inner, fail=fail) if skips else inner, skip)
+        _quantify(c, rest, deciding, inner, decided)
+        f.begin(skip)
+
+    each_value(c, binder.domain, scope, one, weight_of_pass(c, binders, c.weights.of(deciding)))
+    if skips:
+        f.store(1, second)
+        f.when(f.truth(f.load(skipped)), lambda: f.jump(again))
 
 
 # --- reading ---

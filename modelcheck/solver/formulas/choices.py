@@ -13,6 +13,7 @@ from typing import Any, NamedTuple, assert_never
 
 import z3
 
+from modelcheck.model.members import is_unordered
 from modelcheck.model.terms import (
     Binder,
     Collect,
@@ -34,6 +35,7 @@ from modelcheck.solver.formulas.algebra import (
     at_most,
     both,
     choose,
+    either,
     equal,
     every,
     exists,
@@ -251,32 +253,57 @@ def quantified(term: Collect | Forall | Exists | Count | Sum | The, frame: Frame
 def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bool) -> Any:
     if not binders:
         return frame.truth(body)
-    first, parts, reach = binders[0], [], frame.reach
-    options = alternatives(first, frame)
+    parts, reach = [], frame.reach
+    options = [each for each in alternatives(binders[0], frame) if each.condition is not False]
+    if is_unordered(binders[0]):
+        return _quantify_members(options, binders, body, frame, universal)
     with reach.going_on():
         for option in options:
-            if option.condition is False:
-                continue
-            frame.names[first.name] = option.value
-            with reach.quantified(option.variables, option.condition, ordered=option.ordered):
-                fits = accepted(first, frame)
-                if fits is False:
-                    continue
-                with reach.under(fits):
-                    bind_lets(first, frame)
-                    inner = _quantify(binders[1:], body, frame, universal)
-            chosen = both(option.condition, fits)
-            if universal:
-                part = for_all(option.variables, implied(chosen, inner))
-            else:
-                part = exists(option.variables, both(chosen, inner))
-            parts.append(part)
+            parts.append(part := _for_option(option, binders, body, frame, universal))
             if not option.ordered:
                 continue  # a later one may come first
             if part is (not universal):
                 break
             reach.settle(part if universal else negated(part))
     return every(parts) if universal else some(parts)
+
+
+def _quantify_members(
+    options: list[Alternative], binders: Sequence[Binder], body: Term, frame: Frame, universal: bool
+) -> Any:
+    """A member without a value is an error only if no other one decides."""
+    parts, failures = [], []
+    for option in options:
+        with frame.reach.held_back() as failed:
+            parts.append(_for_option(option, binders, body, frame, universal))
+        failures.append(failed)
+    if any(failures):
+        undecided = every(
+            either(part if universal else negated(part), *failed.values())
+            for part, failed in zip(parts, failures, strict=True)
+        )
+        for kind, condition in (each for failed in failures for each in failed.items()):
+            frame.reach.fail(kind, both(undecided, condition))
+    return every(parts) if universal else some(parts)
+
+
+def _for_option(
+    option: Alternative, binders: Sequence[Binder], body: Term, frame: Frame, universal: bool
+) -> Any:
+    """The quantifier, if its first binder had this alternative alone."""
+    first, reach = binders[0], frame.reach
+    frame.names[first.name] = option.value
+    with reach.quantified(option.variables, option.condition, ordered=option.ordered):
+        fits = accepted(first, frame)
+        if fits is False:
+            return universal
+        with reach.under(fits):
+            bind_lets(first, frame)
+            inner = _quantify(binders[1:], body, frame, universal)
+    chosen = both(option.condition, fits)
+    if universal:
+        return for_all(option.variables, implied(chosen, inner))
+    return exists(option.variables, both(chosen, inner))
 
 
 def _listed(

@@ -73,6 +73,17 @@ class PathCondition:
         self.path.append(condition)
 
     @contextmanager
+    def held_back(self) -> Iterator[dict[ErrorKind, Expr]]:
+        """What fails inside does not count here. Afterwards it is in what this yields."""
+        path, failed, inside = self.path, self.failed, dict[ErrorKind, Expr]()
+        self.path, self.failed = [], {}
+        try:
+            yield inside
+        finally:
+            inside |= self.failed
+            self.path, self.failed = path, failed
+
+    @contextmanager
     def quantified(
         self, variables: Sequence[Any], domain: Expr, ordered: bool = True
     ) -> Iterator[None]:
@@ -84,14 +95,11 @@ class PathCondition:
             with self.under(domain):
                 yield
             return
-        path, failed = self.path, self.failed
-        self.path, self.failed = [domain], {}
         self.bound += variables
         try:
-            yield
+            with self.held_back() as inside, self.under(domain):
+                yield
         finally:
-            inside = self.failed
-            self.path, self.failed = path, failed
             del self.bound[len(self.bound) - len(variables) :]
         if self.strict:
             for kind, condition in inside.items():

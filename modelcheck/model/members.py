@@ -1,0 +1,59 @@
+"""Where the members of sorts occur: in types, in values, and in what a loop goes through."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import lru_cache
+from typing import Any, TypeAlias
+
+from modelcheck.model.terms import Binder, Values
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.model.values import Value, values_of
+
+Member: TypeAlias = tuple[Sort, int]
+
+
+def types_in(type_: Type) -> Iterator[Type]:
+    """The type and all that it is made of, outer ones first."""
+    yield type_
+    match type_:
+        case Union(_, forms):
+            for field in (field for form in forms for field in form.fields):
+                yield from types_in(field.type)
+        case Option(inner) | Set(inner) | Bag(inner) | Seq(inner):
+            yield from types_in(inner)
+        case Map(key, value):
+            yield from types_in(key)
+            yield from types_in(value)
+
+
+@lru_cache(maxsize=4096)
+def sorts_in(type_: Type) -> tuple[Sort, ...]:
+    """The sorts that occur in a type, each once."""
+    return tuple(dict.fromkeys(each for each in types_in(type_) if isinstance(each, Sort)))
+
+
+def is_unordered(binder: Binder) -> bool:
+    """Whether the order of its values depends on the names of members. A sequence has its own."""
+    in_sequence = isinstance(binder.domain, Values) and isinstance(binder.domain.term.type, Seq)
+    return bool(sorts_in(binder.type)) and not in_sequence
+
+
+def renamed(type_: Type, value: Any, name: Callable[[Member], int]) -> Value:
+    """The value with each member replaced. `name` must not give two of a sort the same number."""
+    match type_:
+        case Sort():
+            return name((type_, value))
+        case Union(_, forms):
+            fields = zip(forms[value[0]].fields, value[1:], strict=True)
+            return (value[0], *(renamed(field.type, each, name) for field, each in fields))
+        case Option(inner) | Seq(inner):
+            return tuple(renamed(inner, each, name) for each in value)
+        case Set(inner) | Bag(inner):
+            return tuple(sorted(renamed(inner, each, name) for each in value))
+        case Map(key, inner):
+            keys = [renamed(key, each, name) for each in values_of(key)]
+            entries = sorted(zip(keys, value, strict=True))
+            return tuple(renamed(inner, each, name) for _, each in entries)
+    same: Value = value
+    return same
