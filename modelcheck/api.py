@@ -319,6 +319,7 @@ def check(
     threads: int | None = None,
     least: bool = False,
     surprises: bool = False,
+    symmetry: bool = True,
     progress: Progress | None = None,
 ) -> Outcome:
     """What a search of the check's model finds. Raises Refused if there is nothing to judge.
@@ -332,6 +333,8 @@ def check(
     least       of all shortest traces show the least in the order of the file, whoever acts
     surprises   only violations that the check does not expect need a trace: the others may lack
                 theirs, which takes less time
+    symmetry    store one state for all that differ by a renaming of members. Verdicts, counts and
+                traces do not depend on it
     progress    called now and then with the counts so far. If it returns true, the search ends as
                 soon as it can, and so it does if it is interrupted and progress then returns true
 
@@ -361,7 +364,7 @@ def check(
             from modelcheck.native.search.engine import SearchSettings
 
             how = SearchSettings(
-                threads or processors(), keep_going, tuple(until), least, surprises
+                threads or processors(), keep_going, tuple(until), least, surprises, symmetry
             )
             outcome = search.native(check, wanted, how, told)
     except KeyboardInterrupt:

@@ -67,13 +67,12 @@ def first_taken(
     asked = _asked(check, action, wanted)
     try:
         with refusing_uncompiled():
-            run = Run(asked, limits, SearchSettings(threads), progress)
+            run = Run(asked, limits, SearchSettings(threads, symmetry=False), progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
     (found,) = run.found()
-    unpack = run.prepared.lowered.layout.unpack
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
-    levels = [map(unpack, run.codes(depth)) for depth in depths]
+    levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     return Enabling(None if found is None else found.trace, run.why_open, levels)
 
 

@@ -7,6 +7,7 @@ over the states that it has found.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
@@ -25,7 +26,8 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
-from modelcheck.native.search.engine import Answer, NotCompiled, Run, SearchSettings
+from modelcheck.native.search.engine import Answer, NotCompiled, OrderMatters, Run, SearchSettings
+from modelcheck.native.symmetry import symmetry_of
 from modelcheck.referee.refinement import map_state, mapped_misfit
 from modelcheck.referee.semantics import Semantics
 
@@ -56,6 +58,19 @@ def native(
     progress: Progress | None = None,
 ) -> Outcome:
     """The outcome of a search in machine code. Raises Refused."""
+    began = time.monotonic()
+    try:
+        return _search(check, limits, settings, progress)
+    except (OrderMatters, Unsupported):  # perhaps only the renaming cannot be compiled
+        if not (settings.symmetry and symmetry_of(check.model)):
+            raise
+    plain = evolve(settings, symmetry=False, spent=time.monotonic() - began)
+    return _search(check, limits, plain, progress)
+
+
+def _search(
+    check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
+) -> Outcome:
     try:
         run = Run(check, limits, settings, progress)
     except NotCompiled as stopped:

@@ -200,7 +200,11 @@ class Checking:
 
 def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
     """A search within the limits of the call, with a progress line. Raises Refused."""
-    how |= {"threads": options.threads, "least": options.least}
+    how |= {
+        "threads": options.threads,
+        "least": options.least,
+        "symmetry": options.symmetry == "on",
+    }
     with progress(label) as advance:
         return api.check(check, options.limits, options.engine, progress=advance, **how)
 

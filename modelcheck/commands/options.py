@@ -107,6 +107,11 @@ _SHARED = (
         "reference implementation.",
     ),
     click.option(
+        "--symmetry", type=click.Choice(["on", "off"]), default="on", show_default=True,
+        help="Store one state for all that differ by a renaming of members. "
+        "Verdicts, counts and traces do not depend on it.",
+    ),
+    click.option(
         "--trace", "trace_order", type=click.Choice(["calm", "least"]), default="calm",
         show_default=True,
         help="Which shortest trace to show: calm has the fewest process switches and faults; "

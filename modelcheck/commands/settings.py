@@ -28,6 +28,7 @@ class Options:
     faults: str | None = None
     keep_going: bool = False
     engine: str = "native"
+    symmetry: Literal["on", "off"] = "on"
     threads: int | None = None
     least: bool = False
     stats: bool = False

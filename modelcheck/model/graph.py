@@ -20,6 +20,7 @@ class Edge(NamedTuple):
 
     action  its position in the model
     fault   1 for a fault, 0 for an action: to be added up
+    collective  see `members.is_collective`
     """
 
     action: int
@@ -28,6 +29,12 @@ class Edge(NamedTuple):
     process: Process
     target: int
     result: tuple[Value, ...] = ()
+    collective: bool = False
+
+    @property
+    def actor(self) -> Process:
+        """Whose step it is, where changes of the process are counted."""
+        return Process("") if self.collective else self.process
 
 
 NOT_TAKEN = -1

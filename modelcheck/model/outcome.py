@@ -237,6 +237,7 @@ class Measured:
     words    of 64 bits that a state takes
     bytes    allocated for states and the table of those seen
     load     the share of the table that is in use
+    stored   states within the constraint, up to a renaming of members
     judging  seconds to judge the properties of the whole graph, when the search had ended
     """
 
@@ -246,6 +247,7 @@ class Measured:
     words: int
     bytes: int
     load: float
+    stored: int
     judging: float = 0.0
 
 
@@ -264,6 +266,10 @@ class Stats:
     seconds: float = field(default=0.0, eq=False)
     measured: Measured | None = field(default=None, eq=False)
     """None if the engine does not measure."""
+
+    def per_second(self, count: int) -> int:
+        """In whole numbers: a count may be too large for a float."""
+        return count * 10**9 // max(1, round(self.seconds * 1e9))
 
 
 @frozen

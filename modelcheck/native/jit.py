@@ -20,7 +20,21 @@ NativeFunction: TypeAlias = Callable[..., int]
 
 _BITCODE = FOLDER / "bitcode"
 
-_INTERFACE = ("step", "judge", "inside", "accept", "map", "arrive", "emit", "fair", "history")
+_INTERFACE = (
+    "step",
+    "judge",
+    "inside",
+    "accept",
+    "map",
+    "arrive",
+    "emit",
+    "fair",
+    "history",
+    "own",
+    "links",
+    "rename_state",
+    "rename_instance",
+)
 """What model and kernel call of each other. Nobody else does, so LLVM may inline and drop them."""
 
 
@@ -35,13 +49,16 @@ class Native:
     _engine: llvm.ExecutionEngine = field(repr=False)
     _functions: dict[str, NativeFunction] = field(factory=dict, repr=False)
 
+    def address(self, name: str) -> int:
+        """Where a function is."""
+        return int(self._engine.get_function_address(name))
+
     def function(self, name: str, arguments: int) -> NativeFunction:
         """A function of `arguments` words that gives a word."""
         found = self._functions.get(name)
         if found is None:
-            address = self._engine.get_function_address(name)
             kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * arguments)
-            found = self._functions[name] = kind(address)
+            found = self._functions[name] = kind(self.address(name))
         return found
 
 

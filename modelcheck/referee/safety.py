@@ -155,7 +155,15 @@ class Safety:
         step, where = None, None
         if instance.enabled:
             fault = int(instance.action.fault)
-            step = Edge(action, instance.arguments, fault, instance.process, NOT_TAKEN)
+            step = Edge(
+                action,
+                instance.arguments,
+                fault,
+                instance.process,
+                NOT_TAKEN,
+                (),
+                instance.collective,
+            )
         else:
             where = f"in a guard of `{instance.action.call(instance.arguments)}`"
         self.errors.add(graph.depths[source], Target(source, step, instance.failure, where))

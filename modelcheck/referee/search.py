@@ -193,7 +193,13 @@ class _Search:
             target = self._discover(instance.after, depth + 1)
             fault = int(instance.action.fault)
             edge = Edge(
-                action, instance.arguments, fault, instance.process, target, instance.result
+                action,
+                instance.arguments,
+                fault,
+                instance.process,
+                target,
+                instance.result,
+                instance.collective,
             )
             edges.append(edge)
             rests = rests and (instance.action.fault or target == number)

@@ -26,6 +26,7 @@ from modelcheck.interpreter.next_state import Written, reset, write_all
 from modelcheck.interpreter.statements import Statements, guard_meaning
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.events import Event
+from modelcheck.model.members import is_collective
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.terms import Term
@@ -50,6 +51,7 @@ class Instance(NamedTuple):
     result: tuple[Value, ...] = ()
     failure: Failure | None = None
     enabled: bool = True
+    collective: bool = False
 
 
 class Semantics:
@@ -202,7 +204,7 @@ class _Steps:
         ]
         self.guards = [guard_meaning(each, semantics.meanings) for each in action.guards]
         self.updates = semantics.statements.block(action.updates)
-        self.lane = semantics.model.lane(action)
+        self.lane, self.collective = semantics.model.lane(action), is_collective(action)
         keys = {o.name: o.key for o in semantics.model.owners if o.key is not None}
         self.members: Container[Value] = key_positions(keys[self.lane]) if self.lane in keys else ()
 
@@ -280,7 +282,9 @@ class _Steps:
             failure = failed.failure
         result = written.returned[0][0] if written.returned else ()
         process = self._process(arguments, written)
-        return Instance(self.action, arguments, process, after, result, failure)
+        return Instance(
+            self.action, arguments, process, after, result, failure, collective=self.collective
+        )
 
     def _counted(self, after: State) -> State:
         """The state in which a bounded fault has taken one step more."""

@@ -71,16 +71,16 @@ def _costs(
         for state in levels[depth]:
             for edge in graph.edges[state]:
                 if graph.depths[edge.target] == depth + 1 and edge.target in costs:
-                    _offer(costs, state, edge, _rest(costs[edge.target], edge.process))
+                    _offer(costs, state, edge, _rest(costs[edge.target], edge.actor))
     return costs
 
 
 def _offer(costs: dict[int, Costs], state: int, edge: Edge, rest: Cost) -> None:
     cost = (rest[0], rest[1] + edge.fault)
     here = costs.setdefault(state, {})
-    known = here.get(edge.process)
+    known = here.get(edge.actor)
     if known is None or cost < known:
-        here[edge.process] = cost
+        here[edge.actor] = cost
 
 
 def _rest(costs: Costs, acted: Process | None) -> Cost:
@@ -109,7 +109,7 @@ def _walk(
             states.append(edge.target)
         if target is not None:
             return Path(tuple(states), tuple(edges), target)
-        state, acted = edge.target, edge.process
+        state, acted = edge.target, edge.actor
     return Path(tuple(states), tuple(edges), ends[state])
 
 
@@ -129,7 +129,7 @@ def _next_step(
         candidates += [c for c in last_steps.get(state, []) if _price(c[0], acted) == wanted]
     for edge in graph.edges[state]:
         if edge.target in costs and graph.depths[edge.target] == depth + 1:
-            changes, faults = _rest(costs[edge.target], edge.process)
+            changes, faults = _rest(costs[edge.target], edge.actor)
             change, fault = _price(edge, acted)
             if (changes + change, faults + fault) == wanted:
                 candidates.append((edge, None))
@@ -137,7 +137,7 @@ def _next_step(
 
 
 def _price(edge: Edge, acted: Process | None) -> Cost:
-    return (int(acted is not None and edge.process != acted), edge.fault)
+    return (int(acted is not None and edge.actor != acted), edge.fault)
 
 
 def trace_of(graph: Graph, path: Path, actions: Sequence[Action], loop: int | None = None) -> Trace:

@@ -145,16 +145,15 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
         "generated": stats.generated,
         "depth": stats.depth,
         "seconds": round(seconds, 6),
-        "states_per_second": round(stats.distinct / seconds) if seconds > 0 else None,
+        "states_per_second": stats.per_second(stats.distinct) if seconds > 0 else None,
+        "representatives": None if cost is None else cost.stored,
         "threads": None if cost is None else cost.threads,
         "compile_seconds": None if cost is None else round(cost.compile, 6),
         "judging_seconds": None if cost is None else round(cost.judging, 6),
         "bits_per_state": None if cost is None else cost.bits,
         "words_per_state": None if cost is None else cost.words,
         "bytes": None if cost is None else cost.bytes,
-        "bytes_per_state": (
-            None if cost is None else round(cost.bytes / max(1, stats.distinct), 3)
-        ),
+        "bytes_per_state": (None if cost is None else round(cost.bytes / max(1, cost.stored), 3)),
         "table_load": None if cost is None else round(cost.load, 4),
         "fairness_instances": _promises(outcome.check.model),
     }

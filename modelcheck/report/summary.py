@@ -157,6 +157,8 @@ def counts(outcome: Outcome) -> str:
     stats = outcome.stats
     states = plural(stats.distinct, "state")
     if outcome.complete:
+        if stats.measured is not None and stats.measured.stored < stats.distinct:
+            states += f" ({stats.measured.stored:,} up to renaming)"
         return f"{states}, depth {stats.depth}"
     if outcome.limits:
         return f"at least {states}, depth at least {stats.depth}"
@@ -178,13 +180,13 @@ def remarks(outcome: Outcome, known: Collection[str] = ()) -> list[str]:
 def measured(outcome: Outcome) -> list[str]:
     """What the search cost: a line each, to stand below the check's."""
     stats, cost = outcome.stats, outcome.stats.measured
-    seconds = max(stats.seconds, 1e-9)
     lines = [
         f"            {stats.generated:,} generated in {stats.seconds:.2f} s: "
-        f"{stats.distinct / seconds:,.0f} states/s, {stats.generated / seconds:,.0f} steps/s"
+        f"{stats.per_second(stats.distinct):,} states/s, "
+        f"{stats.per_second(stats.generated):,} steps/s"
     ]
     if cost is not None:
-        each = cost.bytes / max(1, stats.distinct)
+        each = cost.bytes / max(1, cost.stored)
         lines += [
             f"            {cost.bits} bits a state, in {plural(cost.words, 'word')}; "
             f"{cost.bytes / (1 << 20):,.1f} MiB allocated, {each:.1f} bytes a state; "

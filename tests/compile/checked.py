@@ -141,6 +141,7 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
         "%out": 8 * layout.words,
         "%hits": lowering.events.count,
         "%counts": 8 * len(lowering.model.actions),
+        "%keys": 8 * lowering.symmetry.members,
         "%rec": "RECORD",
     }
     checks = Checks()

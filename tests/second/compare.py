@@ -43,7 +43,7 @@ class Result:
     enabled  for each action, how many of its choices were enabled
     found    for each property, error and `deadlock`: "holds", "fails" or "undecided", and the steps
              of the shortest way there
-    states   how many steps away each is; the slow engine does not say
+    states   how many steps away each stored one is; the slow engine does not say
     traces   the tool's, by the name of what they show
     search   the Python program's, which knows every step
     """
@@ -103,7 +103,7 @@ def differences(protocol: Protocol, right: Result) -> list[str]:
             for name in right.found
             if result.found.get(name) != right.found[name]
         ]
-        if result.states not in (None, right.states):
+        if not (result.states or {}).items() <= (right.states or {}).items():
             found.append(f"{engine}: states")
         wrong = (name for name, trace in result.traces.items() if not right.has_run(name, trace))
         found += [f"{engine}: the trace of {name}" for name in wrong]
@@ -172,16 +172,17 @@ def by_tool(protocol: Protocol, engine: str) -> Result:
             runs.append(self)
 
     written, level = tier(protocol)
-    code = patch.multiple(prepare, AT_ONCE=level, lower=lambda model, _: lower(model, written))
+    code = patch.multiple(
+        prepare, AT_ONCE=level, lower=lambda m, _, sorts: lower(m, written, sorts)
+    )
     with checked(), code, patch.object(engines, "Run", Kept):
         outcome = api.check(_check(protocol.model()), keep_going=True, engine=engine, threads=1)
     words = {Verdict.HOLDS: "holds", Verdict.UNDECIDED: "undecided"}
     found = {each.name: (words.get(each.verdict, "fails"), each.steps) for each in outcome.found}
     stats, states = outcome.stats, None
-    for run in runs:
-        unpack = run.prepared.lowered.layout.unpack
+    for run in runs[-1:]:
         depths = range(stats.depth)
-        states = {unpack(code): steps for steps in depths for code in run.codes(steps)}
+        states = {run.unpack(code): steps for steps in depths for code in run.codes(steps)}
     traces = {each.name: each.trace for each in outcome.found if each.trace is not None}
     counts = stats.distinct, stats.generated, stats.depth, dict(stats.enabled)
     return Result(*counts, found, states, traces)

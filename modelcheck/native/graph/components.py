@@ -9,9 +9,9 @@ from attrs import field, frozen
 
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.graph.passes import Bitmap
+from modelcheck.native.graph.passes import Bitmap, Pass
 from modelcheck.native.jit import Native
-from modelcheck.native.kernel.abi import C, Status, struct
+from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.claims import key_words
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import Region
@@ -20,7 +20,7 @@ from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool
 
 _FIRST_INSTANCES = 64
-_MOST_PENDING = 1 << 28
+_MOST_PENDING = 1 << 27
 MOST_STATES = 1 << 30
 
 _LAST_LABEL = (1 << 32) - 1
@@ -32,11 +32,9 @@ class Components:
     """What a walk has found.
 
     fair     the states of fair components
-    visited  the states that the walk has visited
     """
 
     fair: Bitmap
-    visited: Bitmap
     _marks: Region = field(repr=False)
 
     def same(self, index: int) -> Callable[[int], bool]:
@@ -53,7 +51,14 @@ class Components:
     def close(self) -> None:
         """Give the memory back."""
         self.fair.close()
-        self.visited.close()
+
+
+def stepping_place(program: Program) -> Pass:
+    """The kernel's `Components`, with what it needs to step a state."""
+    place = Pass(shape_of(program), "Components")
+    place.c.allocate("takers", C.TOGETHER)
+    place.c.allocate("names", C.TOGETHER * program.symmetry.members // 8 + 1)
+    return place
 
 
 class ComponentFinder:
@@ -62,8 +67,8 @@ class ComponentFinder:
     native, program  code with `@components`, and the model that it is of
 
     Memory: for each index 4 bytes, and while it walks up to 12, of which the path of the walk
-    takes what it needs; a bit for each of the five bitmaps. Time: a state is stepped once, and
-    once more if its component has others.
+    takes what it needs; with symmetry 4 more and one for each member. Time: a state is stepped
+    once, and once more if its component has others.
     """
 
     def __init__(self, native: Native, program: Program, store: Store) -> None:
@@ -72,26 +77,31 @@ class ComponentFinder:
         if self.size > MOST_STATES:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
         self._key_words = key_words(program.model)
-        self._taken = 0
+        self._taken, self._regions = 0, list[Region]()
         self._marks = self._region(4 * self.size)
         self._path = self._region(8 * self.size)
         self._pending = self._region(4 * self.size)
-        self.c = c = struct("Components", store=store.c.address, marks=self._marks.address)
+        self.c = c = stepping_place(program).c
+        c.store, c.marks = store.c.address, self._marks.address
         c.frames, c.stack = self._path.address, self._path.address + self._path.size
         c.pending, c.pending_room = self._pending.address, min(self.size, _MOST_PENDING)
-        c.allocate("out", C.TOGETHER * program.layout.words + 1)
-        c.allocate("takers", C.TOGETHER)
-        shape_of(program).allocate_reports(c)
+        if members := program.symmetry.members:
+            c.tree = self._region(4 * self.size).address
+            c.in_tree = self._region(self.size // 8 + 8).address
+            c.to_root = self._region(members * self.size).address
+            c.allocate("loop_table", members**2 * (members + 1) // 8 + 1)
+            c.allocate("loops", members**2)
         self._make_instances(_FIRST_INSTANCES)
 
     def _region(self, size: int) -> Region:
         self.store.reserve(size)
         self._taken += size
-        return Region.of(size, reserved=True)
+        self._regions.append(Region.of(size, reserved=True))
+        return self._regions[-1]
 
     def close(self) -> None:
         """Give the memory back."""
-        for region in (self._marks, self._path, self._pending):
+        for region in self._regions:
             region.close()
         self.store.reserve(-self._taken)
 
@@ -115,9 +125,9 @@ class ComponentFinder:
         Raises OutOfTime, OutOfMemory. An interruption stops the walk and goes on.
         """
         c, store = self.c, self.store
-        fair, visited = Bitmap(store, self.size), Bitmap(store, self.size)
+        fair = Bitmap(store, self.size)
         ctypes.memset(self._marks.address, 0, self._marks.size)
-        c.label, c.visited = _LAST_LABEL, visited.address
+        c.label = _LAST_LABEL
         c.fair = fair.address
         c.must = 0 if must is None else must.address
         c.words = fair.words
@@ -136,7 +146,7 @@ class ComponentFinder:
                 for each in (left, before):
                     if each is not None:
                         each.close()
-                return Components(fair, visited, self._marks)
+                return Components(fair, self._marks)
             self.native.function("forget", 1)(c.address)
             if before is not None:
                 before.close()

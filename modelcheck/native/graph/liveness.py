@@ -1,27 +1,36 @@
 """Checks liveness under fairness on the stored states.
 
-As `referee.liveness`, with the same findings, for millions of states. What a goal's being owed adds
-to a state need not be stored: while it is owed the goal does not hold, so the states in which a
-run can owe it for ever are fair components among the states without the goal that can be reached,
-without meeting it, from where it begins to be owed. If there are none, nothing can block either:
-some fair run goes on from every state.
+As `referee.liveness`, with the same findings, for millions of states. An obligation is broken if a
+fair component lies among the states in which it is pending. If there is none, nothing can block
+either: some fair run goes on from every state.
+
+One sweep finds where each obligation is pending, and one walk the fair components among all these
+states. Only an obligation that is pending in one of those takes a walk of its own.
+
+With symmetry, choices of names that differ by a renaming hold or fail together: they are a family.
+If a fair component has one of a family pending in every state, that need not be the same one all
+the time. Then another search decides, in which the members of one choice keep their names.
 """
 
 from __future__ import annotations
 
+import ctypes
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import closing
-from typing import Literal, Protocol
+from contextlib import ExitStack, closing
+from functools import cache, cached_property, partial, reduce
+from operator import or_
+from typing import Literal
 
-from attrs import evolve, field, frozen
+from attrs import evolve, frozen
 
 from modelcheck.model.lasso import fair_loop
-from modelcheck.model.model import ErrorKind, Invariant, Model, Obligation, Refinement
-from modelcheck.model.obligations import Binding, Broken
+from modelcheck.model.members import Member
+from modelcheck.model.obligations import Broken
 from modelcheck.model.outcome import Coverage, Verdict
-from modelcheck.model.terms import Term
 from modelcheck.model.trace import Step, Trace
-from modelcheck.native.graph.components import ComponentFinder, Components
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.graph.claims import BoundObligation, Family, families
+from modelcheck.native.graph.components import ComponentFinder, Components, stepping_place
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap, Passes
 from modelcheck.native.graph.pending import shortest_pending
@@ -33,9 +42,9 @@ from modelcheck.native.graph.possible import (
 )
 from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.graph.stored_graph import StoredGraph, TooFar
+from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.lower.claims import (
-    Names,
     Predicate,
     key_words,
     lower_claims,
@@ -43,56 +52,6 @@ from modelcheck.native.lower.claims import (
 from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.trace import Goal, Test
-
-
-@frozen(eq=False)
-class BoundObligation:
-    """An obligation for one choice of its binders.
-
-    line           its position in the property
-    goal, premise  positions among the predicates; a premise only for "leads to"
-    """
-
-    line: int
-    obligation: Obligation
-    binding: Binding
-    goal: int
-    premise: int | None
-
-
-class Choices(Protocol):
-    """The choices of an obligation's binders, whose domains read no state.
-
-    Names have more than the binding if a pattern binds some.
-    """
-
-    def __call__(self, each: Obligation, model: Model) -> Iterable[tuple[Binding, Names]]:
-        """The model is whose terms the obligation has."""
-
-
-def claims_of(
-    name: str,
-    obligations: Sequence[Obligation],
-    choices: Callable[[Obligation], Iterable[tuple[Binding, Names]]],
-    predicates: list[Predicate],
-    through: Refinement | None = None,
-) -> tuple[BoundObligation, ...]:
-    """The claims of a property; what they speak of is added to the predicates.
-
-    through  their terms are of its abstract model
-    """
-    found = list[BoundObligation]()
-
-    def number(term: Term, names: Names) -> int:
-        predicates.append(Predicate(Invariant(name, (term,)), names, through))
-        return len(predicates) - 1
-
-    for line, each in enumerate(obligations):
-        for binding, names in choices(each):
-            goal = number(each.goal, names)
-            premise = None if each.premise is None else number(each.premise, names)
-            found.append(BoundObligation(line, each, binding, goal, premise))
-    return tuple(found)
 
 
 @frozen
@@ -125,196 +84,221 @@ def order(broken: Broken | TraceOmitted) -> tuple[bool, bool, tuple[int, int]]:
 
 @frozen(eq=False)
 class FairRuns:
-    """Code for claims about a search that has ended, and the walks through what it stored.
-
-    predicates  what the claims speak of
-
-    Raises Unsupported. Cost: a judging of every state, and for each claim a walk through the
-    states that owe its goal; for one that is broken, also passes backwards, and another search.
-    """
+    """A search that has ended, and code for the predicates of some claims about it."""
 
     run: Run
-    predicates: Sequence[Predicate]
-    level: int
+    code: Predicates
+    backwards: Callable[[], PossibilityChecker]
     deadline: Deadline
-    _code: Predicates = field(init=False)
 
-    @_code.default
-    def _compile(self) -> Predicates:
-        run, shape = self.run, self.run.shape
+    @classmethod
+    def of(
+        cls, run: Run, predicates: Sequence[Predicate], level: int, deadline: Deadline
+    ) -> FairRuns:
+        """Compile the code. Raises Unsupported."""
         model = evolve(run.model, properties=(), stops=None)
-        program = lower_claims(model, self.predicates, self.level, fair=True)
+        program = lower_claims(model, predicates, level, run.shape.symmetry, fair=True)
         strong = any(each.fairness and each.fairness.strong for each in model.actions)
         constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
-        native = with_kernel("components", program.module, shape, self.level, **constants)
-        return Predicates(native, program, places_of(program, run.settings.threads))
-
-    @property
-    def may_meet(self) -> frozenset[ErrorKind]:
-        """The errors that evaluating the predicates can come upon."""
-        return self._code.program.may_meet
+        native = with_kernel("components", program.module, run.shape, level, **constants)
+        code = Predicates(native, program, places_of(program, run.settings.threads))
+        back = partial(PossibilityChecker, run.model, (), run.shape, run.settings.threads, level)
+        return cls(run, code, cache(back), deadline)
 
     def truths(self) -> Truths:
         """The predicates in every state. Raises OutOfTime, OutOfMemory, Stopped."""
-        with closing(Passes(self.run.store, self._code.places, self.deadline)) as passes:
-            truths = self._code.judge(self.run.explored, passes)
+        with closing(Passes(self.run.store, self.code.places, self.deadline)) as passes:
+            truths = self.code.judge(self.run.explored, passes)
             make_indexed(passes)
             return truths
 
-    def answer(
-        self, lines: int, claims: Sequence[BoundObligation], truths: Truths
-    ) -> LivenessResult:
-        """What is found of the claims of a property of so many lines.
-
-        Raises OutOfTime, OutOfMemory, Stopped.
-        """
-        if any(claim.goal in truths.unclear or claim.premise in truths.unclear for claim in claims):
-            return LivenessResult(None, unclear=True)
-        broken = self._first_broken(claims, truths)
-        return LivenessResult(
-            broken, said=self._said(lines, claims, truths) if broken is None else ()
-        )
-
-    def _said(
-        self, lines: int, claims: Sequence[BoundObligation], truths: Truths
-    ) -> tuple[Coverage, ...]:
-        """What came up of each line: see `model.antecedent`."""
-        states, said = self.run.explored.levels.states, list[Coverage]()
-        for line in range(lines):
-            own = [claim for claim in claims if claim.line == line]
-            triggered = any(c.premise is None or truths.maps[c.premise] for c in own)
-            needed = any(truths.maps[c.goal].bits.bit_count() < states for c in own)
-            said.append(Coverage(bool(own), triggered, needed))
-        return tuple(said)
-
-    def _first_broken(
-        self, claims: Sequence[BoundObligation], truths: Truths
-    ) -> Broken | TraceOmitted | None:
-        broken: list[Broken | TraceOmitted] = []
-        with closing(
-            ComponentFinder(self._code.native, self._code.program, self.run.store)
-        ) as finder:
-            for claim in claims:
-                blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
-                with closing(_Judge(self, finder, claim, truths)) as judge:
-                    found = judge.broken(blocks_only=blocks)
-                if found is not None:
-                    broken.append(found)
-        return min(broken, key=order, default=None)
-
-    # --- for broken claims ---
-
-    def back_from(self, bits: Bitmap) -> None:
-        """Set also the states from which actions lead to one that is set."""
-        run = self.run
-        back = PossibilityChecker(run.model, (), run.shape, run.settings.threads, self.level)
-        with closing(Passes(run.store, back.places, self.deadline)) as passes:
-            spread_back(back.native, bits, passes)
-
-    def is_set(self, bits: Bitmap) -> Test:
-        """The test whether a state's bit is set."""
-        return Test(self._code.native.function("is_set", 3), bits.address)
+    def pinning(self, members: Sequence[Member]) -> FairRuns:
+        """The same for a new search, which does not rename these. Raises OutOfTime, OutOfMemory."""
+        run = self.run.pinning(members, self.deadline.left, self.deadline.tell)
+        if not run.explored.complete:
+            self.deadline.check()
+            raise OutOfMemory("there is no room for the search of one choice of names")
+        return evolve(self, run=run)
 
 
-class _Judge:
-    """One claim."""
+class Obligations:
+    """Decides claims. Every method raises OutOfTime, OutOfMemory, Stopped.
 
-    def __init__(
-        self, runs: FairRuns, finder: ComponentFinder, claim: BoundObligation, truths: Truths
-    ) -> None:
-        self.runs, self.run, self.finder, self.claim = runs, runs.run, finder, claim
-        self.used = _bits(self.run.store.used())
-        self._made: list[Bitmap | Components] = []
-        self.goal = truths.maps[claim.goal]
-        self.open = self._bitmap(self.used & ~self.goal.bits)
-        self.premise = None if claim.premise is None else truths.maps[claim.premise]
+    A broken claim also costs passes backwards, and a search for its trace.
+    """
 
-    def _bitmap(self, bits: int) -> Bitmap:
-        made = Bitmap(self.run.store, self.finder.size)
-        made.bits = bits
-        self._made.append(made)
-        return made
+    def __init__(self, runs: FairRuns, truths: Truths, claims: Sequence[BoundObligation]) -> None:
+        self.runs, self.run, self.truths, self.claims = runs, runs.run, truths, claims
+        self._used = _bits(self.run.store.used())
+        self._memory = ExitStack()
+        self._families = families(claims, self.run.shape.symmetry, self.run.store.group.pinned)
+        self._pending: dict[BoundObligation, Bitmap] = {}
 
     def close(self) -> None:
         """Give the memory back."""
-        for each in self._made:
-            each.close()
+        self._memory.close()
 
-    def broken(self, *, blocks_only: bool) -> Broken | TraceOmitted | None:
+    def answer(self, lines: int, claims: Sequence[BoundObligation]) -> LivenessResult:
+        """What is found of the claims of a property of so many lines."""
+        if any({claim.goal, claim.premise} & self.truths.unclear for claim in claims):
+            return LivenessResult(None, unclear=True)
+        broken: list[Broken | TraceOmitted] = []
+        settled: set[Family] = set()
+        for claim in claims:
+            if self._families[claim] in settled:
+                continue
+            blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
+            found = self.broken(claim, blocks_only=blocks)
+            broken += [found] if found else []
+            # Only the length of the loop that is drawn may differ within a family.
+            if not isinstance(found, Broken) or found.steps == found.trace.loop:
+                settled.add(self._families[claim])
+        if broken:
+            return LivenessResult(min(broken, key=order))
+        return LivenessResult(None, said=tuple(self._said(line, claims) for line in range(lines)))
+
+    def _said(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
+        """What came up of a line: see `model.antecedent`."""
+        own = [claim for claim in claims if claim.line == line]
+        triggered = any(c.premise is None or self.truths.maps[c.premise] for c in own)
+        return Coverage(bool(own), triggered, any(map(self._open, own)))
+
+    def _bitmap(self, bits: int, owner: ExitStack | None = None) -> Bitmap:
+        made = Bitmap(self.run.store, self.run.store.c.next)
+        made.bits = bits
+        return (owner or self._memory).enter_context(closing(made))
+
+    def _open(self, claim: BoundObligation) -> int:
+        """Where its goal does not hold."""
+        return self._used & ~self.truths.maps[claim.goal].bits
+
+    # --- for all claims at once ---
+
+    @cached_property
+    def _finder(self) -> ComponentFinder:
+        finder = ComponentFinder(self.runs.code.native, self.runs.code.program, self.run.store)
+        return self._memory.enter_context(closing(finder))
+
+    @cached_property
+    def _roots(self) -> Bitmap:
+        """A state of every fair component in which a claim is pending. Fills `_pending`."""
+        runs, roots, nowhere = self.runs, self._bitmap(0), self._bitmap(0)
+        obligations = [self._obligation(claim, nowhere) for claim in self.claims]
+        dirty = self._bitmap(self._pending_any(self.claims))
+        places = [stepping_place(self._finder.program) for _ in runs.code.places]
+        for c in (place.c for place in places):
+            c.allocate("obligations", len(obligations))[:] = [each.address for each in obligations]
+            c.allocate("owed", len(obligations))
+            c.obligation_count, c.dirty, c.roots = len(obligations), dirty.address, roots.address
+        with closing(Passes(self.run.store, places, runs.deadline)) as passes:
+            down = False
+            while dirty:
+                passes.go(runs.code.native, "sweep", self.run.store.used(), down=down)
+                down = not down
+        return roots
+
+    def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:
+        """The kernel's `Obligation`, pending where it begins."""
+        family, kind, maps = self._families[claim], claim.obligation.kind, self.truths.maps
+        made, begins = struct("Obligation", goal=maps[claim.goal].address), self._open(claim)
+        if kind == "eventually always" or family.table is None:
+            made.goal, begins = nowhere.address, self._used
+        else:
+            numbers = [self.run.shape.symmetry.numbers(s)[m] for s, m in family.members[claim]]
+            made.allocate("members", len(numbers))[:] = numbers
+            made.arity, made.renamed = len(numbers), ctypes.addressof(family.table)
+            if claim.premise is not None:
+                begins &= maps[claim.premise].bits
+            elif kind == "eventually":
+                begins &= _bits(self.run.explored.levels.ranges(0))
+        self._pending[claim] = self._bitmap(begins)
+        made.pending = self._pending[claim].address
+        return made
+
+    def _pending_any(self, claims: Iterable[BoundObligation]) -> int:
+        return reduce(or_, (self._pending[claim].bits for claim in claims), 0)
+
+    @cached_property
+    def _fair(self) -> int:
+        """All states in which a fair run may stay while a claim is pending, and perhaps more."""
+        roots, pending = self._roots, self._pending_any(self.claims)
+        if len(set(self._families.values())) == 1:
+            return pending
+        found = self._finder.components(self._bitmap(pending), roots, None, self.runs.deadline)
+        with closing(found):
+            return found.fair.bits
+
+    # --- for one claim ---
+
+    def broken(self, claim: BoundObligation, *, blocks_only: bool) -> Broken | TraceOmitted | None:
         """How the claim is broken, None if it is kept, or only livelocks and that is not asked."""
-        allowed, must = self.open, None
-        match self.claim.obligation.kind:
-            case "leads to":
-                assert self.premise is not None
-                roots = self.premise
-            case "always eventually":
-                roots = self.open
-            case "eventually":
-                roots = self._bitmap(_bits(self.run.explored.levels.ranges(0)))
-            case "eventually always":
-                allowed = roots = self._bitmap(self.used)
-                must = self.open
-        found = self.finder.components(allowed, roots, must, self.runs.deadline)
-        self._made.append(found)
-        if not found.fair:
+        family = self._families[claim].members
+        allowed = self._fair & self._pending_any(family)
+        whole = self._families[claim].table is not None
+        open_ = reduce(or_, map(self._open, family)) if whole else self._used
+        if not allowed & open_:
             return None
-        blocked = self._blocked(found)
-        if blocks_only and not blocked:
-            return None
-        verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
-        verdict = Verdict.BLOCKS if blocked else Verdict.LIVELOCKS
-        try:
-            if blocked:
-                trace = self._way(blocked)
-                steps = len(trace.steps)
-            else:
-                trace, steps = self._lasso(found, must)
-        except TooLong as long:
-            return TraceOmitted(verdict, long.steps)
-        return Broken(verdict, steps, trace, self.claim.obligation, self.claim.binding)
+        with ExitStack() as memory:
+            within, must = self._bitmap(allowed, memory), self._bitmap(open_, memory)
+            found = self._finder.components(within, self._roots, must, self.runs.deadline)
+            if not memory.enter_context(closing(found)).fair:
+                return None
+            if family[claim]:
+                runs = self.runs.pinning(family[claim])
+                with closing(Obligations(runs, runs.truths(), [claim])) as alone:
+                    return alone.broken(claim, blocks_only=blocks_only)
+            blocked = self._blocked(claim, memory)
+            if blocks_only and not blocked:
+                return None
+            verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
+            verdict = Verdict.BLOCKS if blocked else Verdict.LIVELOCKS
+            try:
+                stem = self._stem(claim, must, blocked or found.fair)
+                trace = stem if blocked else self._lasso(stem, found, must)
+            except TooLong as long:
+                return TraceOmitted(verdict, long.steps)
+        steps = max(len(stem.steps), len(trace.steps) - 1)  # without the one that returns
+        return Broken(verdict, steps, trace, claim.obligation, claim.binding)
 
-    def _blocked(self, found: Components) -> Bitmap:
-        """Where the goal is owed and no path of actions leads to it."""
-        reach = self._bitmap(self.goal.bits)
-        self.runs.back_from(reach)
-        return self._bitmap(found.visited.bits & ~reach.bits)
+    def _blocked(self, claim: BoundObligation, memory: ExitStack) -> Bitmap:
+        """Where the claim is pending and no path of actions leads to its goal."""
+        reach = self._bitmap(self.truths.maps[claim.goal].bits, memory)
+        back = self.runs.backwards()
+        with closing(Passes(self.run.store, back.places, self.runs.deadline)) as passes:
+            spread_back(back.native, reach, passes)
+        reach.bits = self._pending[claim].bits & ~reach.bits
+        return reach
 
-    def _lasso(self, found: Components, must: Bitmap | None) -> tuple[Trace, int]:
-        """A trace with a fair loop, and its steps without the one that returns."""
-        stem = self._way(found.fair)
-        layout = self.run.prepared.lowered.layout
-        entry = self.run.index(layout.pack(stem.states[-1]))
-        graph = StoredGraph(self.run, self.runs.deadline)
-        must_visit = None if must is None else must.__getitem__
+    def _stem(self, claim: BoundObligation, open_: Bitmap, targets: Bitmap) -> Trace:
+        """The shortest trace to a target in which the claim is pending. It ends in a loop."""
+        if claim.obligation.kind in ("leads to", "eventually"):
+            premise = None if claim.premise is None else self.truths.maps[claim.premise]
+            trace = shortest_pending(self.run, premise, open_, targets, self.runs.deadline)
+        else:
+            levels = self.run.explored.levels
+            steps = next(
+                depth
+                for depth in range(len(levels))
+                if any(targets.count(*piece) for piece in levels.ranges(depth))
+            )
+            if steps > MOST_STEPS:
+                raise TooLong(steps)
+            is_target = Test(self.runs.code.native.function("is_set", 3), targets.address)
+            trace = self.run.way(Goal(steps, state=is_target)).trace
+        return evolve(trace, loop=len(trace.steps))
+
+    def _lasso(self, stem: Trace, found: Components, open_: Bitmap) -> Trace:
+        """The stem with a fair loop, somewhere in which the goal does not hold."""
+        run, index = self.run, cache(self.run.index)
+        entry = run.prepared.lowered.layout.pack(stem.states[-1])
+        graph, inside = StoredGraph(run, self.runs.deadline), found.same(index(entry))
         try:
-            loop = fair_loop(graph, found.same(entry), entry, must_visit)
+            loop = fair_loop(graph, lambda s: inside(index(s)), entry, lambda s: open_[index(s)])
         except TooFar:
             raise TooLong(None) from None
-        states = (*stem.states, *(self.run.state(edge.target) for edge in loop))
-        actions = self.run.model.actions
-        taken = (Step(actions[e.action], e.arguments, e.process, e.result) for e in loop)
-        steps = (*stem.steps, *taken)
-        count = len(steps) - 1 if loop else len(steps)
-        return Trace(states, steps, len(stem.steps)), count
-
-    def _way(self, targets: Bitmap) -> Trace:
-        """The shortest trace to a target in which the goal is owed. It ends in a loop."""
-        match self.claim.obligation.kind:
-            case "leads to" | "eventually":
-                trace = shortest_pending(
-                    self.run, self.premise, self.open, targets, self.runs.deadline
-                )
-            case "always eventually" | "eventually always":
-                levels = self.run.explored.levels
-                steps = next(
-                    depth
-                    for depth in range(len(levels))
-                    if any(targets.count(*piece) for piece in levels.ranges(depth))
-                )
-                if steps > MOST_STEPS:
-                    raise TooLong(steps)
-                trace = self.run.way(Goal(steps, state=self.runs.is_set(targets))).trace
-        return evolve(trace, loop=len(trace.steps))
+        states = (*stem.states, *(run.unpack(edge.target) for edge in loop))
+        taken = (Step(run.model.actions[e.action], e.arguments, e.process, e.result) for e in loop)
+        return Trace(states, (*stem.steps, *taken), len(stem.steps))
 
 
 def _bits(ranges: Iterable[Range]) -> int:

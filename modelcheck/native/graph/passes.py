@@ -23,10 +23,10 @@ _WORD_BYTES = 8
 
 
 class Pass:
-    """The kernel's `Pass`: what one thread needs to step states."""
+    """The kernel's `Pass` or `Components`: what one thread needs to step states."""
 
-    def __init__(self, shape: Shape) -> None:
-        self.c = struct("Pass")
+    def __init__(self, shape: Shape, kind: str = "Pass") -> None:
+        self.c = struct(kind)
         self.c.allocate("out", C.TOGETHER * shape.words + 1)
         self.hits, _ = shape.allocate_reports(self.c)
 

@@ -19,7 +19,7 @@ from modelcheck.native.search.prepare import (
     prepare_code,
 )
 from modelcheck.native.search.stepper import Stepper
-from modelcheck.native.search.trace import Backtracker, Goal, function_address
+from modelcheck.native.search.trace import Backtracker, Goal
 
 _MANY_STATES = 200_000
 
@@ -41,17 +41,19 @@ def shortest_pending(
 
     Raises OutOfTime, OutOfMemory, TooLong, Unsupported.
     """
-    store, settings = run.store, run.settings
+    store, settings, symmetry = run.store, run.settings, run.shape.symmetry
     assert store.indexed and store.sound
     known = SearchAddresses(
-        function_address(store.program.native.function("find", 2)),
+        store.program.native.address("find"),
         store.c.address,
         0 if premise is None else premise.address,
         open_.address,
         targets.address,
     )
     prepared = prepare_code(
-        lambda level: lower_pending(run.model, known, level), settings.tuning, arrives=True
+        lambda level: lower_pending(run.model, known, level, symmetry),
+        settings.tuning,
+        arrives=True,
     )
     lowered, program = prepared.lowered, prepared.program
     initial = combinations(lowered, program.native)
@@ -66,6 +68,7 @@ def shortest_pending(
         decided=lambda first_hit: first_hit[0] != NEVER,
         threads=settings.threads,
         progress=deadline.tell,
+        pinned=store.group.pinned,
     )
     if explored.first_hit[0] == NEVER:
         deadline.check()
@@ -74,7 +77,7 @@ def shortest_pending(
     if goal.steps > MOST_STEPS:
         raise TooLong(goal.steps)
     level = FOR_LONG_SEARCHES if explored.levels.states > _MANY_STATES else AT_ONCE
-    detailed = lower_pending(run.model, known, level, detailed=True)
+    detailed = lower_pending(run.model, known, level, symmetry, detailed=True)
     stepper = Stepper(detailed.model, level, program.shape, detailed)
     trace = Backtracker(stepper, explored, least=settings.least).way(goal).trace
     return evolve(trace, states=tuple(state[:-1] for state in trace.states))

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import closing
 from functools import partial
+from itertools import chain
 
 from attrs import evolve, frozen
 
@@ -30,14 +31,13 @@ from modelcheck.model.progress import Reports
 from modelcheck.model.trace import Trace
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.liveness import (
-    BoundObligation,
-    Choices,
     FairRuns,
     LivenessResult,
+    Obligations,
     TraceOmitted,
-    claims_of,
     order,
 )
 from modelcheck.native.graph.passes import Pass, Passes
@@ -111,7 +111,7 @@ class GraphChecker:
         self._whole_stepper: Stepper | None = None
         began, end = time.monotonic(), None
         if limits.seconds is not None:
-            spent = run.prepared.seconds + run.explored.seconds
+            spent = run.settings.spent + run.prepared.seconds + run.explored.seconds
             end = began + max(_LEAST_SECONDS, limits.seconds - spent)
         self._deadline = Deadline(
             Reports(run.watch.progress), run.explored.snapshot, limits.seconds, end
@@ -235,6 +235,7 @@ class GraphChecker:
 
     def _met(self, name: str, errors: dict[ErrorKind, int]) -> None:
         """What was evaluated for a property, in every state, came upon these errors."""
+        self.run.check_order(errors)
         del self._unseen[name]
         for kind, steps in errors.items():
             self.errors[kind] = min(steps, self.errors.get(kind, steps))
@@ -256,7 +257,7 @@ class GraphChecker:
             if refined.unclear:
                 self._undecided(each, NO_VALUE)
             elif refined.initial is not None:
-                state = run.state(refined.initial)
+                state = run.unpack(run.explored.initial_state(refined.initial))
                 found = Found(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
                 self.found[each.name] = GraphFinding(found, "state")
             elif refined.goal is not None:
@@ -349,17 +350,18 @@ class GraphChecker:
         name = asked[0].name
 
         def judge() -> None:
-            runs = FairRuns(self.run, tuple(predicates), self._level, self._deadline)
-            self._unseen[name] = runs.may_meet
+            runs = FairRuns.of(self.run, tuple(predicates), self._level, self._deadline)
+            self._unseen[name] = runs.code.program.may_meet
             truths = runs.truths()
             self._met(name, truths.errors)
-            for each in asked:
-                if self._is_enough():
-                    return
-                self._deadline.about, lines = each.name, len(each.obligations)
-                answer = answers[each.name] = runs.answer(lines, claims[each.name], truths)
-                if answer.broken is not None:
-                    self._broken.add(each.name)
+            with closing(Obligations(runs, truths, list(chain(*claims.values())))) as owed:
+                for each in asked:
+                    if self._is_enough():
+                        return
+                    self._deadline.about, lines = each.name, len(each.obligations)
+                    answer = answers[each.name] = owed.answer(lines, claims[each.name])
+                    if answer.broken is not None:
+                        self._broken.add(each.name)
 
         reason = self._within_limits(name, judge)
         return answers, reason, own

@@ -21,7 +21,7 @@ from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.prepare import combinations, shape_of
 from modelcheck.native.search.store import Store
-from modelcheck.native.search.trace import Goal, Test, function_address
+from modelcheck.native.search.trace import Goal, Test
 
 _CACHE_WORDS = 1 << 16
 _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
@@ -68,7 +68,7 @@ class RefinementChecker:
         for place, context in zip(self.places, self._contexts, strict=True):
             place.c.allocate("mapped", self.words + 1)
             place.c.allocate("after", self.words + 1)
-            place.c.leads = function_address(self.abstract.function("leads", 3))
+            place.c.leads = self.abstract.address("leads")
             place.c.abstract = context.address
 
     def judge(self, explored: Explored, passes: Passes) -> RefinementResult:

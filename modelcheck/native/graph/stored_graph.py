@@ -1,4 +1,4 @@
-"""The stored states as a graph in Python, to find the loop of a lasso."""
+"""The states as a graph in Python, to find the loop of a lasso."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ class TooFar(Exception):
 
 @define(eq=False)
 class StoredGraph:
-    """A Fair graph whose states are indices of the arena. Costs Python for each state asked for.
+    """A Fair graph whose states are their bits. Costs Python for each state asked for.
 
-    The table of the store must know the states' indices. Raises OutOfTime, TooFar.
+    Raises OutOfTime, TooFar.
     """
 
     run: Run
@@ -38,9 +38,8 @@ class StoredGraph:
         found = self._steps.get(state)
         if found is None:
             self._check_limits()
-            code = self.run.code(state)
-            seen = [each for each in self.run.stepper.steps(code) if each.what == record.TAKEN]
-            found = [self._taken(each, code) for each in seen]
+            seen = [each for each in self.run.stepper.steps(state) if each.what == record.TAKEN]
+            found = [self._taken(each, state) for each in seen]
             found.sort(key=lambda taken: (taken[0].action, taken[0].arguments))
             self._steps[state] = found
         return found
@@ -57,9 +56,8 @@ class StoredGraph:
     def _taken(self, seen: Record, source: int) -> Taken:
         assert seen.code is not None
         action = self.run.model.actions[seen.number]
-        target = self.run.index(seen.code)
         edge = Edge(
-            seen.number, seen.arguments, int(action.fault), seen.process, target, seen.result
+            seen.number, seen.arguments, int(action.fault), seen.process, seen.code, seen.result
         )
         if action.fairness is None or seen.code == source:
             return edge, None

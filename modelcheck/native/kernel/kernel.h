@@ -38,7 +38,8 @@ void arrive(u64 *state);       /* if ARRIVES: completes a state before anybody l
 bool accept(const u64 *state, u8 *hits); /* whether `init` holds */
 void judge(const u64 *state, u8 *hits);  /* evaluates the invariants */
 /* Builds each successor at `out` and calls `out = emit(context, out)`.  Returns the last `out`.
-   Adds the number of enabled instances of each action to `counts`. */
+   Adds the number of enabled instances of each action to `counts`.  In a reduced search the
+   `twins` of the state follow the counts, and one twin steps for all. */
 u64 *step(const u64 *state, void *context, u64 *out, u8 *hits, u64 *counts);
 #endif
 
@@ -86,6 +87,33 @@ static INLINE u64 hash(const u64 *state) {
   return WORDS == 1 ? fold(*state ^ K0, K1) * K2 : hash_words(K3, state, WORDS);
 }
 
+/* --- symmetry: a stored state stands for its orbit, all states that renamings make of it ---
+
+   The members of all sorts are numbered through, and `names` gives each its new number.  Without
+   reduction MEMBERS is 0.  A count of states or steps has COUNT_WORDS words, the lowest first. */
+
+enum { MOST_MEMBERS = 255 };
+extern const u64 MEMBERS, COUNT_WORDS;
+
+/* Turns the state into its representative, and says by which names. */
+typedef void (*Canonical)(const void *group, u64 *state, u8 *names);
+/* Of members that may be exchanged in the state, one gets their number in `twins`, the others 0. */
+typedef void (*Orbit)(const void *group, const u64 *state, u64 *size, u64 *twins);
+typedef u64 (*RenameProcess)(u64 process, const u8 *names);
+
+typedef struct {
+  Canonical canonical; /* see symmetry.c */
+  Orbit orbit;
+  RenameProcess rename_process;
+  u8 *order, *ends; /* cells of members that may take each other's names */
+  u64 *size, listed;
+  u8 *list; /* of a small group, all renamings but the identity */
+} Group;
+
+static INLINE void identity(u8 *names) {
+  for (u64 i = 0; i < MEMBERS; i++) names[i] = i;
+}
+
 /* --- the arena: every state once, in the order of discovery; its place there is its index --- */
 
 extern const u64 SEGMENT_BITS;
@@ -95,7 +123,8 @@ typedef struct {
   u64 **segments; /* of the arena, 2^SEGMENT_BITS states each; they never move */
   u64 limit;      /* arena and table have room for the indices below it */
   u64 alone;      /* only one thread inserts */
-  u64 padding1[3];
+  Group *group;
+  u64 padding1[2];
   u64 stop; /* asks every thread to return soon */
   u64 padding2[7];
   u64 next; /* the first index that no thread has reserved */
@@ -103,6 +132,12 @@ typedef struct {
 
 static INLINE u64 *state_at(const Store *store, u64 index) {
   return store->segments[index >> SEGMENT_BITS] + (index & ((1ull << SEGMENT_BITS) - 1)) * WORDS;
+}
+
+/* Turns a state into the one that is stored for it.  `names` may be null. */
+static INLINE void represent(const Store *store, u64 *state, u8 *names) {
+  u8 unwanted[MOST_MEMBERS];
+  if (MEMBERS) store->group->canonical(store->group, state, names ? names : unwanted);
 }
 
 /* --- the hash table ---

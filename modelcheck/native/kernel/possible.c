@@ -12,6 +12,7 @@ static u64 *look_up_successors(Pass *pass, const u64 *end) {
 
 u64 *emit(Pass *pass, u64 *out) {
   if (pass->found) return out;
+  represent(pass->store, out, 0);
   __builtin_prefetch(home_line(pass->store, hash(out)));
   out += WORDS;
   /* Half a buffer, since the first successor in the set ends the work. */

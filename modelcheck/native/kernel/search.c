@@ -22,6 +22,7 @@
 
 extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see Shape in shape.py */
 
+#define CACHES_STORED (RECENT && !MEMBERS) /* else it has successors before they are renamed */
 enum { LOOK_AHEAD = 12, ASIDE_ROOM = 4096 };
 
 typedef struct {
@@ -33,9 +34,13 @@ typedef struct {
   u64 position, end;           /* what is left of its chunk of the job */
   u64 abandoned;               /* if not 0, the status to return instead of finishing the batch */
   u8 *hits;
+  /* The enabled instances of each action; with MEMBERS then the states outside the constraint and
+     those within, all in the full space. */
   u64 *counts, *saved_counts;
+  const u64 *source;             /* with MEMBERS: the state that is being stepped, */
+  u64 *orbit_size, *own_counts;  /* and what it alone counts */
   /* Statistics, which Python sums over the threads. */
-  u64 inserted, inside; /* states, and those of them within the constraint */
+  u64 inserted, inside; /* stored states, and those of them within the constraint */
   u64 generated;        /* initial states, with repetitions */
 } Thread;
 
@@ -50,6 +55,34 @@ typedef struct {
 
 static INLINE bool must_stop(const Thread *t) { return LOAD(&t->store->stop, RELAXED); }
 
+/* --- counting whole orbits --- */
+
+static INLINE void measure_orbit(Thread *t, const u64 *state, u64 *size, u64 *twins) {
+  t->store->group->orbit(t->store->group, state, size, twins);
+}
+
+static INLINE void add_count(Thread *t, u64 which, const u64 *size, u64 times) {
+  u64 *count = t->counts + which * COUNT_WORDS;
+  __uint128_t carry = 0;
+  for (u64 i = 0; i < COUNT_WORDS; i++, carry >>= 64)
+    count[i] = carry += (__uint128_t)size[i] * times + count[i];
+}
+
+static NOINLINE void count_orbit(Thread *t, const u64 *state, bool is_inside) {
+  u64 size[COUNT_WORDS], twins[MOST_MEMBERS];
+  measure_orbit(t, state, size, twins);
+  add_count(t, ACTIONS + is_inside, size, 1);
+}
+
+static INLINE u64 *step_orbit(Thread *t, const u64 *state, u64 *out) {
+  u64 *counts = t->own_counts;
+  zero(counts, ACTIONS);
+  measure_orbit(t, t->source = state, t->orbit_size, counts + ACTIONS);
+  out = step(state, t, out, t->hits, counts);
+  for (u64 i = 0; i < ACTIONS; i++) add_count(t, i, t->orbit_size, counts[i]);
+  return out;
+}
+
 /* --- insertion --- */
 
 static NOINLINE void judge_new_states(Thread *t) {
@@ -59,7 +92,9 @@ static NOINLINE void judge_new_states(Thread *t) {
   u8 *hits = t->hits;
   for (u64 i = 0; i < count; i++, state += WORDS) {
     judge(state, hits);
-    within += !HAS_CONSTRAINT || inside(state);
+    bool is_inside = !HAS_CONSTRAINT || inside(state);
+    within += is_inside;
+    if (MEMBERS) count_orbit(t, state, is_inside);
   }
   t->inserted += count;
   t->inside += within;
@@ -78,7 +113,7 @@ static NOINLINE bool reserve_block(Thread *t) {
   }
   t->abandoned = NEED_ROOM;
   STORE(&store->stop, 1, RELAXED);
-  zero(t->recent, RECENT * (DIRECT ? 1 : WORDS + 1)); /* (2) */
+  zero(t->recent, RECENT * (DIRECT && !MEMBERS ? 1 : WORDS + 1)); /* (2) */
   return false;
 }
 
@@ -100,9 +135,9 @@ static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
   u64 *batch = t->batch, **lines = t->fetched, *recent = t->recent, kept = 0;
   for (u64 i = 0; i < count; i++) { /* without a branch, which would be mispredicted */
     u64 slot = batch[i] + 1, h = hash(batch + i), *line = home_line(store, h);
-    u64 *cached = RECENT ? recent + cache_entry(h) : line;
-    bool is_new = !RECENT || *cached != slot;
-    if (RECENT) *cached = slot;
+    u64 *cached = CACHES_STORED ? recent + cache_entry(h) : line;
+    bool is_new = !CACHES_STORED || *cached != slot;
+    if (CACHES_STORED) *cached = slot;
     __builtin_prefetch(is_new ? line : cached);
     batch[kept] = slot;
     lines[kept] = line;
@@ -138,7 +173,7 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
   u64 *batch = t->batch, *hashes = t->hashes, **alike = t->fetched, *recent = t->recent, kept = 0;
   for (u64 i = 0; i < count; i++) {
     u64 *state = batch + i * WORDS, h = hash(state);
-    if (RECENT && seen_lately(recent, state, h)) continue;
+    if (CACHES_STORED && seen_lately(recent, state, h)) continue;
     __builtin_prefetch(home_line(store, h));
     if (kept != i) copy(batch + kept * WORDS, state, WORDS);
     hashes[kept++] = h;
@@ -161,8 +196,20 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
   }
 }
 
+static INLINE u64 *represent_batch(Thread *t, const u64 *end) {
+  u64 *kept = t->batch;
+  for (const u64 *state = t->batch; state < end; state += WORDS) {
+    if (RECENT && seen_lately(t->recent, state, hash(state))) continue;
+    if (kept != state) copy(kept, state, WORDS);
+    represent(t->store, kept, 0);
+    kept += WORDS;
+  }
+  return kept;
+}
+
 static NOINLINE void insert_batch(Thread *t, const u64 *end) {
   if (t->abandoned) return;
+  if (MEMBERS) end = represent_batch(t, end);
   const Store *s = t->store; /* the fields of a local copy stay in registers */
   Store store = {.table = s->table, .lines = s->lines, .segments = s->segments, .alone = s->alone};
   if (DIRECT) insert_direct(t, &store, end - t->batch);
@@ -179,6 +226,7 @@ static NOINLINE __attribute__((cold)) u64 *overflow(Thread *t) {
 
 extern INLINE u64 *emit(Thread *t, u64 *out) {
   if (ARRIVES) arrive(out);
+  if (MEMBERS && equal(out, t->source, WORDS)) return out;
   return __builtin_expect(out + WORDS == t->batch_end, 0) ? overflow(t) : out + WORDS;
 }
 
@@ -190,7 +238,11 @@ static u64 finish_batch(Thread *t, const u64 *end) {
   return status;
 }
 
-i64 find(const Store *store, const u64 *state) { return lookup(store, state); }
+/* The index of the state's representative, which takes its place; or -1. */
+i64 find(const Store *store, u64 *state) {
+  represent(store, state, 0);
+  return lookup(store, state);
+}
 
 /* --- levels --- */
 
@@ -217,12 +269,13 @@ NOINLINE u64 expand(Thread *t, Job *job) {
     if (must_stop(t)) return STOPPED;
     u64 index, count = contiguous(t, job, &index), done = 0, *out = t->batch;
     const u64 *state = state_at(t->store, index);
-    copy(t->saved_counts, counts, ACTIONS);
+    copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);
     for (; done < count && out < enough; done++, state += WORDS)
-      if (!HAS_CONSTRAINT || inside(state)) out = step(state, t, out, hits, counts);
+      if (!HAS_CONSTRAINT || inside(state))
+        out = MEMBERS ? step_orbit(t, state, out) : step(state, t, out, hits, counts);
     u64 status = finish_batch(t, out);
     if (status != DONE) {
-      copy(counts, t->saved_counts, ACTIONS); /* (4) */
+      copy(counts, t->saved_counts, ACTIONS * COUNT_WORDS); /* (4) */
       return status;
     }
     t->position += done;
@@ -257,7 +310,7 @@ static void begin_next_level(const Thread *t, SmallLevels *run) {
   run->begun_block_end = t->block_end;
   run->begun_inside = t->inside;
   run->begun_shared = t->store->next;
-  copy(run->begun_counts, t->counts, ACTIONS);
+  copy(run->begun_counts, t->counts, (ACTIONS + 2) * COUNT_WORDS);
 }
 
 u64 levels(Thread *t, SmallLevels *run) {
@@ -274,6 +327,11 @@ u64 levels(Thread *t, SmallLevels *run) {
 
 /* --- initial states --- */
 
+static void combine(Initial *all) {
+  copy(all->state, all->base, WORDS);
+  for (u64 i = 0; i < all->count; i++) choose(all->state, all->choices[i], all->digits[i]);
+}
+
 static bool next_combination(Initial *all) {
   for (u64 i = all->count; i--;) {
     if (++all->digits[i] == all->choices[i]->count) all->digits[i] = 0;
@@ -285,7 +343,8 @@ static bool next_combination(Initial *all) {
 
 /* Puts the next initial states into the batch, and counts them. */
 static u64 fill_batch(Thread *t, Initial *all) {
-  u64 count = 0, room = min(all->most_inside - t->inside, BATCH); /* all of them may be new */
+  u64 known = MEMBERS ? t->generated : t->inside;
+  u64 count = 0, room = min(all->most_inside - known, BATCH); /* all of them may be new */
   for (int tried = 0; tried < 4096 && !all->done && (count < room || !room); tried++) {
     bool is_initial = accept(all->state, t->hits);
     if (is_initial && room) {
@@ -302,8 +361,7 @@ static u64 fill_batch(Thread *t, Initial *all) {
 u64 initial(Thread *t, Initial *all) {
   while (!all->done) {
     if (must_stop(t)) return STOPPED;
-    copy(all->state, all->base, WORDS);
-    for (u64 i = 0; i < all->count; i++) choose(all->state, all->choices[i], all->digits[i]);
+    combine(all);
     copy(all->saved_digits, all->digits, all->count);
     u64 count = fill_batch(t, all), status = finish_batch(t, t->batch + count * WORDS);
     if (status != DONE) {
@@ -314,6 +372,21 @@ u64 initial(Thread *t, Initial *all) {
     t->generated += count;
   }
   return DONE;
+}
+
+/* The first of the initial states that a stored one stands for. */
+void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
+  u64 stored[WORDS + 1], hits[HIT_WORDS];
+  zero(all->digits, all->count);
+  combine(all);
+  do {
+    copy(out, all->state, WORDS);
+    if (!accept(out, (u8 *)hits)) continue;
+    if (ARRIVES) arrive(out);
+    copy(stored, out, WORDS + 1);
+    represent(store, stored, 0);
+    if (equal(stored, state_at(store, index), WORDS)) return;
+  } while (next_combination(all));
 }
 
 /* --- growing the table --- */

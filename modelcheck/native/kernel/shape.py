@@ -6,6 +6,7 @@ from attrs import field, frozen
 
 from modelcheck.native.kernel.abi import Struct
 from modelcheck.native.memory import Words, as_bytes
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 _WORD_BYTES = 8
 _PAGE_BYTES = 1 << 12
@@ -32,6 +33,7 @@ class Tuning:
     same_hash  every state has the same hash
     direct     a state of fewer than 64 bits may itself be the table's entry
     lines      of the first table
+    listed     a group of at most so many renamings is tried in full
     """
 
     buffer: int | None = None
@@ -42,10 +44,19 @@ class Tuning:
     same_hash: bool = False
     direct: bool = True
     lines: int = 1 << 11
+    listed: int = 4
 
 
 SANITY = Tuning(
-    buffer=2, block=2, segment=8, recent=4, tag_bits=1, same_hash=True, direct=False, lines=2
+    buffer=2,
+    block=2,
+    segment=8,
+    recent=4,
+    tag_bits=1,
+    same_hash=True,
+    direct=False,
+    lines=2,
+    listed=0,
 )
 """Everything collides, nothing has room."""
 
@@ -69,6 +80,7 @@ class Shape:
     constraint: bool = False
     arrives: bool = False
     tuning: Tuning = field(factory=Tuning)
+    symmetry: Symmetry = NO_SYMMETRY
 
     @property
     def stride(self) -> int:
@@ -117,7 +129,12 @@ class Shape:
     @property
     def recent_stride(self) -> int:
         """Bytes of an entry of that memory: the state, and its hash unless it is short."""
-        return _WORD_BYTES if self.direct else self.stride + _WORD_BYTES
+        return _WORD_BYTES if self.direct and not self.symmetry else self.stride + _WORD_BYTES
+
+    @property
+    def counts_length(self) -> int:
+        """The words of a search's counts: see `Thread` in `search.c`."""
+        return (self.actions + 2) * self.symmetry.count_words
 
     @property
     def hit_words(self) -> int:
@@ -140,6 +157,8 @@ class Shape:
             "BATCH": self.buffer,
             "BLOCK": self.block,
             "RECENT": self.recent,
+            "MEMBERS": self.symmetry.members,
+            "COUNT_WORDS": self.symmetry.count_words,
         }
 
     def allocate_reports(self, context: Struct) -> tuple[memoryview, Words]:

@@ -32,7 +32,8 @@ typedef u64 (*StepTest)(void *data, const u64 *state, const u64 *after);
    path ends here.  A change of the acting process costs more than any number of faults. */
 typedef struct {
   Store *store;
-  u64 *faults, same; /* the cost of each action; all processes count as one */
+  u64 *faults, *collective; /* of each action: its cost; whether it counts as the last process */
+  u64 process;              /* for `find_mark` */
   /* The goal, as far as this level can show it: events (or -1) and tests (or null). */
   i64 judging, expanding, stepping;
   StateTest state_test;
@@ -142,20 +143,29 @@ void index_marks(Marks *m) {
     *slot_of(m, state_at(m->store, m->next_indices[row])) = row + 1;
 }
 
-/* The row of a state in the next level, or -1. */
-i64 find_mark(const Marks *m, const u64 *state) { return *slot_of(m, state) - 1; }
+/* The row of a state in the next level, or -1.  Gives `process` the name that it has there. */
+NOINLINE i64 find_mark(Marks *m, const u64 *state) {
+  if (!MEMBERS) return *slot_of(m, state) - 1;
+  u64 stored[WORDS + 1];
+  u8 names[MOST_MEMBERS];
+  copy(stored, state, WORDS + 1);
+  represent(m->store, stored, names);
+  m->process = m->store->group->rename_process(m->process, names);
+  return *slot_of(m, stored) - 1;
+}
 
 /* Lowers the costs of the state that is being stepped by what this step offers. */
 static void relax(Stepper *s, const struct record *record, const u64 *state, const u64 *after) {
-  const Marks *m = s->marks;
-  u64 column = 1 + (m->same ? 0 : record->process), rest = 0;
+  Marks *m = s->marks;
+  m->process = m->collective[record->action] ? PROCESSES - 1 : record->process;
+  u64 column = 1 + m->process, rest = 0;
   if (!take_hit(s, m->stepping)) {
     if (record->what != TAKEN) return;
     if (!m->step_test || !m->step_test(m->step_data, state, after)) {
       i64 found = find_mark(m, after);
       if (found < 0) return;
       const u64 *next = m->next_rows + found * (PROCESSES + 2);
-      rest = min(min(next[column], next[PROCESSES + 1]), next[0] + (1ull << CHANGE_BIT));
+      rest = min(min(next[1 + m->process], next[PROCESSES + 1]), next[0] + (1ull << CHANGE_BIT));
     }
   }
   u64 *row = m->rows + m->count * (PROCESSES + 2);

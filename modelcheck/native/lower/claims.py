@@ -20,8 +20,10 @@ from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.mapping import abstract_of, map_function
 from modelcheck.native.lower.program import Program, context_of, judge_property, write_program
+from modelcheck.native.lower.renaming import rename_instance_function
 from modelcheck.native.lower.scope import Value, Word
 from modelcheck.native.lower.steps import instance_words
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 Names: TypeAlias = Mapping[str, tuple[Type, core.Value]]
 """Bound names that do not change, with their values."""
@@ -60,6 +62,7 @@ def lower_claims(
     model: Model,
     predicates: Sequence[Predicate],
     level: int,
+    symmetry: Symmetry = NO_SYMMETRY,
     *,
     fair: bool = False,
     detailed: bool = False,
@@ -73,8 +76,10 @@ def lower_claims(
     judged = tuple(each.invariant for each in predicates)
     known = len(model.properties)
     model = evolve(model, properties=(*model.properties, *judged))
-    c = context_of(model, level, detailed=detailed)
+    c = context_of(model, level, symmetry, detailed=detailed)
     c.fair = fair
+    if fair:
+        rename_instance_function(c)
     maps: dict[Refinement, tuple[Layout, str]] = {}
     for through in dict.fromkeys(each.through for each in predicates if each.through):
         maps[through] = layout_of(abstract_of(through)), f"@map.{len(maps)}"

@@ -16,6 +16,7 @@ from modelcheck.native.layout import Layout
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 
 @define(eq=False)
@@ -27,6 +28,7 @@ class Context:
     evaluate, branch_on  those of `terms`, for the modules that it imports
     f               the function that is being written
     fair            steps report their fairness instances
+    symmetry        the sorts whose members are renamed
     histories       None if the model claims nothing of its calls
     depth           of the `let`s that are being inlined
     property_names  the functions of step properties, each written once
@@ -45,6 +47,7 @@ class Context:
     f: Function = Factory(lambda self: Function(self.module, ""), takes_self=True)
     weights: Weights = Factory(Weights)
     fair: bool = False
+    symmetry: Symmetry = NO_SYMMETRY
     histories: Histories | None = None
     depth: int = 0
     property_names: dict[tuple[object, ...], str] = Factory(dict)
@@ -54,6 +57,11 @@ class Context:
     argument_words: int = 0
     result_words: int = 0
     payload_words: int = 0
+
+    @property
+    def reduces(self) -> bool:
+        """Whether the code is for a search that stores representatives."""
+        return bool(self.symmetry) and not self.fair and not self.detailed
 
 
 @contextmanager

@@ -22,6 +22,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.program import Program, context_of, write_program
 from modelcheck.native.lower.reporting import report_event
 from modelcheck.native.lower.steps import copy_state
+from modelcheck.native.symmetry import Symmetry
 
 
 @frozen
@@ -50,11 +51,11 @@ def pending_layout(layout: Layout) -> Layout:
 
 
 def lower_pending(
-    model: Model, known: SearchAddresses, level: int, *, detailed: bool = False
+    model: Model, known: SearchAddresses, level: int, symmetry: Symmetry, *, detailed: bool = False
 ) -> Program:
     """The code; its one property is violated in the targets. Raises Unsupported."""
     target = Invariant("owed", (Truth(True),))
-    c = context_of(evolve(model, properties=(target,)), level, detailed=detailed)
+    c = context_of(evolve(model, properties=(target,)), level, symmetry, detailed=detailed)
     c.layout = pending_layout(c.layout)
     offset = c.layout.entries[-1].offset
 

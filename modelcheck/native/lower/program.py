@@ -41,6 +41,7 @@ from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.events import Events
+from modelcheck.native.lower.member_keys import symmetry_functions
 from modelcheck.native.lower.properties import report_antecedents, report_unless
 from modelcheck.native.lower.reporting import (
     emit_record,
@@ -52,6 +53,7 @@ from modelcheck.native.lower.scope import Scope, Site, Value
 from modelcheck.native.lower.steps import result_type, step_function
 from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.values import coerce
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 from modelcheck.source import Spanned
 
 Judge: TypeAlias = Callable[[Context, int, Invariant | Reachable], None]
@@ -80,6 +82,7 @@ class Program:
     payload_words: int
     choices: tuple[int, ...]
     may_meet: frozenset[ErrorKind]
+    symmetry: Symmetry
 
     @property
     def record_words(self) -> int:
@@ -87,16 +90,21 @@ class Program:
         return record.ARGUMENTS + self.argument_words + self.result_words + self.payload_words
 
 
-def lower(model: Model, level: int, *, detailed: bool = False) -> Program:
+def lower(
+    model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
+) -> Program:
     """The model's code, to be compiled at that level. Raises Unsupported."""
-    return write_program(context_of(model, level, detailed=detailed))
+    return write_program(context_of(model, level, symmetry, detailed=detailed))
 
 
-def context_of(model: Model, level: int, *, detailed: bool = False) -> Context:
+def context_of(
+    model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
+) -> Context:
     """A context with an empty module. Raises Unsupported."""
     c = Context(
         model, level, detailed, layout_of(model), Events(model.properties), evaluate, branch_on
     )
+    c.symmetry = symmetry
     c.histories = None if model.history is None else histories_of(model.history)
     c.argument_words = max(map(_argument_words, model.actions), default=0)
     return c
@@ -118,6 +126,8 @@ def write_program(c: Context, judge: Judge | None = None) -> Program:
     if c.detailed:
         c.result_words = max(map(_words_returned, c.model.actions), default=0)
     step_function(c)
+    if c.reduces:
+        symmetry_functions(c)
     if c.histories is not None:
         c.histories.add_code(c.module)
     _judge_function(c, judge or judge_property)
@@ -136,6 +146,7 @@ def write_program(c: Context, judge: Judge | None = None) -> Program:
         c.payload_words,
         choices,
         frozenset(c.may_meet),
+        c.symmetry,
     )
 
 

@@ -22,12 +22,12 @@ from modelcheck.model.statements import (
     Guard,
     ReturnOperation,
 )
-from modelcheck.model.types import NOTHING, Bool, Type
+from modelcheck.model.types import NOTHING, Bool, Sort, Type
 from modelcheck.model.visit import walk
 from modelcheck.native import record
 from modelcheck.native.ir import Flag, Function, Operand
 from modelcheck.native.layout import WORD, placed
-from modelcheck.native.lower.bits import Cells, read_value, write_bits
+from modelcheck.native.lower.bits import Cells, code_of, read_value, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import apply_where, each_value
 from modelcheck.native.lower.hoisting import hoist_guards
@@ -183,6 +183,8 @@ class _Writer:
         weights = c.weights
         self.weight = weights.of(self.guards) + weights.of(self.updates) + 2 * c.layout.words + 8
         self.returns = result_type(action)
+        self.times: Operand = 1
+        """How many instances the one stands for whose code is being written."""
 
     def write(self) -> None:
         scope = Scope("%s", {}, self._guard_fails([], "unused"))
@@ -209,6 +211,8 @@ class _Writer:
         def one(value: Value) -> None:
             skip = f.label("skip")
             chosen = [*arguments, value]
+            if c.reduces and not any(c.symmetry.changes(each.type) for each in binders[:depth]):
+                self._skip_twins(value, skip)
             inner = evolve(scope.bind(binder.name, value), fail=self._guard_fails(chosen, skip))
             inner = apply_where(c, binder, inner, skip)
             self._choose(depth + 1, inner, chosen)
@@ -216,6 +220,14 @@ class _Writer:
 
         each_value(c, binder.domain, outer, one, inside)
         f.begin(after)
+
+    def _skip_twins(self, value: Value, skip: str) -> None:
+        """Of members that may be exchanged in the state, one takes the steps for all."""
+        c, f, self.times = self.c, self.c.f, 1
+        if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
+            first = len(c.model.actions) + c.symmetry.numbers(value.type).start
+            self.times = f.fetch("%counts", f.add(code_of(c, value), first))
+            f.when(f.icmp("eq", self.times, 0), lambda: f.jump(skip))
 
     def _guard_fails(self, arguments: Sequence[Value], then: str) -> Fail:
         """What happens where an evaluation fails before the last guard has decided."""
@@ -266,7 +278,7 @@ class _Writer:
 
     def _enabled(self, scope: Scope, arguments: list[Value]) -> None:
         c, f = self.c, self.c.f
-        f.store(f.add(f.load(self.enabled), 1), self.enabled)
+        f.store(f.add(f.load(self.enabled), self.times), self.enabled)
         self._put_arguments(arguments)
         out = f.load_pointer("%at", "out")
         step = self._step(out)

@@ -8,18 +8,21 @@ many of them in one call; a large one is divided among threads.
 
 from __future__ import annotations
 
+import ctypes
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from typing import TypeAlias
 
 from attrs import field, frozen
 
 from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.members import Member
 from modelcheck.model.progress import Progress, Reports, Snapshot
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status, struct
-from modelcheck.native.memory import SHARE, as_bytes, available_memory
+from modelcheck.native.memory import SHARE, Words, as_bytes, available_memory, state_words
+from modelcheck.native.record import joined
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels
 from modelcheck.native.search.store import SearchCode, Stopped, Store, job_of
@@ -74,6 +77,7 @@ class Explored:
     bytes      allocated for states and table
     load       share of the table's slots that is in use
     store      the states
+    initial    the kernel's tables of the initial states
     """
 
     counts: Counts
@@ -87,6 +91,20 @@ class Explored:
     bytes: int
     load: float
     store: Store | None = field(repr=False)
+    initial: InitialTables | None = field(repr=False)
+
+    def initial_state(self, index: int) -> int:
+        """The bits of the first initial state for which the stored one stands."""
+        store = self.store
+        assert store is not None and self.initial is not None
+        if not store.shape.symmetry:
+            return joined(store.state(index))
+        out, find = (
+            state_words(0, store.shape.words),
+            store.program.native.function("first_initial", 4),
+        )
+        find(store.c.address, self.initial.c.address, index, ctypes.addressof(out))
+        return joined(out[:-1])
 
     @property
     def snapshot(self) -> Snapshot:
@@ -107,19 +125,21 @@ def explore(
     progress: Progress | None = None,
     beside: Callable[[], int] = lambda: 0,
     spent: float = 0.0,
+    pinned: Collection[Member] = (),
 ) -> Explored:
     """The states reachable within the limits, up to the level with which `decided` says so.
 
     decided   asked with the initial states, and after every level that saw something new
     beside    the bytes that the search takes beside its store; they count
     spent     seconds of the limit that are gone: the compiler's
+    pinned    members that symmetry reduction must not rename
 
     The counts, the levels as sets and the events are the same for any number of threads. An
     interruption stops the threads and goes on.
     """
     search = _Search(program, limits, decided, threads, progress, beside, spent)
     try:
-        search.run(initial)
+        search.run(initial, pinned)
     finally:
         search.tier_up.close()
         search.pool.close()
@@ -163,6 +183,7 @@ class _Search:
         self.budget = memory_allowed(limits)
         self.tier_up = TierUp(program, self.budget)
         self.store: Store | None = None
+        self.initial: InitialTables | None = None
         self.job, self.small = job_of([], 1), struct("SmallLevels")
         self.depth = 0
         self.level_inside = 0
@@ -170,10 +191,10 @@ class _Search:
 
     # --- the search ---
 
-    def run(self, initial: Combinations) -> None:
+    def run(self, initial: Combinations, pinned: Collection[Member]) -> None:
         """Level by level, until everything is known or a limit is met."""
         try:
-            self.store = Store(self.program, self.pool.size, self.budget)
+            self.store = Store(self.program, self.pool.size, self.budget, pinned)
             self._prepare()
             if not self._begin(initial):
                 return
@@ -197,7 +218,7 @@ class _Search:
         small, shape = self.small, self.program.shape
         self.known = as_bytes(small.allocate("known", shape.hit_words))
         self.log = small.allocate("log", _LOG_ROOM)
-        self.begun_counts = small.allocate("begun_counts", shape.actions)
+        self.begun_counts = small.allocate("begun_counts", shape.counts_length)
         self._store.reserve(small.bytes)
         most = self.limits.states
         small.most_inside = _NO_LIMIT if most is None else min(most, _NO_LIMIT)
@@ -211,7 +232,7 @@ class _Search:
     def _begin(self, initial: Combinations) -> bool:
         """Whether there was room and time for all initial states: there may be too many."""
         store, most = self._store, self.small.most_inside
-        tables = InitialTables(initial, self.program.shape, most)
+        tables = self.initial = InitialTables(initial, self.program.shape, most)
         store.reserve(tables.bytes)
         first = store.workers[0].c.address
         self.levels.add_piece(0, 0)
@@ -230,7 +251,7 @@ class _Search:
 
     def _stop_between_levels(self) -> None:
         states, steps = self.limits.states, self.limits.depth
-        if states is not None and self._store.inside >= states:
+        if states is not None and self.exact.distinct >= states:
             self.cut += (f"states: {states}",)
         if steps is not None and len(self.levels) - 1 >= steps:
             self.cut += (f"depth: {steps}",)
@@ -284,6 +305,8 @@ class _Search:
         room = len(self.log)
         if self.limits.depth is not None:
             room = min(room, self.limits.depth - len(self.levels) + 1)
+        if self.limits.states is not None and store.shape.symmetry:
+            room = 1  # the kernel would compare the limit with the number of representatives
         next_, end = worker.next, worker.block_end
         begun = store.c.next
         small.begun_next, small.begun_block_end = next_, end
@@ -313,7 +336,7 @@ class _Search:
         self.small.job = self.job.address
 
     def _end_level(self) -> None:
-        inside = self._store.inside
+        inside = self._counts(0).distinct
         self.levels.end(self._store.inserted)
         self._count_level(inside - self.exact.distinct, logged_already=False)
 
@@ -329,28 +352,22 @@ class _Search:
 
     def _count_logged(self) -> None:
         """The last of several levels was not finished: the counts of those before."""
-        store = self._store
-        first = store.workers[0]
-        enabled = [
-            logged + total - own
-            for logged, total, own in zip(
-                self.begun_counts, self._enabled(), first.counts, strict=False
-            )
-        ]
-        states = self.levels.states
         inside = self.small.begun_inside + self.small.others_inside
-        generated = first.c.generated + sum(enabled)
-        self.exact = Counts(inside, states - inside, generated, tuple(enabled), self.depth)
-
-    def _enabled(self) -> list[int]:
-        counts = (worker.counts for worker in self._store.workers)
-        return [sum(each) for each in zip(*counts, strict=True)]
+        self.exact = self._summed(self.begun_counts, self.levels.states, inside, self.depth)
 
     def _counts(self, depth: int) -> Counts:
-        store, enabled = self._store, self._enabled()
-        generated = store.workers[0].c.generated + sum(enabled)
-        inside = store.inside
-        return Counts(inside, store.inserted - inside, generated, tuple(enabled), depth)
+        store = self._store
+        return self._summed(store.workers[0].counts, store.inserted, store.inside, depth)
+
+    def _summed(self, of_first: Words, stored: int, inside: int, depth: int) -> Counts:
+        """The counts of the first thread with those of the others."""
+        symmetry, (first, *others) = self.program.shape.symmetry, self._store.workers
+        size, rows = symmetry.count_words, [of_first, *(each.counts for each in others)]
+        starts = range(0, len(of_first), size)
+        *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
+        if not symmetry:
+            outside, distinct = stored - inside, inside
+        return Counts(distinct, outside, first.c.generated + sum(enabled), tuple(enabled), depth)
 
     def _note_hits(self, expansion: int) -> bool:
         """Whether there are events that no expansion before has seen."""
@@ -373,6 +390,8 @@ class _Search:
         left = list(arguments)
         while left:
             function = self.program.native.function(name, len(arguments[0]))
+            if store.shape.symmetry:
+                store.group.use(self.program.native)
             store.c.stop = 0
             store.c.alone = int(len(arguments) == 1)
             if self._must_end():
@@ -472,4 +491,5 @@ class _Search:
             0 if store is None else store.bytes,
             0.0 if store is None else store.load,
             store,
+            self.initial,
         )

@@ -8,7 +8,8 @@ graph for whoever decides them.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from copy import copy
 from typing import TypeAlias
 
 from attrs import frozen
@@ -16,6 +17,7 @@ from attrs import frozen
 from modelcheck.model.conclude import NO_VALUE, why_open
 from modelcheck.model.expectations import all_decided, foresees, matters
 from modelcheck.model.limits import Limits
+from modelcheck.model.members import Member
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
@@ -38,6 +40,7 @@ from modelcheck.model.outcome import (
     Stats,
     Verdict,
 )
+from modelcheck.model.possible_errors import errors_that_hide_each_other
 from modelcheck.model.progress import Progress, Watch
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
@@ -60,6 +63,7 @@ from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combina
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath, step_failures
+from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 
 _MANY_STEPS = 4_000_000
 """Above it the code that finds ways back is worth being optimised."""
@@ -84,6 +88,13 @@ class NotCompiled(Exception):
         self.limit = limit
 
 
+class OrderMatters(Exception):
+    """The result depends on the order of members, so it takes a search without symmetry.
+
+    That is so for some errors, and if a limit on states is reached among the initial ones.
+    """
+
+
 Answer: TypeAlias = "Found | None"
 """What was found of a property; None if it is one of the whole graph."""
 
@@ -97,6 +108,8 @@ class SearchSettings:
     until       if given, search until each of these properties or errors was seen violated
     least       of all shortest traces show the least, whoever acts and whatever fails
     surprises   put together only the traces of violations that the check does not expect
+    symmetry    store one state for all that differ by a renaming of members
+    spent       seconds of the limit that are gone before it begins
     tuning      sizes and switches of the kernel, for tests
     """
 
@@ -105,11 +118,13 @@ class SearchSettings:
     until: tuple[str, ...] = ()
     least: bool = False
     surprises: bool = False
+    symmetry: bool = True
+    spent: float = 0.0
     tuning: Tuning | None = None
 
 
 class Run:
-    """A search of a check's model that has ended. Raises Unsupported, NotCompiled."""
+    """A search of a check's model that has ended. Raises Unsupported, NotCompiled, OrderMatters."""
 
     def __init__(
         self,
@@ -122,9 +137,10 @@ class Run:
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         self.settings = settings or SearchSettings()
         memory = memory_allowed(limits)
+        symmetry = symmetry_of(self.model) if self.settings.symmetry else NO_SYMMETRY
         try:
             with Budget(limits.seconds, memory).applied():
-                self.prepared = prepare(self.model, self.settings.tuning)
+                self.prepared = prepare(self.model, self.settings.tuning, symmetry)
         except OutOfTime:
             raise NotCompiled(f"seconds: {limits.seconds:g}") from None
         except OutOfMemory:
@@ -142,11 +158,38 @@ class Run:
             threads=self.settings.threads,
             progress=self.watch.progress,
             beside=self._beside,
-            spent=self.prepared.seconds,
+            spent=self.settings.spent + self.prepared.seconds,
         )
         if self.model.history is not None:
             histories_of(self.model.history).raise_if_broken()
         self.why_open = why_open(self.explored.complete, self.explored.limits)
+        if symmetry and self.explored.initial and self.explored.initial.c.limited:
+            raise OrderMatters
+        kinds = enumerate(ERROR_KINDS, self.events.initial)
+        self.check_order(
+            [kind for event, kind in kinds if self._was_hit(event) or self.is_seen(kind)]
+        )
+
+    def pinning(
+        self, members: Collection[Member], seconds: float | None, progress: Progress
+    ) -> Run:
+        """Another search of all states, in which these keep their names."""
+        program, other = self.prepared.program, copy(self)
+        other.explored = explore(
+            program,
+            combinations(self.prepared.lowered, program.native),
+            Limits(seconds=seconds, memory=max(1, self.store.budget - self.store.bytes)),
+            decided=lambda _: False,
+            threads=self.settings.threads,
+            progress=progress,
+            pinned=members,
+        )
+        return other
+
+    def check_order(self, kinds: Collection[ErrorKind]) -> None:
+        """Raises OrderMatters if a renamed state may have another error than one of these."""
+        if kinds and self.shape.symmetry and errors_that_hide_each_other(self.model) & set(kinds):
+            raise OrderMatters
 
     # --- counts ---
 
@@ -174,6 +217,7 @@ class Run:
             layout.words,
             explored.bytes,
             explored.load,
+            0 if explored.store is None else explored.store.inside,
         )
 
     # --- while it runs ---
@@ -347,21 +391,17 @@ class Run:
         return self.prepared.program.shape
 
     def codes(self, depth: int) -> Iterator[int]:
-        """The states of a level, as bits, in the order of the arena."""
+        """The stored states of a level, as bits, in the order of the arena."""
         for first, stop in self.explored.levels.ranges(depth):
             for index in range(first, stop):
-                yield self.code(index)
+                yield joined(self.store.state(index))
 
-    def code(self, index: int) -> int:
-        """The state that lies at an index of the arena, as bits."""
-        return joined(self.store.state(index))
-
-    def state(self, index: int) -> State:
-        """The state that lies at an index of the arena."""
-        return self.prepared.lowered.layout.unpack(self.code(index))
+    def unpack(self, code: int) -> State:
+        """The state that has these bits."""
+        return self.prepared.lowered.layout.unpack(code)
 
     def index(self, code: int) -> int:
-        """Where a state that was found lies; the table must know."""
+        """Where the representative of a reachable state lies; the table must know."""
         words = self.prepared.lowered.layout.words
         index = self.store.find([code >> (WORD * i) & MASK for i in range(words)])
         assert index is not None

@@ -21,6 +21,7 @@ from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import SearchCode
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 AT_ONCE = 0
 FOR_LONG_SEARCHES = 2
@@ -58,12 +59,15 @@ def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = 
         model.constraint is not None,
         arrives,
         tuning or Tuning(),
+        lowered.symmetry,
     )
 
 
-def prepare(model: Model, tuning: Tuning | None = None) -> Prepared:
+def prepare(
+    model: Model, tuning: Tuning | None = None, symmetry: Symmetry = NO_SYMMETRY
+) -> Prepared:
     """Compile the search. Raises Unsupported."""
-    return prepare_code(lambda level: lower(model, level), tuning)
+    return prepare_code(lambda level: lower(model, level, symmetry), tuning)
 
 
 def prepare_code(

@@ -93,7 +93,7 @@ class Stepper:
         properties = len(self.model.properties)
         self.entry_words = program.record_words + shape.words + -(-properties // _WORD_BYTES)
         constants = {"RECORD_WORDS": program.record_words, "ENTRY_WORDS": self.entry_words}
-        constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes)}
+        constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes) + 1}
         self.native = with_kernel("stepper", program.module, shape, level, **constants)
         self.c = struct("Stepper")
         self.hits, self.counts = own.allocate_reports(self.c)

@@ -12,18 +12,20 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from itertools import accumulate
 
 from attrs import define, field
 
+from modelcheck.model.members import Member
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.memory import Region, address_space_is_limited
 from modelcheck.native.search.levels import Range
+from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
 
 _LINE_SLOTS: int = C.LINE_SLOTS
@@ -68,8 +70,11 @@ class Worker:
 
     def __init__(self, store: Struct, shape: Shape) -> None:
         self.c = c = struct("Thread", store=store.address)
-        self.hits, self.counts = shape.allocate_reports(c)
-        c.allocate("saved_counts", shape.actions)
+        self.hits, _ = shape.allocate_reports(c)
+        self.counts = c.allocate("counts", shape.counts_length)
+        c.allocate("saved_counts", shape.counts_length)
+        c.allocate("own_counts", shape.actions + shape.symmetry.members)
+        c.allocate("orbit_size", shape.symmetry.count_words)
         c.allocate("batch", shape.buffer * shape.words + 1)
         c.batch_end = c.batch + shape.buffer * shape.stride
         c.allocate("recent", shape.recent * shape.recent_stride // 8)
@@ -90,9 +95,12 @@ class Store:
     """What a search has stored.
 
     budget  bytes that all of it together may take
+    pinned  members that keep their names
     """
 
-    def __init__(self, program: SearchCode, threads: int, budget: int) -> None:
+    def __init__(
+        self, program: SearchCode, threads: int, budget: int, pinned: Collection[Member] = ()
+    ) -> None:
         self.program, self.shape, self.budget = program, program.shape, budget
         self.lines = 0
         self._segments: list[Region] = []
@@ -102,7 +110,8 @@ class Store:
         self.sound = True
         """The table holds every state: no growth of it was cut short."""
         segments = min(budget, 1 << 47) // self.shape.segment_bytes + 2
-        self.c = struct("Store")
+        self.group = Group(self.shape.symmetry, pinned, self.shape.tuning.listed)
+        self.c = struct("Store", group=self.group.c.address)
         self._segment_words = self.c.allocate("segments", segments)
         self.workers = [Worker(self.c, self.shape) for _ in range(threads)]
         # Not the list of segments: it is hardly touched, and its length follows the free memory.
@@ -157,9 +166,9 @@ class Store:
         return tuple((ctypes.c_uint64 * self.shape.words).from_address(address))
 
     def find(self, state: Sequence[int]) -> int | None:
-        """A state's index; the table must be sound and know it."""
+        """The index of a state's representative; the table must be sound and know it."""
         assert self.indexed and self.sound
-        words = (ctypes.c_uint64 * len(state))(*state)
+        words = (ctypes.c_uint64 * (len(state) + 1))(*state)
         index = self.program.native.function("find", 2)(self.c.address, ctypes.addressof(words))
         return None if index < 0 else index
 

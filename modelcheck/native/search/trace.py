@@ -11,6 +11,9 @@ Among the shortest ways: the fewest changes of the acting process, then the fewe
 faults, then the least initial state, then step by step the earliest action with
 the least arguments.
 
+With symmetry the marked states are representatives. The trace still takes real steps from a real
+initial state, and only looks their costs up by other names.
+
 Cost: about one more search of the levels before the goal, in one thread, and
 memory for every marked state.
 """
@@ -22,14 +25,14 @@ from array import array
 
 from attrs import define, evolve, frozen
 
+from modelcheck.model.members import is_collective
 from modelcheck.model.model import ERROR_KINDS
-from modelcheck.model.trace import Process, Step, Trace
+from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import C, struct
 from modelcheck.native.memory import as_bytes, state_words
-from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.stepper import Record, Stepper
 
@@ -53,14 +56,7 @@ class Test:
     @property
     def address(self) -> int:
         """Of the function."""
-        return function_address(self.function)
-
-
-def function_address(function: NativeFunction) -> int:
-    """Where the machine code is."""
-    found = ctypes.cast(function, ctypes.c_void_p).value  # type: ignore[arg-type]
-    assert found is not None
-    return found
+        return ctypes.cast(self.function, ctypes.c_void_p).value or 0  # type: ignore[arg-type]
 
 
 @frozen
@@ -114,12 +110,14 @@ class Backtracker:
 
     def __init__(self, stepper: Stepper, explored: Explored, *, least: bool = False) -> None:
         assert explored.store is not None
-        self.stepper, self.levels, self.least = stepper, explored.levels, least
+        self.stepper, self.levels, self.explored = stepper, explored.levels, explored
         self.store = explored.store
-        self.columns = len(stepper.processes) + 1
+        self.columns = len(stepper.processes) + 2
         self._number = {process: i for i, process in enumerate(stepper.processes)}
         self._faults = [int(action.fault and not least) for action in stepper.model.actions]
-        self._marks = marks = struct("Marks", store=self.store.c.address, same=least)
+        self._marks = marks = struct("Marks", store=self.store.c.address)
+        self._collective = [least or is_collective(each) for each in stepper.model.actions]
+        marks.allocate("collective", len(self._faults))[:] = self._collective
         marks.allocate("faults", len(self._faults))[:] = self._faults
         self._chunk = _CHUNK_WORDS // (self.columns + 1) + 1
         self._indices = as_bytes(marks.allocate("indices", self._chunk))
@@ -181,17 +179,17 @@ class Backtracker:
         first = marked[0]
         # The initial states lie in the arena in their order.
         costs = [self._rest(self._costs(first, row), None) for row in range(len(first))]
-        least = min(costs)
-        row = costs.index(least)
-        here = joined(self.store.state(first.indices[row]))
+        left = min(costs)
+        row = costs.index(left)
+        here = self.explored.initial_state(first.indices[row])
         states, steps = [self.stepper.program.layout.unpack(here)], list[Step]()
-        acted: Process | None = None
+        acted: int | None = None
         while True:
             level = marked[len(steps)]
             cost = self._costs(level, row)
             if len(steps) == goal.steps and cost[self.columns] < NO_WAY:
                 return ShortestPath(Trace(tuple(states), tuple(steps)), None, states[-1])
-            seen, row = self._next(goal, marked, len(steps), cost, acted, states[-1])
+            seen, row = self._next(goal, marked, len(steps), left, acted, states[-1])
             action = self.stepper.model.actions[seen.number]
             steps.append(Step(action, seen.arguments, seen.process, seen.result))
             if seen.what != record.NOT_TAKEN:
@@ -199,19 +197,19 @@ class Backtracker:
                 states.append(seen.after)
             if row < 0:
                 return ShortestPath(Trace(tuple(states), tuple(steps)), seen, states[-1])
-            acted = seen.process
+            left -= self._price(seen, acted)
+            acted = self._actor(seen)
 
     def _next(
         self,
         goal: Goal,
         marked: list[_Marked],
         depth: int,
-        costs: list[int],
-        acted: Process | None,
+        wanted: int,
+        acted: int | None,
         state: State,
     ) -> tuple[Record, int]:
         """The least of the cheapest steps, and the row of the state it leads to; -1: the goal."""
-        wanted = self._rest(costs, acted)
         after = marked[depth + 1] if depth + 1 < len(marked) else None
         if after is not None and len(after):
             self._make_table(after)
@@ -227,10 +225,9 @@ class Backtracker:
                     candidates.append((seen, -1))
             if seen.code is None or after is None or not len(after):
                 continue
-            row = self._row_of(seen.code)
+            row, who = self._find(seen.code, self._actor(seen))
             if row < 0:
                 continue
-            who = None if self.least else seen.process
             if self._rest(self._costs(after, row), who) + price == wanted:
                 candidates.append((seen, row))
         return min(candidates, key=lambda c: (c[0].number, c[0].arguments, c[1] < 0, c[1]))
@@ -259,29 +256,30 @@ class Backtracker:
         places = ctypes.addressof(before), ctypes.addressof(after)
         return bool(goal.step.function(goal.step.data, *places))
 
-    def _row_of(self, code: int) -> int:
-        """The row of a state in the table of marked ones, or -1."""
-        room = state_words(code, self.stepper.program.layout.words)
-        return self.stepper.native.function("find_mark", 2)(
-            self._marks.address, ctypes.addressof(room)
-        )
+    def _find(self, code: int, process: int) -> tuple[int, int]:
+        """The row of a state in the table of marked ones, or -1; and what the process is there."""
+        room, marks = state_words(code, self.stepper.program.layout.words), self._marks
+        marks.process = process
+        row = self.stepper.native.function("find_mark", 2)(marks.address, ctypes.addressof(room))
+        return row, marks.process
+
+    def _actor(self, seen: Record) -> int:
+        return self.columns - 2 if self._collective[seen.number] else self._number[seen.process]
 
     def _costs(self, marked: _Marked, row: int) -> list[int]:
         """The least cost, then the columns."""
         size = self.columns + 1
         return list(marked.rows[row * size : (row + 1) * size])
 
-    def _rest(self, costs: list[int], acted: Process | None) -> int:
+    def _rest(self, costs: list[int], acted: int | None) -> int:
         """The least cost from a state to which a step of `acted` has led; None: no change."""
-        if acted is None or self.least:
+        if acted is None:
             return min(costs)
-        own = costs[1 + self._number[acted]]
+        own = costs[1 + acted]
         return min(own, costs[self.columns], costs[0] + CHANGE)
 
-    def _price(self, seen: Record, acted: Process | None) -> int:
-        if self.least:
-            return 0
-        change = CHANGE if acted is not None and seen.process != acted else 0
+    def _price(self, seen: Record, acted: int | None) -> int:
+        change = CHANGE if acted is not None and self._actor(seen) != acted else 0
         return change + self._faults[seen.number]
 
 

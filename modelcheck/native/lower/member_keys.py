@@ -1,0 +1,245 @@
+"""Code for the keys by which `kernel/symmetry.c` sorts members.
+
+`own` is exact: if two members have equal keys, exchanging them changes none of the variables that
+it covers. `links` hashes all other variables. Neither may depend on the names of members.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import NamedTuple
+
+from modelcheck.model.members import renamed
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.model.values import cardinality, values_of
+from modelcheck.native.ir import Function, Operand, signed
+from modelcheck.native.layout import WORD, Entry, entry_offset, is_bit_set, is_small, rank, width
+from modelcheck.native.lower.bits import code_of, offset_of, over_words, read_bits, read_value
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import (
+    each_rank,
+    element_at,
+    entry_at,
+    field_of,
+    is_present,
+    item_of,
+    length_of,
+    tag_of,
+    word_of,
+)
+from modelcheck.native.lower.renaming import (
+    at_rank,
+    byte_of,
+    changed_entries,
+    copy_of,
+    rename_process_function,
+    rename_state_function,
+)
+from modelcheck.native.lower.scope import Value
+from modelcheck.native.lower.values import each_element
+from modelcheck.native.record import words_of
+from modelcheck.native.symmetry import Symmetry
+
+_MULTIPLIER = signed(0x9E3779B97F4A7C15)
+_MOST_ELEMENTS = 1024
+"""Of a set whose elements are gone through to find columns."""
+
+
+class _Column(NamedTuple):
+    """Bits that member m of the sort has to itself, from `offset + m * stride` on."""
+
+    sort: Sort
+    offset: int
+    stride: int
+    bits: int
+
+
+def symmetry_functions(c: Context) -> None:
+    """All that `kernel/symmetry.c` calls."""
+    columns, single, linked = list[_Column](), list[Entry](), list[tuple[Entry, Type | None]]()
+    for entry, key in changed_entries(c):
+        if key is None:
+            own = _columns(c.symmetry, entry.type, entry.offset)
+        else:
+            own = _entry_columns(c.symmetry, Map(key, entry.type), entry.offset, entry.stride)
+        room = WORD - len(single) - sum(each.bits for each in columns)
+        if own is not None and sum(each.bits for each in own) <= room:
+            columns += own
+        elif room and key is None and _names_at_most_one(c.symmetry, entry.type):
+            single.append(entry)
+        else:
+            linked.append((entry, key))
+    _own_function(c, columns, single)
+    _links_function(c, linked)
+    rename_state_function(c)
+    rename_process_function(c)
+    c.module.declare("LINKED", f"@LINKED = constant i64 {len(linked)}")
+    c.module.parts.append("symmetry")
+
+
+# --- what a member has to itself ---
+
+
+def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | None:
+    """All bits of a value that a renaming changes; None unless each belongs to one member."""
+    if isinstance(type_, Map):
+        first, second = entry_offset(type_, 0), entry_offset(type_, 1)
+        return _entry_columns(symmetry, type_, offset + first, second - first)
+    if not (isinstance(type_, Set) and is_bit_set(type_) and width(type_) <= _MOST_ELEMENTS):
+        return None
+    if not _names_at_most_one(symmetry, type_.element):
+        return None
+    found = []
+    for index, value in enumerate(values_of(type_.element)):
+        for sort, number in symmetry.members_in(type_.element, value):
+            if number == 0:  # the rank of a record is linear in each of its fields
+                other = renamed(type_.element, value, lambda m: m[1] + (m[0] in symmetry.sorts))
+                found.append(_Column(sort, offset + index, rank(type_.element, other) - index, 1))
+    return found
+
+
+def _entry_columns(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> list[_Column] | None:
+    if isinstance(map_.key, Sort) and not symmetry.changes(map_.value):
+        return [_Column(map_.key, offset, stride, abs(stride))]
+    keys, inner = cardinality(map_.key), None
+    if keys <= WORD and not symmetry.changes(map_.key):
+        inner = _columns(symmetry, map_.value, offset)
+    return inner and [x._replace(offset=x.offset + i * stride) for i in range(keys) for x in inner]
+
+
+def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
+    """Of a type that a renaming changes: whether no value has two places for a member."""
+    match type_:
+        case Option(item):
+            return _names_at_most_one(symmetry, item)
+        case Union(_, forms):
+            changed = ([f.type for f in form.fields if symmetry.changes(f.type)] for form in forms)
+            return all(len(x) == 1 and _names_at_most_one(symmetry, x[0]) for x in changed if x)
+    return isinstance(type_, Sort)
+
+
+def _own_function(c: Context, columns: list[_Column], single: list[Entry]) -> None:
+    f = c.f = Function(c.module, "void @own(ptr noalias readonly %s, ptr noalias %keys)")
+
+    def gather(sort: Sort, member: Operand) -> None:
+        key: Operand = 0
+        for _, offset, stride, bits in (each for each in columns if each.sort == sort):
+            code = read_bits(c, "%s", offset_of(c, offset, stride, member), bits)
+            key = f.or_(f.shl(key, bits), code)
+        f.store(key, _key_of(c, sort, member))
+
+    def mark(bit: int, role: Operand, value: Value) -> None:
+        if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
+            _add_to(c, _key_of(c, value.type, code_of(c, value)), signed(1 << bit))
+        elif c.symmetry.changes(value.type):
+            _each_part(c, value, partial(mark, bit))
+
+    for sort in c.symmetry.sorts:
+        f.loop(0, cardinality(sort), partial(gather, sort))
+    for number, entry in enumerate(single):
+        mark(WORD - 1 - number, 0, read_value(c, "%s", entry.offset, entry.type))
+    f.ret()
+    c.module.add(f)
+
+
+def _key_of(c: Context, sort: Sort, member: Operand) -> str:
+    return c.f.word("%keys", c.f.add(member, c.symmetry.numbers(sort).start))
+
+
+def _add_to(c: Context, cell: str, number: Operand) -> None:
+    c.f.store(c.f.add(c.f.load(cell), number), cell)
+
+
+# --- what links members ---
+
+
+def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None:
+    operands = "ptr noalias readonly %s, ptr noalias readonly %colours, ptr noalias %keys"
+    f = c.f = Function(c.module, f"void @links({operands})")
+
+    def of_member(entry: Entry, key: Type, index: Operand) -> None:
+        _credit(c, entry.offset, 0, at_rank(c, key, index), copy_of(c, entry, index))
+
+    for entry, key in linked:
+        if key is None:
+            _credit_members(c, entry.offset, read_value(c, "%s", entry.offset, entry.type))
+        else:
+            f.loop(0, cardinality(key), partial(of_member, entry, key))
+    f.ret()
+    c.module.add(f)
+
+
+def _credit(c: Context, around: Operand, role: Operand, *values: Value) -> None:
+    """Add a hash of an element or an entry, and of where it stands, to each member in it."""
+    whole = _mix(c, around, role, *(_hash(c, each) for each in values))
+    for number, each in enumerate(values):
+        _credit_members(c, c.f.add(whole, number), each)
+
+
+def _credit_members(c: Context, around: Operand, value: Value) -> None:
+    if not c.symmetry.changes(value.type):
+        return
+    if isinstance(value.type, Sort):
+        _add_to(c, _key_of(c, value.type, code_of(c, value)), _mix(c, around))
+    elif isinstance(value.type, Set | Bag | Map):
+        _each_part(c, value, partial(_credit, c, around))
+    else:
+        _each_part(c, value, lambda role, part: _credit_members(c, _mix(c, around, role), part))
+
+
+def _hash(c: Context, value: Value) -> Operand:
+    """Of a value with colours in the place of members."""
+    f, type_ = c.f, value.type
+    if not c.symmetry.changes(type_):
+        if is_small(type_):
+            return code_of(c, value)
+        return over_words(c, words_of(type_), 0, lambda i, h: _mix(c, h, word_of(c, value, i)))
+    if isinstance(type_, Sort):
+        return byte_of(c, "%colours", type_, code_of(c, value))
+    total = f.alloca(hint="hash")
+    f.store(tag_of(c, value) if isinstance(type_, Union) else 0, total)
+
+    def add(role: Operand, *parts: Value) -> None:
+        _add_to(c, total, _mix(c, role, *(_hash(c, each) for each in parts)))
+
+    _each_part(c, value, add)
+    return f.load(total)
+
+
+def _mix(c: Context, *words: Operand) -> Operand:
+    f = c.f
+    mixed: Operand = _MULTIPLIER
+    for word in words:
+        mixed = f.mul(f.xor(mixed, word), _MULTIPLIER)
+        mixed = f.xor(mixed, f.lshr(mixed, 29))
+    return mixed
+
+
+def _each_part(c: Context, value: Value, body: Callable[..., None]) -> None:
+    """`body(role, part)`; of a map `body(role, key, entry)`. No renaming changes a role."""
+    f, type_ = c.f, value.type
+
+    def fields(form: int, count: int) -> None:
+        for index in range(count):
+            body(form << 16 | index, field_of(c, value, form, index))
+
+    match type_:
+        case _ if not width(type_) or not cardinality(type_):
+            pass
+        case Option():
+            f.when(is_present(c, value), lambda: body(0, item_of(c, value)))
+        case Union(_, forms):
+            for number, form in enumerate(forms):
+                is_form = f.icmp("eq", tag_of(c, value), number)
+                f.when(is_form, partial(fields, number, len(form.fields)))
+        case Seq():
+            f.loop(0, length_of(c, value), lambda i: body(i, element_at(c, value, i)))
+        case Set(element) if is_bit_set(type_):
+            each_rank(c, value, lambda i: body(0, at_rank(c, element, i)))
+        case Set() | Bag():
+            each_element(c, value, partial(body, 0))
+        case Map(key):
+            f.loop(
+                0, cardinality(key), lambda i: body(0, at_rank(c, key, i), entry_at(c, value, i))
+            )

@@ -1,0 +1,225 @@
+"""Code that renames the members in a value. `ptr %names` has a byte for each: its new number."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+
+from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.model.values import cardinality
+from modelcheck.native import record
+from modelcheck.native.ir import Function, Operand
+from modelcheck.native.layout import (
+    WORD,
+    Entry,
+    entry_offset,
+    is_bit_set,
+    is_dense,
+    is_small,
+    width,
+)
+from modelcheck.native.lower.bits import (
+    Cells,
+    code_of,
+    from_code,
+    new_buffer,
+    offset_of,
+    read_bits,
+    read_value,
+    write_value,
+)
+from modelcheck.native.lower.collections import empty_list, finish_list, insert_sorted
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.parts import (
+    bits_value,
+    each_rank,
+    element_at,
+    entry_at,
+    field_of,
+    is_present,
+    item_of,
+    length_of,
+    list_of,
+    make_form,
+    make_some,
+    put_element,
+    tag_of,
+)
+from modelcheck.native.lower.ranks import looked_up, rank_of, unrank
+from modelcheck.native.lower.scope import Value, Word
+from modelcheck.native.lower.steps import copy_state
+from modelcheck.native.lower.values import each_element
+
+
+def rename_state_function(c: Context) -> None:
+    """`rename_state` of `kernel/symmetry.c`."""
+    operands = "ptr noalias readonly %s, ptr noalias %out, ptr noalias readonly %names"
+    f = c.f = Function(c.module, f"void @rename_state({operands})")
+    copy_state(c, "%out")
+    for entry, key in changed_entries(c):
+        if key is None:
+            new = rename(c, read_value(c, "%s", entry.offset, entry.type))
+        else:
+            new = _rename_entries(
+                c, Map(key, entry.type), partial(copy_of, c, entry), 0, entry.stride
+            )
+        write_value(c, "%out", entry.offset, new)
+    f.ret()
+    c.module.add(f)
+
+
+def rename_process_function(c: Context) -> None:
+    """`rename_process` of the kernel's `Group`. A process is a position in `processes`."""
+    f = c.f = Function(c.module, "i64 @rename_process(i64 %process, ptr %names)")
+
+    def among(key: Type, first: int) -> None:
+        index = f.sub("%process", first)
+        inside = f.icmp("ult", index, cardinality(key))
+        f.when(inside, lambda: f.ret(f"i64 {f.add(_rename_rank(c, key, index), first)}"))
+
+    for owner in c.model.owners:
+        if owner.key is not None and c.symmetry.changes(owner.key):
+            among(owner.key, record.first_processes(c.model)[owner.name] + 1)
+    f.ret("i64 %process")
+    c.module.add(f)
+
+
+def rename_instance_function(c: Context) -> None:
+    """`rename_instance` of `kernel/components.c`."""
+    f = c.f = Function(c.module, "i64 @rename_instance(i64 %action, ptr %key, ptr %names)")
+
+    def rename_arguments(types: list[Type]) -> None:
+        at = 0
+        for type_ in types:
+            if c.symmetry.changes(type_):
+                write_value(
+                    c, "%key", at * WORD, rename(c, read_value(c, "%key", at * WORD, type_))
+                )
+            at += record.words_of(type_)
+        f.ret(f"i64 {at}")
+
+    for number, action in enumerate(c.model.actions):
+        if action.fairness is not None and c.symmetry:
+            types = [action.binders[position].type for position in action.fairness.per]
+            f.when(f.icmp("eq", "%action", number), partial(rename_arguments, types))
+    f.ret("i64 0")
+    c.module.add(f)
+
+
+def changed_entries(c: Context) -> Iterator[tuple[Entry, Type | None]]:
+    """The variables that a renaming may change, each with the key of its group."""
+    for variable, entry in zip(c.model.variables, c.layout.entries, strict=False):
+        key = variable.owner.key
+        if entry.bits and c.symmetry.changes(Map(key or BOOL, entry.type)):
+            yield entry, key
+
+
+def copy_of(c: Context, entry: Entry, index: Operand) -> Value:
+    """One member's variable, in the state `%s`."""
+    if entry.bits <= WORD:  # from a register
+        copies = read_bits(c, "%s", entry.offset, entry.bits)
+        code = c.f.mask(c.f.lshr(copies, c.f.mul(index, entry.stride)), entry.stride)
+        return from_code(c, entry.type, code)
+    return read_value(c, "%s", offset_of(c, entry.offset, entry.stride, index), entry.type)
+
+
+def byte_of(c: Context, table: str, sort: Sort, member: Operand) -> Operand:
+    """A member's entry in a table of bytes."""
+    f = c.f
+    place = f.byte(table, f.add(member, c.symmetry.numbers(sort).start))
+    return f.value(f"zext i8 {f.value(f'load i8, ptr {place}, align 1')} to i64")
+
+
+def rename(c: Context, value: Value) -> Value:
+    """The value with each member replaced, in the same type."""
+    f, type_ = c.f, value.type
+    if not c.symmetry.changes(type_) or not width(type_) or not cardinality(type_):
+        return value
+    match type_:
+        case Sort():
+            new = byte_of(c, "%names", type_, code_of(c, value))
+            return Word(type_, f.sub(new, c.symmetry.numbers(type_).start))
+        case Option():
+            cell = _cell(c, value)
+            f.when(
+                is_present(c, value), lambda: cell.put(make_some(c, rename(c, item_of(c, value))))
+            )
+            return cell.get()
+        case Union():
+            return _rename_union(c, value, type_)
+        case Map():
+            first, second = entry_offset(type_, 0), entry_offset(type_, 1)
+            return _rename_entries(c, type_, partial(entry_at, c, value), first, second - first)
+        case Set(element) if is_bit_set(type_):
+            bits = new_buffer(c, type_)
+            each_rank(
+                c, value, lambda i: _or_into(c, bits, type_, _rename_rank(c, element, i), 1, 1)
+            )
+            return bits_value(c, bits, type_)
+        case Set() | Bag():
+            base, count = empty_list(c, type_)
+            insert = partial(insert_sorted, c, base, count, type_, distinct=False)
+            each_element(c, value, lambda each: insert(rename(c, each)))
+            return finish_list(c, base, count, type_)
+    assert isinstance(type_, Seq)
+    base, length = new_buffer(c, type_), length_of(c, value)
+    f.loop(0, length, lambda i: put_element(c, base, type_, i, rename(c, element_at(c, value, i))))
+    return list_of(c, base, type_, length)
+
+
+def _cell(c: Context, value: Value) -> Cells:
+    cell = Cells(c, value.type)
+    cell.put(value)
+    return cell
+
+
+def _rename_union(c: Context, value: Value, union: Union) -> Value:
+    cell = _cell(c, value)
+
+    def put(form: int) -> None:
+        fields = (field_of(c, value, form, i) for i in range(len(union.forms[form].fields)))
+        cell.put(make_form(c, union, form, [rename(c, each) for each in fields]))
+
+    for number, form in enumerate(union.forms):
+        if any(c.symmetry.changes(each.type) for each in form.fields):
+            c.f.when(c.f.icmp("eq", tag_of(c, value), number), partial(put, number))
+    return cell.get()
+
+
+def at_rank(c: Context, type_: Type, rank: Operand) -> Value:
+    """As `unrank`; from a table, if that saves divisions."""
+    return (unrank if is_dense(type_) else looked_up)(c, type_, rank)
+
+
+def _rename_rank(c: Context, type_: Type, rank: Operand) -> Operand:
+    return rank_of(c, rename(c, at_rank(c, type_, rank))) if c.symmetry.changes(type_) else rank
+
+
+def _rename_entries(
+    c: Context, type_: Map, entry: Callable[[Operand], Value], first: int, stride: int
+) -> Value:
+    """The bits of a map or a group, whose entry number i begins at bit `first + i * stride`."""
+    base = new_buffer(c, type_)
+
+    def move(index: Operand) -> None:
+        new = rename(c, entry(index))
+        at = offset_of(c, first, stride, _rename_rank(c, type_.key, index))
+        if is_small(new.type):
+            _or_into(c, base, type_, at, code_of(c, new), abs(stride))
+        else:
+            write_value(c, base, at, new)
+
+    c.f.loop(0, cardinality(type_.key), move)
+    return read_value(c, base, 0, type_)
+
+
+def _or_into(c: Context, base: str, whole: Type, at: Operand, code: Operand, bits: int) -> None:
+    """Fill an empty place of a buffer by whole words: unaligned writes stall the next read."""
+    f = c.f
+    index, shift = (0, at) if is_small(whole) else (f.lshr(at, 6), f.and_(at, 63))
+    parts = [f.shl(code, shift)]
+    if not is_small(whole) and WORD % bits:
+        parts.append(f.lshr(f.lshr(code, 1), f.sub(63, shift)))
+    for number, part in enumerate(parts):
+        place = f.word(base, f.add(index, number))
+        f.store(f.or_(f.load(place), part), place)
