@@ -282,7 +282,7 @@ def load_file(path: Path) -> File:
 @_refusing_long_chains()
 def load_source(source: Source) -> File:
     """A file whose text is at hand; its imports are read from disk. Raises Refused."""
-    from modelcheck.parse.parser import parse
+    from modelcheck.parse.stored import parse
     from modelcheck.resolve.file import resolve
 
     return File(source.path, resolve(source, parse(source), _read_import, shipped.importable))
@@ -473,7 +473,7 @@ def sources(file: File) -> dict[str, Source]:
     That is beside the importing file, also for a shipped one.
     """
     from modelcheck.parse import tree
-    from modelcheck.parse.parser import parse
+    from modelcheck.parse.stored import parse
 
     found = {file.path: file.resolved.source}
     todo = [(file.path, file.resolved.source.path, parse(file.resolved.source))]
@@ -548,7 +548,7 @@ def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
 
     The importing file itself is what was meant only if there is nothing else.
     """
-    from modelcheck.parse.parser import parse
+    from modelcheck.parse.stored import parse
 
     directories = (Path(importing).parent, *shipped.specs_directories())
     candidates = [Path(os.path.normpath(directory / path)) for directory in directories]

@@ -17,8 +17,9 @@ from collections.abc import Sequence
 from functools import cache, lru_cache
 from threading import Thread
 
+from modelcheck.cache import cached
 from modelcheck.native.budget import Budget, OutOfMemory, current_budget
-from modelcheck.native.jit import BadIR, Native, link, object_code
+from modelcheck.native.jit import BadIR, Native, cache_key, link, object_code
 
 _BETWEEN_LOOKS_SECONDS = 0.05
 
@@ -32,25 +33,37 @@ _KEPT = 4
 
 
 @lru_cache(maxsize=_KEPT)
-def compile_ir(text: str, level: int = 3, parts: tuple[str, ...] = ()) -> Native:
-    """Machine code for a module. The last few are cached, since checks may share theirs.
+def compile_ir(
+    text: str,
+    level: int = 3,
+    parts: tuple[str, ...] = (),
+    addresses: str = "",
+    memory: int | None = None,
+) -> Native:
+    """Machine code for a module, from the cache if it was compiled before.
 
-    level  how much is optimised, from 0 to 3
-    parts  of the kernel. At level 0 nothing is inlined, so each is compiled once for all models
-
-    Raises BadIR; for a long module also OutOfTime and OutOfMemory, by the current budget.
+    level      how much is optimised, from 0 to 3
+    parts      of the kernel. At level 0 nothing is inlined, so each is compiled once for all models
+    addresses  a second module, with the constants that differ from run to run
+    memory     if given, a subprocess with so many bytes compiles even a short module
+    Raises BadIR; in a subprocess also OutOfTime and OutOfMemory, by the current budget.
     """
     inlined, shared = (parts, ()) if level else ((), parts)
-    if text.count("\n") < (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
-        code = object_code(text, level, inlined)
-    else:
-        code = object_code_in_subprocess(text, level, current_budget().memory, inlined)
-    return link(code, *map(_kernel_code, shared))
+
+    def make() -> bytes:
+        if memory or text.count("\n") >= (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
+            return object_code_in_subprocess(
+                text, level, memory or current_budget().memory, inlined
+            )
+        return object_code(text, level, inlined)
+
+    codes = [cached(cache_key(text, level, inlined), make), *map(_kernel_code, shared)]
+    return link(*codes, *([object_code(addresses, 0)] if addresses else []))
 
 
 @cache
 def _kernel_code(part: str) -> bytes:
-    return object_code("", 0, (part,))
+    return cached(cache_key("", 0, (part,)), lambda: object_code("", 0, (part,)))
 
 
 def object_code_in_subprocess(

@@ -5,8 +5,6 @@ Only what is not there yet is asked of the tracker, through a function that code
 may call: so the meaning is written once, and in a search of some length nearly
 every answer is found without Python.
 
-The table and the function have fixed addresses, which stand in the code.
-
     @history(number, marker, words, count)
         the number of the history after an event: of the marker, with these words for
         its caller and arguments; above its bits, for a return, the position of the
@@ -174,11 +172,8 @@ class Histories:
     def add_code(self, module: Module) -> None:
         """Let the module call `history` of `kernel/history.c`."""
         module.parts.append("history")
-        for name, address in (
-            ("HISTORY_CACHE", ctypes.addressof(self._table)),
-            ("HISTORY_CALLBACK", ctypes.cast(self._function, ctypes.c_void_p).value),
-        ):
-            module.declare(name, f"@{name} = constant i64 {address}")
+        module.address("HISTORY_CACHE", ctypes.addressof(self._table))
+        module.address("HISTORY_CALLBACK", ctypes.cast(self._function, ctypes.c_void_p).value or 0)
 
 
 _HISTORIES: WeakKeyDictionary[History, Histories] = WeakKeyDictionary()

@@ -53,12 +53,20 @@ class Module:
         self._room = 0
         self.parts: list[str] = []
         """The parts of the kernel that it calls by itself."""
+        self.addresses = ""
+        """Their definitions stand apart, so that the text is the same in every run."""
         self.budget = current_budget()
 
     def declare(self, name: str, text: str) -> str:
         """A declaration or global, written once; returns `@name`."""
         self._declarations.setdefault(name, text)
         return f"@{name}"
+
+    def address(self, name: str, value: int) -> str:
+        """A constant that holds an address in this process; returns `@name`."""
+        if name not in self._declarations:
+            self.addresses += f"@{name} = constant i64 {value}\n"
+        return self.declare(name, f"@{name} = external constant i64")
 
     def table(self, values: Iterable[int]) -> str:
         """A constant array of i64; equal ones are shared."""

@@ -7,8 +7,10 @@ import ctypes
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
+from pathlib import Path
 from typing import Any, TypeAlias
 
+import llvmlite  # type: ignore[import-untyped]
 import llvmlite.binding as llvm
 from attrs import define, field
 
@@ -74,16 +76,35 @@ def _initialize() -> None:
     llvm.initialize_native_asmprinter()
 
 
+@cache
+def _processor() -> tuple[str, str]:
+    """Its name and its features."""
+    return llvm.get_host_cpu_name(), llvm.get_host_cpu_features().flatten()
+
+
 def _machine(level: int) -> llvm.TargetMachine:
     """Code for the processor this runs on."""
     _initialize()
     target = llvm.Target.from_default_triple()
-    return target.create_target_machine(
-        cpu=llvm.get_host_cpu_name(),
-        features=llvm.get_host_cpu_features().flatten(),
-        opt=level,
-        jit=True,
-    )
+    cpu, features = _processor()
+    return target.create_target_machine(cpu=cpu, features=features, opt=level, jit=True)
+
+
+def _bitcode(part: str) -> bytes:
+    if (_BITCODE / "checksum").read_text("ascii") != CHECKSUM:
+        raise BadIR("the kernel has changed: run `python -m modelcheck.native.kernel.build`")
+    return (_BITCODE / f"{part}.bc").read_bytes()
+
+
+def cache_key(text: str, level: int, parts: Sequence[str]) -> list[str]:
+    """All that `object_code` depends on. Raises BadIR."""
+    return [*_compiler(), *_processor(), text, str(level), *(_bitcode(p).hex() for p in parts)]
+
+
+@cache
+def _compiler() -> tuple[str, ...]:
+    versions = llvmlite.__version__, llvm.llvm_version_info, llvm.get_default_triple()
+    return str(versions), Path(__file__).read_text("utf-8")
 
 
 @contextmanager
@@ -93,8 +114,6 @@ def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, 
     Modules take more memory than a small search, and must not outlive their context. So they are
     closed here, and not by the garbage collector.
     """
-    if parts and (_BITCODE / "checksum").read_text("ascii") != CHECKSUM:
-        raise BadIR("the kernel has changed: run `python -m modelcheck.native.kernel.build`")
     machine, context = _machine(level), llvm.create_context()
     with contextlib.ExitStack() as modules:
         try:
@@ -104,7 +123,7 @@ def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, 
             raise BadIR(str(error)) from error
         module.triple, module.data_layout = machine.triple, str(machine.target_data)
         for part in parts:
-            with llvm.parse_bitcode((_BITCODE / f"{part}.bc").read_bytes(), context) as other:
+            with llvm.parse_bitcode(_bitcode(part), context) as other:
                 other.triple, other.data_layout = module.triple, module.data_layout
                 module.link_in(other)
         for function in module.functions if text and parts else ():

@@ -8,7 +8,7 @@ import attrs
 
 from modelcheck.diagnostics import Diagnostic, Label, Refused
 from modelcheck.parse import tree
-from modelcheck.parse.parser import parse
+from modelcheck.parse.stored import parse
 from modelcheck.source import Source, Span
 
 _HEAD = "check given\n  expect holds\n  "

@@ -5,23 +5,16 @@ indented lines below it. So every declaration with a syntax error is reported,
 and none hides the next.
 
 Lark's tables are made once in a process. Composing them from grammar.lark takes
-about 0.2 s, and reading them back 0.02 s, so they are kept in the user's cache
-folder. That folder, and not the package's (it may be read-only) nor the
-system's temporary one (Lark's own cache is a pickle there, which somebody else
-could plant). A cache that cannot be read or written is no error.
+about 0.2 s, and reading them back 0.02 s, so they are cached.
 """
 
 from __future__ import annotations
 
 import functools
-import hashlib
-import os
+import io
 import re
-import sys
-import tempfile
 from collections.abc import Iterable, Iterator
 from importlib.resources import files
-from pathlib import Path
 from typing import Any, Final
 
 import attrs
@@ -32,6 +25,7 @@ from lark.lark import PostLex
 from lark.lexer import PatternRE, PatternStr, TerminalDef
 from lark.utils import TextSlice
 
+from modelcheck.cache import cached
 from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder import Builder, Item, Protocol
@@ -39,6 +33,7 @@ from modelcheck.parse.lexical import lexical_errors
 from modelcheck.parse.lines import Layout, Piece, lay_out
 from modelcheck.parse.mistakes import diagnose, situation
 from modelcheck.parse.mistakes.starts import unknown_start
+from modelcheck.parse.stored import parser_source
 from modelcheck.parse.words import DECLARATIONS, DEEPEST_TERM
 from modelcheck.source import Source, Span
 
@@ -276,34 +271,9 @@ def grammar_text() -> str:
 @functools.cache
 def grammar() -> Lark:
     """The parser of the language."""
-    text = grammar_text()
-    path = _cache_path(text)
-    if path is None:
-        return compose(text)
-    try:
-        with path.open("rb") as file:
-            return Lark.load(file)
-    except Exception:  # whatever is wrong with the cache, the grammar itself is here
-        composed = compose(text)
-        _save(composed, path)
-        return composed
 
+    def make() -> bytes:
+        compose(grammar_text()).save(written := io.BytesIO())
+        return written.getvalue()
 
-def _cache_path(text: str) -> Path | None:
-    base = os.environ.get("XDG_CACHE_HOME") or os.path.join(os.path.expanduser("~"), ".cache")
-    if not os.path.isabs(base):
-        return None
-    # What is stored refers to classes and functions of this module and of Lark.
-    key = "\0".join([text, "1", lark.__version__, sys.version])
-    return Path(base, "modelcheck", f"grammar-{hashlib.sha256(key.encode()).hexdigest()[:16]}")
-
-
-def _save(composed: Lark, path: Path) -> None:
-    """Write the tables aside and move them into place: nobody ever reads half of them."""
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        with tempfile.NamedTemporaryFile(dir=path.parent, delete=False) as file:
-            composed.save(file)
-        os.replace(file.name, path)
-    except OSError:
-        pass
+    return Lark.load(io.BytesIO(cached(["tables", lark.__version__, parser_source()], make)))

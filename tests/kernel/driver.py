@@ -63,9 +63,11 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
         return out
 
     @cache
-    def compile_ir(text: str, level: int, parts: tuple[str, ...]) -> jit.Native:
+    def compile_ir(text: str, level: int, parts: tuple[str, ...], addresses: str) -> jit.Native:
         model = scratch / f"{next(numbers)}.o"
-        model.write_bytes(machine.emit_object(llvm.parse_assembly(text)))
+        module = llvm.parse_assembly(text)
+        module.link_in(llvm.parse_assembly(addresses))
+        model.write_bytes(machine.emit_object(module))
         kernel = [gcc("-c", source / f"{part}.c") for part in parts]
         library = ctypes.CDLL(str(gcc("-shared", "-Wl,-Bsymbolic", model, *kernel)))
 

@@ -26,4 +26,6 @@ def text_for_kernel(module: Module, shape: Shape, **constants: int) -> str:
 
 def with_kernel(part: str, module: Module, shape: Shape, level: int, **constants: int) -> Native:
     """Machine code for the model and `part`.c. Raises what `compile_ir` does."""
-    return compile_ir(text_for_kernel(module, shape, **constants), level, (part, *module.parts))
+    return compile_ir(
+        text_for_kernel(module, shape, **constants), level, (part, *module.parts), module.addresses
+    )

@@ -59,29 +59,28 @@ def lower_pending(
     c.layout = pending_layout(c.layout)
     offset = c.layout.entries[-1].offset
 
+    def at(name: str) -> str:
+        return c.f.value(f"load ptr, ptr {c.module.address(f'known.{name}', getattr(known, name))}")
+
     def index_of_state() -> str:
         """In the finished search, which does not know the bit."""
         copy = c.f.alloca(c.layout.words + 1, "base")
         copy_state(c, copy)
         write_bits(c, copy, offset, 1, 0)
-        return c.f.value(f"call i64 {_at(known.find)}(ptr {_at(known.shared)}, ptr {copy})")
+        return c.f.value(f"call i64 {at('find')}(ptr {at('shared')}, ptr {copy})")
 
-    def has(bitmap: int, index: str) -> Operand:
-        return read_bits(c, _at(bitmap), index, 1) if bitmap else 0
+    def has(bitmap: str, index: str) -> Operand:
+        return read_bits(c, at(bitmap), index, 1) if getattr(known, bitmap) else 0
 
     def judge(c: Context, number: int, _: Invariant | Reachable) -> None:
         pending = c.f.truth(read_bits(c, "%s", offset, 1))
-        is_target = c.f.choose(pending, lambda: has(known.targets, index_of_state()), lambda: 0)
+        is_target = c.f.choose(pending, lambda: has("targets", index_of_state()), lambda: 0)
         c.f.when(c.f.truth(is_target), lambda: report_event(c, number))
 
     f = c.f = Function(c.module, "void @arrive(ptr %s)")
     index = index_of_state()
-    begun = f.or_(read_bits(c, "%s", offset, 1), has(known.premise, index))
-    write_bits(c, "%s", offset, 1, f.and_(begun, has(known.open, index)))
+    begun = f.or_(read_bits(c, "%s", offset, 1), has("premise", index))
+    write_bits(c, "%s", offset, 1, f.and_(begun, has("open", index)))
     f.ret()
     c.module.add(f)
     return write_program(c, judge)
-
-
-def _at(address: int) -> str:
-    return f"inttoptr (i64 {address} to ptr)"

@@ -12,8 +12,8 @@ from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
 from modelcheck.native import record
-from modelcheck.native.background_compile import object_code_in_subprocess
-from modelcheck.native.jit import Native, link, linked_text
+from modelcheck.native.background_compile import compile_ir
+from modelcheck.native.jit import Native, linked_text
 from modelcheck.native.kernel.link import text_for_kernel, with_kernel
 from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.layout import WORD, unpack
@@ -81,7 +81,7 @@ def prepare_code(
     def better(memory: int) -> Native:
         module = write(FOR_LONG_SEARCHES).module
         text, parts = text_for_kernel(module, shape), ("search", *module.parts)
-        return link(object_code_in_subprocess(text, FOR_LONG_SEARCHES, memory, parts))
+        return compile_ir(text, FOR_LONG_SEARCHES, parts, module.addresses, memory)
 
     program = SearchCode(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
     return Prepared(lowered, program, time.perf_counter() - began)

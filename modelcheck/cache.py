@@ -1,0 +1,84 @@
+"""Keeps machine code, syntax trees and parser tables on disk. A cache that fails is no error.
+
+A key holds all that its entry depends on, so nothing is ever stale. An entry begins with a digest
+of key and content, against damage. Entries run as the user, and an enemy can compute digests too:
+so folder and entry must be the user's own, and writable by nobody else.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from hashlib import sha256
+from pathlib import Path
+
+_MOST_BYTES = 256 << 20
+_DIGEST_BYTES = sha256().digest_size
+
+
+def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
+    """What `make` gives, or gave for this key in an earlier run. Raises what `make` does."""
+    folder = _folder()
+    if folder is None:
+        return make()
+    digests = b"".join(sha256(each.encode(errors="surrogatepass")).digest() for each in key)
+    path = folder / sha256(digests).hexdigest()
+    content = _read(path)
+    if content is None:
+        content = make()
+        with suppress(OSError):
+            _write(path, content)
+    return content
+
+
+def _folder() -> Path | None:
+    base = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    folder = Path(base, "modelcheck")
+    with suppress(OSError):
+        if folder.is_absolute() and os.environ.get("MODELCHECK_CACHE") != "off":
+            folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+            return folder if _is_private(folder.lstat()) else None
+    return None
+
+
+def _is_private(status: os.stat_result) -> bool:
+    return os.name == "nt" or (status.st_uid == os.geteuid() and not status.st_mode & 0o022)
+
+
+def _digest(path: Path, content: bytes) -> bytes:
+    return sha256(path.name.encode() + content).digest()
+
+
+def _read(path: Path) -> bytes | None:
+    with suppress(OSError):
+        if not path.is_file():  # a pipe would block
+            return None
+        with path.open("rb") as file:
+            digest, content = file.read(_DIGEST_BYTES), file.read()
+            if _is_private(os.fstat(file.fileno())) and digest == _digest(path, content):
+                os.utime(path)
+                return content
+    return None
+
+
+def _write(path: Path, content: bytes) -> None:
+    """Aside, and then moved into place: nobody ever reads half of it."""
+    aside = path.with_suffix(f".{os.urandom(8).hex()}")
+    try:
+        aside.touch(mode=0o600, exist_ok=False)
+        aside.write_bytes(_digest(path, content) + content)
+        aside.replace(path)
+    finally:
+        aside.unlink(missing_ok=True)
+    if path.name.startswith("00"):  # one in 256
+        _trim(path.parent)
+
+
+def _trim(folder: Path) -> None:
+    """Remove what has not been used for longest."""
+    left = _MOST_BYTES
+    for entry in sorted(os.scandir(folder), key=lambda each: -each.stat().st_mtime):
+        left -= entry.stat().st_size
+        if left < 0:
+            os.unlink(entry)

@@ -1,0 +1,43 @@
+"""Syntax trees from the cache. Reading one needs neither the grammar nor Lark."""
+
+from __future__ import annotations
+
+import io
+import pickle
+import sys
+from functools import cache
+from pathlib import Path
+
+from modelcheck.cache import cached
+from modelcheck.parse import tree
+from modelcheck.source import Source
+
+
+def parse(source: Source) -> tree.File:
+    """As `parser.parse`. Spans refer to this very source, which is not stored."""
+
+    class Writer(pickle.Pickler):
+        def persistent_id(self, part: object) -> int | None:
+            return 0 if part is source else None
+
+    class Reader(pickle.Unpickler):
+        def persistent_load(self, _: object) -> Source:
+            return source
+
+    def make() -> bytes:
+        from modelcheck.parse import parser
+
+        Writer(written := io.BytesIO()).dump(parser.parse(source))
+        return written.getvalue()
+
+    file: tree.File = Reader(io.BytesIO(cached([parser_source(), source.text], make))).load()
+    return file
+
+
+@cache
+def parser_source() -> str:
+    """All our code that a tree depends on. A version number would be stale while it is edited."""
+    here = Path(__file__).parent
+    paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
+    paths += [here.parent / "source.py"]
+    return sys.version + "".join(path.read_text("utf-8") for path in paths)
