@@ -148,7 +148,13 @@ def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str 
     """
     from modelcheck.commands.check import Checking
 
-    for file, names in _load(out, arguments):
+    files = _load(out, arguments)
+    if emit is None and len(files) > 1 and options.allows_workers:
+        from modelcheck.commands.workers import check_files
+
+        check_files(options, out, files)
+        return
+    for file, names in files:
         if emit is None:
             Checking(options, out).check_file(file, names)
         else:

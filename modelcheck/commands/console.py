@@ -36,7 +36,7 @@ class Console:
 
     codes     the exit codes of the results so far
     outcomes  by path, the checks in the JSON document
-    files     by path, what that document has of files whose checks were not searched
+    files     by path, what that document has of files whose checks were not searched here
     answer    what it has instead of files
     """
 
@@ -69,7 +69,8 @@ class Console:
         if not (self.as_json and self._begun):
             return
         document = json_output.document(self._diagnostics.values(), self.outcomes.items())
-        files = document.pop("files") + [{"path": p, **said} for p, said in self.files.items()]
+        by_path = dict(zip(self.outcomes, document.pop("files"), strict=True)) | self.files
+        files = [{"path": path, **said} for path, said in by_path.items()]
         with interruption.held():
             self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import shlex
+import sys
+import threading
 from typing import Any, Literal, TypeAlias
 
 from attrs import fields_dict, frozen
@@ -41,6 +43,15 @@ class Options:
     def as_written(self) -> bool:
         """Whether checks run with the settings and faults that the file gives them."""
         return not self.settings and self.faults is None
+
+    @property
+    def allows_workers(self) -> bool:
+        """Whether this process can fork, and nothing is asked that workers would disturb."""
+        limited = self.limits.seconds is not None or self.limits.memory is not None
+        special = self.stats or self.explain_fairness or self.cross_check or self.engine != "native"
+        return (
+            sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)
+        )
 
     @property
     def words(self) -> list[str]:

@@ -1,0 +1,135 @@
+"""Worker processes, which check the last files of a call while it is busy with the first.
+
+Most checks spend their time in Python and LLVM, where threads do not help. A worker records what
+it would print. It has little time and memory: a file that needs more is left to the main process,
+with its progress line and all its limits. So the output is the same with and without workers.
+"""
+
+from __future__ import annotations
+
+import multiprocessing
+import os
+import pickle
+import signal
+import sys
+import time
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, TypeAlias
+
+from attrs import Factory, define, evolve
+
+from modelcheck import api
+from modelcheck.commands.check import Checking
+from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import BUG, NOT_DECIDED, REFUSED
+from modelcheck.diagnostics import Diagnostic
+from modelcheck.native.memory import available_memory
+from modelcheck.report import json_output
+
+Files: TypeAlias = Sequence[tuple[api.File, Sequence[str]]]
+"""Each with the names of the checks that are asked for."""
+
+_SECONDS_A_CHECK = 20
+_BYTES_A_WORKER = 1 << 28
+_SHARE_OF_MEMORY = 0.1
+
+
+def check_files(options: Options, out: Console, files: Files) -> None:
+    """Check the files, and show them in their order. The process must have no other threads."""
+    affordable = int(_SHARE_OF_MEMORY * available_memory()) // _BYTES_A_WORKER
+    count = min(min(options.threads or api.processors(), len(files)) - 1, affordable)
+    with TemporaryDirectory() as folder:
+        results = [Path(folder, str(number)) for number in range(len(files))]
+        fork = multiprocessing.get_context("fork")
+        workers = [
+            fork.Process(target=_work, args=(options, out, files, results)) for _ in range(count)
+        ]
+        try:
+            with suppress(OSError):
+                for worker in workers:
+                    worker.start()
+            for (file, names), result in zip(files, results, strict=True):
+                if not _claim(result):
+                    while not (result.exists() or any(each.exitcode for each in workers)):
+                        interruption.leave()
+                        time.sleep(0.01)
+                if not _replay(result, out):
+                    Checking(options, out).check_file(file, names)
+        except KeyboardInterrupt:
+            for (file, _), result in zip(files, results, strict=True):
+                if file.path not in out.outcomes:
+                    _replay(result, out)
+            raise
+        finally:
+            for worker in (each for each in workers if each.pid):
+                worker.kill()
+                worker.join()
+
+
+def _claim(result: Path) -> bool:
+    """Whether this process is the first that wants the file."""
+    try:
+        result.with_suffix(".claim").touch(exist_ok=False)
+    except FileExistsError:
+        return False
+    return True
+
+
+@define
+class _Recorder(Console):
+    """Keeps the calls that print."""
+
+    calls: list[tuple[str, Any, dict[str, Any]]] = Factory(list)
+
+    def say(self, text: str, *, blank_after: bool = False) -> None:
+        self.calls.append(("say", text, {"blank_after": blank_after}))
+
+    def say_apart(self, text: str) -> None:
+        self.calls.append(("say_apart", text, {}))
+
+    def tell(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+        self.calls.append(("tell", list(diagnostics), {"code": code}))
+
+
+def _work(options: Options, out: Console, files: Files, results: Sequence[Path]) -> None:
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    for stream in (1, 2):
+        if stream == 2 or not sys.stdout.isatty():  # a terminal tells the width of lines
+            os.dup2(os.open(os.devnull, os.O_WRONLY), stream)
+    limits = evolve(options.limits, seconds=_SECONDS_A_CHECK, memory=_BYTES_A_WORKER)
+    parent = os.getppid()
+    for (file, names), result in zip(reversed(files), reversed(results), strict=True):
+        if os.getppid() == parent and _claim(result):
+            recorder = _Recorder(out.printer, out.format)
+            Checking(evolve(options, limits=limits), recorder).check_file(file, names)
+            result.with_suffix(".claim").write_bytes(_recorded(recorder, file.path))
+            result.symlink_to(result.with_suffix(".claim"))
+
+
+def _recorded(recorder: _Recorder, path: str) -> bytes:
+    """Nothing if a worker's limits may show in it."""
+    outcomes = recorder.outcomes[path]
+    reasons = str([(each.limits, [found.reason for found in each.found]) for each in outcomes])
+    if {NOT_DECIDED, BUG} & set(recorder.codes) or "seconds:" in reasons or "memory:" in reasons:
+        return b""
+    as_json = json_output.document((), [(path, outcomes if recorder.as_json else [])])["files"][0]
+    return pickle.dumps((path, recorder.codes, recorder.calls, as_json))
+
+
+def _replay(result: Path, out: Console) -> bool:
+    """Show what a worker has recorded; False if there is nothing."""
+    if not (result.exists() and (recorded := result.read_bytes())):
+        return False
+    path, codes, calls, as_json = pickle.loads(recorded)
+    with interruption.held():
+        out.outcomes[path], out.files[path] = [], as_json
+        out.codes += codes
+        for method, argument, named in calls:
+            getattr(out, method)(argument, **named)
+    return True
