@@ -21,9 +21,10 @@ from math import prod
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from attrs import evolve, frozen
+from attrs import evolve
 
 from modelcheck import shipped
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Refused, hint
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty

@@ -13,6 +13,8 @@ Of several results the first of 70, 2, 1, 3 that occurs wins.
 
 from __future__ import annotations
 
+import atexit
+import gc
 import sys
 from collections.abc import Iterable, Sequence
 from pathlib import Path
@@ -46,6 +48,8 @@ _OUT = Output(dir_okay=False, path_type=Path)
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line and exit."""
     ensure_streams()
+    gc.set_threshold(50_000, 20, 100)  # trees and terms have no cycles
+    atexit.register(gc.freeze)  # nor is a last collection of any use
     sys.exit(_run(arguments))
 
 

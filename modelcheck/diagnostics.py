@@ -11,8 +11,9 @@ from collections.abc import Collection, Iterable
 from difflib import get_close_matches
 from enum import Enum
 
-from attrs import Factory, define, field, frozen
+from attrs import Factory, field
 
+from modelcheck.classes import define, frozen
 from modelcheck.source import Span
 
 

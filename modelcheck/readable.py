@@ -17,8 +17,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import TypeAlias, assert_never
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.model import Model
 from modelcheck.model.outcome import Outcome

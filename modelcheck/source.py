@@ -10,11 +10,12 @@ from __future__ import annotations
 from bisect import bisect_right
 from functools import cached_property
 
-import attrs
-from attrs import field, frozen
+from attrs import field
+
+from modelcheck.classes import define, frozen
 
 
-@attrs.define(eq=False, slots=False)
+@define(eq=False)
 class Source:
     """One file: the path as the user wrote it, and its text.
 

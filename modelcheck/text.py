@@ -10,8 +10,9 @@ from __future__ import annotations
 import textwrap
 import unicodedata
 
-from attrs import frozen
 from rich.cells import cell_len
+
+from modelcheck.classes import frozen
 
 TAB_STOP = 4
 WIDTH = 100

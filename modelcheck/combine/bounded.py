@@ -9,8 +9,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from attrs import define, evolve, field
+from attrs import evolve, field
 
+from modelcheck.classes import define
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.conclude import conclude
 from modelcheck.model.graph import Edge, Graph

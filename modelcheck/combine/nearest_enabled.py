@@ -10,8 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.combine.search import refusing_uncompiled
 from modelcheck.model.conclude import why_open
 from modelcheck.model.constant import constant

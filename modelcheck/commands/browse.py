@@ -6,12 +6,13 @@ import webbrowser
 from threading import Thread
 from urllib.parse import urlencode
 
-from attrs import define, evolve
+from attrs import evolve
 
 from modelcheck import shipped
 from modelcheck.browse.page import page
 from modelcheck.browse.server import Server
 from modelcheck.browse.site import Site
+from modelcheck.classes import define
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption

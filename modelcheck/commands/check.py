@@ -11,9 +11,10 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from attrs import Factory, define, evolve
+from attrs import Factory, evolve
 
 from modelcheck import api, shipped
+from modelcheck.classes import define
 from modelcheck.combine.fairness_needed import with_needs
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console

@@ -9,8 +9,9 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
@@ -27,7 +28,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.model.outcome import Found, Outcome
-from modelcheck.report import json_output, snippet, violation
+from modelcheck.report import snippet
 
 
 @define
@@ -68,6 +69,8 @@ class Console:
         """Print the JSON document, if any work was begun: whole, even if interrupted now."""
         if not (self.as_json and self._begun):
             return
+        from modelcheck.report import json_output
+
         document = json_output.document(self._diagnostics.values(), self.outcomes.items())
         by_path = dict(zip(self.outcomes, document.pop("files"), strict=True)) | self.files
         files = [{"path": path, **said} for path, said in by_path.items()]
@@ -103,6 +106,10 @@ class Console:
         **how: Any,
     ) -> None:
         """Show findings, a shared trace once. `command` shows the one of that name again."""
+        if not findings:
+            return
+        from modelcheck.report import violation
+
         report = partial(violation.report, outcome, width=terminal_width())
         for group in violation.by_trace(findings):
             for number, each in enumerate(group):

@@ -6,9 +6,10 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from attrs import Factory, define
+from attrs import Factory
 
 from modelcheck import api, shipped
+from modelcheck.classes import define
 from modelcheck.commands.console import Console
 from modelcheck.commands.settings import Options
 from modelcheck.model.model import Check

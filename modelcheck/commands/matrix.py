@@ -5,11 +5,12 @@ from __future__ import annotations
 from itertools import product
 from pathlib import Path
 
-from attrs import define, evolve
+from attrs import evolve
 
 from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document
 from modelcheck.browse.page import page
+from modelcheck.classes import define
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption

@@ -6,9 +6,8 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
-from attrs import frozen
-
 from modelcheck import api, shipped
+from modelcheck.classes import frozen
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import Loader, instance
 from modelcheck.commands.settings import Options

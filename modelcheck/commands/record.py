@@ -6,9 +6,8 @@ import re
 from collections.abc import Collection, Sequence
 from pathlib import Path, PurePath
 
-from attrs import define
-
 from modelcheck import api, shipped
+from modelcheck.classes import define
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption

@@ -13,9 +13,10 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from attrs import define, field
+from attrs import field
 
 from modelcheck import api, shipped
+from modelcheck.classes import define
 from modelcheck.commands.console import Console
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import AS_EXPECTED, NOT_AS_EXPECTED, terminal_width

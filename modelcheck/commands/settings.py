@@ -7,8 +7,9 @@ import sys
 import threading
 from typing import Any, Literal, TypeAlias
 
-from attrs import fields_dict, frozen
+from attrs import fields_dict
 
+from modelcheck.classes import frozen
 from modelcheck.model.limits import Limits
 
 Vacuity: TypeAlias = Literal["error", "warn", "off"]

@@ -6,11 +6,10 @@ from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
-from attrs import define
-
 from modelcheck import api, shipped
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.page import page
+from modelcheck.classes import define
 from modelcheck.commands.check import Checking, remarks
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options

@@ -6,9 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from attrs import define, frozen
-
 from modelcheck import api
+from modelcheck.classes import define, frozen
 from modelcheck.combine.nearest_enabled import (
     Enabling,
     Unnameable,

@@ -19,9 +19,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, TypeAlias
 
-from attrs import Factory, define, evolve
+from attrs import Factory, evolve
 
 from modelcheck import api
+from modelcheck.classes import define
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption

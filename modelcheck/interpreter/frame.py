@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeAlias
 
-from attrs import define
-
+from modelcheck.classes import define
 from modelcheck.model.error_text import no_key_clause
 from modelcheck.model.outcome import Failure
 from modelcheck.model.terms import Term

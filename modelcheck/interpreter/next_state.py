@@ -17,8 +17,9 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.interpreter.bounds import misfit_failure
 from modelcheck.interpreter.frame import Failed, Frame, slot, undefined
 from modelcheck.model.error_text import no_field_clause, outside_clause, twice_clause

@@ -10,8 +10,7 @@ is judged in, until one answers it:
 
 from __future__ import annotations
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import (
     Invariant,
     Linearizable,

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 from math import prod
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import Action, Liveness, Model, Refinement
 from modelcheck.model.terms import Interval, Subsets
 from modelcheck.model.types import Int, Type

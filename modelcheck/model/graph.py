@@ -9,8 +9,9 @@ from __future__ import annotations
 import itertools
 from typing import NamedTuple
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.model.trace import Process
 from modelcheck.model.values import State, Value
 

@@ -10,8 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import Protocol, TypeAlias
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.graph import Edge
 from modelcheck.model.values import Value
 

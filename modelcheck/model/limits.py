@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from attrs import frozen
+from modelcheck.classes import frozen
 
 INTERRUPTION = "an interruption"
 """What ends a search whose progress returns true, as a clause beside those of the limits."""

@@ -8,8 +8,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal, TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term
 from modelcheck.model.types import Type

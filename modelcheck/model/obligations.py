@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal, TypeAlias
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import Liveness, Obligation, Refinement
 from modelcheck.model.outcome import Coverage, Found, Verdict
 from modelcheck.model.trace import Trace

@@ -6,8 +6,9 @@ from collections.abc import Iterable
 from enum import Enum
 from typing import Literal, TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.agreement import Agreement, Disagreement
 from modelcheck.model.model import (
     ERROR_KINDS,

@@ -6,8 +6,9 @@ import time
 from collections.abc import Callable, Sequence
 from typing import TypeAlias
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.expectations import all_decided, foresees
 from modelcheck.model.model import (
     ERROR_KINDS,

@@ -12,8 +12,9 @@ from collections.abc import Mapping
 from enum import Enum
 from typing import Literal, Protocol, TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.outcome import Outcome
 
 

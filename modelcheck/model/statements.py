@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Literal, TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.terms import Binder, Term, Typed
 from modelcheck.model.types import Type
 from modelcheck.model.variables import Owner, Variable

@@ -15,8 +15,9 @@ from __future__ import annotations
 
 from typing import Literal, TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.subtypes import within
 from modelcheck.model.types import BOOL, NOTHING, Type, Union
 from modelcheck.model.variables import Variable

@@ -11,7 +11,9 @@ from __future__ import annotations
 
 from typing import Any, TypeAlias
 
-from attrs import field, frozen
+from attrs import field
+
+from modelcheck.classes import frozen
 
 Bound: TypeAlias = Any
 """A `Term`. Terms have types, so this module cannot name them."""
@@ -91,7 +93,7 @@ class Form:
         return None
 
 
-@frozen
+@frozen(cache_hash=True)
 class Union:
     """Alternatives; a record is a union with one form, an enum one without fields.
 
@@ -113,14 +115,14 @@ class Union:
         return None
 
 
-@frozen
+@frozen(cache_hash=True)
 class Option:
     """`T?`: `none`, or a value of the item's type."""
 
     item: Type
 
 
-@frozen
+@frozen(cache_hash=True)
 class Set:
     """Finite sets; `bound` limits the number of elements where it is given."""
 
@@ -128,7 +130,7 @@ class Set:
     bound: int | None = None
 
 
-@frozen
+@frozen(cache_hash=True)
 class Bag:
     """Multisets, `bound` occurrences in total; None only for the type of a term."""
 
@@ -136,7 +138,7 @@ class Bag:
     bound: int | None = None
 
 
-@frozen
+@frozen(cache_hash=True)
 class Seq:
     """Sequences of at most `bound` elements; None only for the type of a term."""
 
@@ -144,7 +146,7 @@ class Seq:
     bound: int | None = None
 
 
-@frozen
+@frozen(cache_hash=True)
 class Map:
     """Total maps; the key's type is finite."""
 

@@ -19,8 +19,7 @@ import threading
 from collections.abc import Callable, Sequence
 from weakref import WeakKeyDictionary
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.histories.numbering import BITS, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.model import ERROR_KINDS, History

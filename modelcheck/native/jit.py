@@ -12,8 +12,9 @@ from typing import Any, TypeAlias
 
 import llvmlite  # type: ignore[import-untyped]
 import llvmlite.binding as llvm
-from attrs import define, field
+from attrs import field
 
+from modelcheck.classes import define
 from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
 
 NativeFunction: TypeAlias = Callable[..., int]

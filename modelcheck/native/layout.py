@@ -23,8 +23,9 @@ from functools import lru_cache
 from itertools import accumulate
 from typing import Any, assert_never
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.histories.numbering import BITS
 from modelcheck.model.model import Model
 from modelcheck.model.types import (

@@ -10,8 +10,9 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 import psutil
-from attrs import define, field
+from attrs import field
 
+from modelcheck.classes import define
 from modelcheck.native.budget import OutOfMemory
 
 try:

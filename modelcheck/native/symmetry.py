@@ -7,8 +7,7 @@ from collections.abc import Collection, Iterator
 from itertools import chain, permutations, product
 from math import factorial, prod
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.members import Member, renamed, sorts_in
 from modelcheck.model.model import Model
 from modelcheck.model.statements import AbandonOperation, CallOperation, Repeat, ReturnOperation

@@ -14,8 +14,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 from itertools import pairwise
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.parse.tokens import RawToken, scan
 from modelcheck.parse.words import (
     CLOSERS,

@@ -39,5 +39,5 @@ def parser_source() -> str:
     """All our code that a tree depends on. A version number would be stale while it is edited."""
     here = Path(__file__).parent
     paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
-    paths += [here.parent / "source.py"]
+    paths += [here.parent / "source.py", here.parent / "classes.py"]
     return sys.version + "".join(path.read_text("utf-8") for path in paths)

@@ -9,8 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.parse import tree as t
 from modelcheck.parse.words import LARGEST_LITERAL, STATEMENTS

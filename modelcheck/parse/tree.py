@@ -10,8 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, TypeAlias
 
-from attrs import field, fields, frozen
+from attrs import field, fields
 
+from modelcheck.classes import frozen
 from modelcheck.source import Span
 
 

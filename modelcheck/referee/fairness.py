@@ -10,8 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.lasso import FairInstance, Taken
 from modelcheck.model.model import Action

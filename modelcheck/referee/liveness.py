@@ -11,8 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame, Of
 from modelcheck.model.conclude import NO_VALUE

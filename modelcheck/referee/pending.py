@@ -9,8 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.graph import Graph
 from modelcheck.model.model import Obligation
 

@@ -11,8 +11,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.interpreter.bounds import misfit_failure
 from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame

@@ -9,8 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from attrs import define
-
+from modelcheck.classes import define
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
 from modelcheck.model.graph import NOT_TAKEN, Edge, Graph
 from modelcheck.model.model import (

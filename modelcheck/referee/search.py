@@ -10,8 +10,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.limits import INTERRUPTION, Limits

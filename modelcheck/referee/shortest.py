@@ -15,8 +15,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TypeAlias
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.graph import NOT_TAKEN, Edge, Graph
 from modelcheck.model.model import Action
 from modelcheck.model.trace import Process, Step, Trace

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from attrs import Factory, define, frozen
+from attrs import Factory
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.graph import Edge
 from modelcheck.model.outcome import Failure
 

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.conclude import NO_VALUE
 from modelcheck.model.model import (

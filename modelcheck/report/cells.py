@@ -23,8 +23,9 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from typing import TypeAlias
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Binder
 from modelcheck.model.trace import Step

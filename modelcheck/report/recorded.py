@@ -16,8 +16,7 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report.cells import step_name
 from modelcheck.report.json_output import run_of

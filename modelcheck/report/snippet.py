@@ -19,8 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.source import Source, Span
 from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap

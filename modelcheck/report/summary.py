@@ -11,8 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.expectations import is_listed, wanted
 from modelcheck.model.fairness_instances import judges_liveness, promises, shown
 from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty

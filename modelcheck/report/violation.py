@@ -15,8 +15,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.model import (

@@ -10,8 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Literal
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (

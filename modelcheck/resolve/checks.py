@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal, TypeAlias, assert_never
 
-from attrs import define, field
+from attrs import field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.model import model as core
 from modelcheck.parse import tree

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from attrs import define, evolve, field
+from attrs import evolve, field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial

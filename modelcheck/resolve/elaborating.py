@@ -17,8 +17,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
-from attrs import Factory, define, evolve, field
+from attrs import Factory, evolve, field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree, covers, join

@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import TypeAlias
 
-from attrs import Factory, define, field, frozen
+from attrs import Factory, field
 
+from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import (
     Collector,
     Diagnostic,

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from attrs import define, evolve, field, frozen
+from attrs import evolve, field
 
+from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Refused
 from modelcheck.model.model import Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term

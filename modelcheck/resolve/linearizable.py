@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from attrs import Factory, define, frozen
+from attrs import Factory
 
+from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, did_you_mean, listing
 from modelcheck.model.model import (
     Claim,

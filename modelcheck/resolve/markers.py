@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TypeAlias
 
-from attrs import Factory, evolve, frozen
+from attrs import Factory, evolve
 
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Collector, Label, hint, listing, near
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core

@@ -13,8 +13,9 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from attrs import Factory, define, field, frozen
+from attrs import Factory, field
 
+from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model.model import Initial
 from modelcheck.model.terms import Term

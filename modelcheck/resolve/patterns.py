@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import assert_never
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean, listing
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree

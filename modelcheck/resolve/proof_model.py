@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from attrs import define, evolve, field
+from attrs import evolve, field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, Refused
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TypeAlias
 
-from attrs import define, field
+from attrs import field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable

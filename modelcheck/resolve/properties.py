@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import assert_never
 
-from attrs import define, evolve
+from attrs import evolve
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.model import AlwaysPossible as CoreAlwaysPossible

@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import TypeAlias
 
-from attrs import Factory, define, evolve, field
+from attrs import Factory, evolve, field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Severity
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core

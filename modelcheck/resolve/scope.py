@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TypeAlias
 
-from attrs import evolve, field, frozen
+from attrs import evolve, field
 
+from modelcheck.classes import frozen
 from modelcheck.model.terms import Let, Term
 from modelcheck.model.types import Type
 from modelcheck.resolve.names import Module

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any, assert_never
 
-from attrs import define
-
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame, Meaning

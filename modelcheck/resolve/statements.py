@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from attrs import Factory, define, evolve
+from attrs import Factory, evolve
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core

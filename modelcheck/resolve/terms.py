@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from attrs import define, evolve
+from attrs import evolve
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Label
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import join

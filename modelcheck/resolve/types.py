@@ -10,8 +10,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TypeAlias, assert_never
 
-from attrs import Factory, define, evolve, field
+from attrs import Factory, evolve, field
 
+from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, listing, near
 from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import Term

@@ -15,8 +15,9 @@ from itertools import product
 from typing import Any
 
 import z3
-from attrs import Factory, define, frozen
+from attrs import Factory
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,

@@ -16,8 +16,9 @@ from pathlib import Path
 from typing import Any, Literal
 
 import z3
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.solver.queries import Question
 
 INDEX = "certificate.json"

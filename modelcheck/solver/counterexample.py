@@ -12,8 +12,9 @@ from itertools import product
 from typing import Any
 
 import z3
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Instances, Proof
 from modelcheck.model.types import Type

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Instances, Proof, Query
 from modelcheck.solver.certificate import Certificate

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
 
-from attrs import define, frozen
-
+from modelcheck.classes import define, frozen
 from modelcheck.model.model import Action, Invariant, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
 from modelcheck.model.terms import Term

@@ -16,8 +16,8 @@ from threading import Lock
 from typing import Any, Literal
 
 import z3
-from attrs import frozen
 
+from modelcheck.classes import frozen
 from modelcheck.solver.formulas.algebra import Expr, formula
 
 

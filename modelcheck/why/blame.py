@@ -11,8 +11,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from attrs import Factory, define, evolve, frozen
+from attrs import Factory, evolve
 
+from modelcheck.classes import define, frozen
 from modelcheck.interpreter.choices import choices, decider
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings

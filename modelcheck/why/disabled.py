@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.interpreter.choices import acceptance, domain_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Action

@@ -11,8 +11,9 @@ from __future__ import annotations
 import contextlib
 from typing import Any, NamedTuple, TypeAlias
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.interpreter.choices import Quantified, acceptance, quantified_meaning
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
 from modelcheck.interpreter.next_state import Written

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.histories.numbering import BEGIN, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
 from modelcheck.model.model import Claim, Model, Operation

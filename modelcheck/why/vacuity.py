@@ -11,8 +11,9 @@ from functools import reduce
 from operator import or_
 from typing import assert_never
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
 from modelcheck.model.antecedent import Line, lines_of
 from modelcheck.model.model import (

@@ -42,11 +42,11 @@ def fresh(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 def test_the_tables_are_kept_and_read_back(fresh: Path) -> None:
     assert not refusal("sort A\n")
     (kept,) = (fresh / "modelcheck").iterdir()
-    written = kept.stat().st_mtime_ns
+    written = kept.stat().st_ino
     parser.grammar.cache_clear()
     assert not refusal("sort A\n")
     assert [d.id for d in refusal("sort a\n")] == ["case-of-name"]
-    assert kept.stat().st_mtime_ns == written
+    assert kept.stat().st_ino == written
 
 
 def test_a_spoilt_cache_is_replaced(fresh: Path) -> None:

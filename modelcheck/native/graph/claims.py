@@ -7,8 +7,7 @@ from functools import reduce
 from itertools import product
 from typing import Protocol
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.members import Member, renamed
 from modelcheck.model.model import Invariant, Model, Obligation, Refinement
 from modelcheck.model.obligations import Binding

@@ -5,8 +5,9 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Callable
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.graph.passes import Bitmap, Pass

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import time
 
-from attrs import define, evolve, field
+from attrs import evolve, field
 
+from modelcheck.classes import define
 from modelcheck.model.limits import INTERRUPTION
 from modelcheck.model.progress import Reports, Snapshot
 from modelcheck.native.budget import OutOfTime

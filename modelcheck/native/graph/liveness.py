@@ -21,8 +21,9 @@ from functools import cache, cached_property, partial, reduce
 from operator import or_
 from typing import Literal
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.lasso import fair_loop
 from modelcheck.model.members import Member
 from modelcheck.model.obligations import Broken

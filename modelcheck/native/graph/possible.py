@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from attrs import evolve, field, frozen
+from attrs import evolve, field
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import AlwaysPossible, ErrorKind, Invariant, Model
 from modelcheck.native.graph.passes import Bitmap, Pass, Passes
 from modelcheck.native.graph.predicates import Predicates, Truths

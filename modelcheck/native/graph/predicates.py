@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import ERROR_KINDS, ErrorKind
 from modelcheck.native.graph.passes import Bitmap, Pass, Passes
 from modelcheck.native.jit import Native

@@ -8,8 +8,9 @@ from contextlib import closing
 from functools import partial
 from itertools import chain
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.conclude import ENDED_EARLY, NO_VALUE, why_open
 from modelcheck.model.model import (
     ERROR_KINDS,

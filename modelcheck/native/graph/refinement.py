@@ -5,8 +5,9 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Sequence
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import ERROR_KINDS, ErrorKind, Model, Refinement
 from modelcheck.native.graph.passes import Passes
 from modelcheck.native.graph.possible import places_of

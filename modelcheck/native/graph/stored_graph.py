@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from attrs import define, field
+from attrs import field
 
+from modelcheck.classes import define
 from modelcheck.model.graph import Edge
 from modelcheck.model.lasso import FairInstance, Taken
 from modelcheck.model.values import Value

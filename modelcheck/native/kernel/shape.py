@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.native.kernel.abi import Struct
 from modelcheck.native.memory import Words, as_bytes
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry

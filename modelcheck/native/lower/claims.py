@@ -8,8 +8,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from typing import TypeAlias
 
-from attrs import evolve, field, frozen
+from attrs import evolve, field
 
+from modelcheck.classes import frozen
 from modelcheck.model import values as core
 from modelcheck.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.model.statements import Guard

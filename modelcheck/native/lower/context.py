@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-from attrs import Factory, define, evolve
+from attrs import Factory, evolve
 
+from modelcheck.classes import define
 from modelcheck.model.model import ErrorKind, Model
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type

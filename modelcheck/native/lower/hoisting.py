@@ -10,8 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import Action
 from modelcheck.model.possible_errors import errors_of
 from modelcheck.model.statements import Guard, Statement

@@ -10,8 +10,9 @@ be owed there, and whether it is a target.
 
 from __future__ import annotations
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant, Model, Reachable
 from modelcheck.model.terms import Truth
 from modelcheck.model.types import Range

@@ -16,8 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeAlias
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import (
     ERROR_KINDS,
     Action,

@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeAlias
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import ErrorKind
 from modelcheck.model.types import Bool, Nothing, Type
 from modelcheck.native.ir import Flag, Operand

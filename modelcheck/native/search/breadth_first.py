@@ -14,8 +14,9 @@ from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from typing import TypeAlias
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.members import Member
 from modelcheck.model.progress import Progress, Reports, Snapshot

@@ -12,8 +12,7 @@ from collections.abc import Collection, Iterator, Sequence
 from copy import copy
 from typing import TypeAlias
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.conclude import NO_VALUE, why_open
 from modelcheck.model.expectations import all_decided, foresees, matters
 from modelcheck.model.limits import Limits

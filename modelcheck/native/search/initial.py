@@ -5,8 +5,7 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.memory import state_words

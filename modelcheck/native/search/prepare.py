@@ -6,8 +6,7 @@ import ctypes
 import time
 from collections.abc import Callable, Sequence
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq

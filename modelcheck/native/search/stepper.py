@@ -11,8 +11,9 @@ import builtins
 import ctypes
 from collections.abc import Iterator, Mapping, Sequence
 
-from attrs import evolve, field, frozen
+from attrs import evolve, field
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.trace import Process

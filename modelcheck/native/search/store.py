@@ -16,8 +16,9 @@ from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from itertools import accumulate
 
-from attrs import define, field
+from attrs import field
 
+from modelcheck.classes import define
 from modelcheck.model.members import Member
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.jit import Native

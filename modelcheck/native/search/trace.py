@@ -23,8 +23,9 @@ from __future__ import annotations
 import ctypes
 from array import array
 
-from attrs import define, evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.members import is_collective
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.trace import Step, Trace

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from attrs import field, frozen
+from attrs import field
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import ERROR_KINDS, Model, StepProperty
 from modelcheck.model.outcome import Failure
 from modelcheck.model.trace import Step, Trace

@@ -15,8 +15,9 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from typing import TypeAlias
 
-from attrs import Factory, define, evolve, frozen
+from attrs import Factory, evolve
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.expectations import all_decided, judge, matters
 from modelcheck.model.limits import INTERRUPTION
 from modelcheck.model.model import (

@@ -7,8 +7,9 @@ import math
 from array import array
 from collections.abc import Iterator
 
-from attrs import evolve, field, frozen
+from attrs import evolve, field
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import Status, struct

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from attrs import frozen
 from lark import Token
 
+from modelcheck.classes import frozen
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder.base import Block, Names, Parameters, present
 from modelcheck.parse.builder.terms import TermMaker

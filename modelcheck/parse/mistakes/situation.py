@@ -6,8 +6,7 @@ import textwrap
 from collections.abc import Callable, Iterable
 from typing import Final, Literal, TypeAlias
 
-from attrs import frozen
-
+from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Label, listing
 from modelcheck.parse.examples import EXAMPLES, STATEMENT_EXAMPLES
 from modelcheck.parse.lines import Line, Piece

@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal, TypeAlias
 
-from attrs import Factory, frozen
+from attrs import Factory
 
+from modelcheck.classes import frozen
 from modelcheck.report.cells import Cell
 
 Fate: TypeAlias = Literal["received", "ignored", "lost", "cleared", "in flight"]

@@ -6,8 +6,9 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from attrs import define, evolve
+from attrs import evolve
 
+from modelcheck.classes import define
 from modelcheck.model.types import Bag, Bool, Map, Option, Seq, Set, Type, Union
 from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.report.picture.data import Fate, Message

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections import Counter
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.statements import Choice, Guard
 from modelcheck.model.terms import Read

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from typing import Any, assert_never
 
 import z3
-from attrs import define
 
+from modelcheck.classes import define
 from modelcheck.model.model import Model
 from modelcheck.model.types import (
     Bag,

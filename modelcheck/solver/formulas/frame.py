@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from attrs import define, evolve, field
+from attrs import evolve, field
 
+from modelcheck.classes import define
 from modelcheck.model.terms import Term
 from modelcheck.solver.formulas.algebra import Expr
 from modelcheck.solver.formulas.path_condition import PathCondition

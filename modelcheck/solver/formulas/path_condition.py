@@ -12,8 +12,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.model.model import ErrorKind
 from modelcheck.solver.formulas.algebra import Expr, both, either, every, exists, negated, some
 

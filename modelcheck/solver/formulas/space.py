@@ -7,8 +7,9 @@ from itertools import combinations
 from typing import Any
 
 import z3
-from attrs import Factory, define
+from attrs import Factory
 
+from modelcheck.classes import define
 from modelcheck.model.terms import Arithmetic, Number, Parameter
 from modelcheck.model.types import Bool, Type
 from modelcheck.solver.formulas.algebra import (

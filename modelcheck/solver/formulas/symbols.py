@@ -25,8 +25,8 @@ from itertools import product
 from typing import Any, NamedTuple, TypeAlias, assert_never
 
 import z3
-from attrs import define
 
+from modelcheck.classes import define
 from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     Bag,
@@ -89,7 +89,7 @@ class Tagged:
         return equal(self.tag, number)
 
 
-@define(eq=False, slots=False)
+@define(eq=False)
 class Members:
     """
     has    whether a value of the element's form is in the set
@@ -110,7 +110,7 @@ class Members:
         return {v: self.has(lift(self.element, v)) for v in universe(self.element)}
 
 
-@define(eq=False, slots=False)
+@define(eq=False)
 class Counts:
     """Of a bag: how often a value is in it."""
 
@@ -126,7 +126,7 @@ class Counts:
         return {v: self.count(lift(self.element, v)) for v in universe(self.element)}
 
 
-@define(eq=False, slots=False)
+@define(eq=False)
 class Entries:
     """Of a map, or of the members of a group."""
 

@@ -6,8 +6,9 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 import z3
-from attrs import Factory, define, field, frozen
+from attrs import Factory, field
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.model import (
     Action,
     ErrorKind,

@@ -10,8 +10,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, TypeAlias, assert_never
 
-from attrs import define, field, frozen
+from attrs import field
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.statements import (
     AbandonOperation,
     Assign,

@@ -13,8 +13,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 import z3
-from attrs import Factory, define, field, frozen
+from attrs import Factory, field
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument
 from modelcheck.model.types import Set

@@ -12,8 +12,9 @@ from itertools import combinations, islice
 from random import Random
 from typing import Any, TypeAlias
 
-from attrs import Factory, define, evolve, frozen
+from attrs import Factory, evolve
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.model import Invariant, Model
 from modelcheck.model.proof import Proof
 from modelcheck.model.terms import (

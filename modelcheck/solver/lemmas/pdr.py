@@ -13,8 +13,9 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Literal, TypeAlias
 
-from attrs import Factory, define, evolve
+from attrs import Factory, evolve
 
+from modelcheck.classes import define
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Instances, Proof, Query
 from modelcheck.model.values import State

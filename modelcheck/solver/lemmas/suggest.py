@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 
-from attrs import evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Proof, Suggestion
 from modelcheck.model.values import State

@@ -13,8 +13,9 @@ from collections.abc import Iterable, Iterator
 from itertools import combinations
 from typing import Any
 
-from attrs import Factory, define, evolve, frozen
+from attrs import Factory, evolve
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.model import Model
 from modelcheck.model.terms import (
     Absent,

@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Literal
 
-from attrs import Factory, define, frozen
+from attrs import Factory
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.error_text import (
     no_field_clause,
     no_key_clause,

@@ -13,8 +13,9 @@ from collections.abc import Callable, Mapping, Sequence
 from math import prod
 from typing import Any, TypeAlias
 
-from attrs import define, evolve, frozen
+from attrs import evolve
 
+from modelcheck.classes import define, frozen
 from modelcheck.model.error_text import twice_clause
 from modelcheck.model.types import INT, NOTHING, Bag, Map, Seq, Set, Type
 from modelcheck.model.values import cardinality

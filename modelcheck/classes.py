@@ -1,0 +1,52 @@
+"""`define` and `frozen` of attrs, put off until a class is used.
+
+attrs compiles the methods of each class, which took a quarter of a short run. A run uses half of
+the classes that it imports. They have no slots, since that would take a new class.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from threading import RLock
+from typing import TYPE_CHECKING, Any
+
+import attrs
+
+__all__ = ["define", "frozen"]
+
+_LOCK = RLock()
+
+
+class _Missing:
+    """Stands in for an attribute that attrs makes; the first to look at one has them all made."""
+
+    def __init__(self, owner: type[Any], name: str, options: dict[str, Any]) -> None:
+        self.owner, self.name, self.options = owner, name, options
+
+    def __get__(self, instance: object, kind: type) -> Any:
+        owner = self.owner
+        with _LOCK:
+            if vars(owner)[self.name] is self:
+                attrs.define(owner, slots=False, auto_detect=False, **self.options)
+                fields = (each for each in attrs.fields(owner) if each.init and not each.kw_only)
+                owner.__match_args__ = tuple(each.name for each in fields)
+        made = vars(owner)[self.name]
+        return made.__get__(instance, kind) if callable(made) else made
+
+
+def _lazily(owner: type | None = None, **options: Any) -> Any:
+    if owner is None:
+        return partial(_lazily, **options)
+    names = ["__init__", "__attrs_attrs__", "__match_args__"]
+    names += ["__eq__", "__ne__", "__hash__"] * options.get("eq", True)
+    names += ["__repr__"] * options.get("repr", True)
+    for name in names:
+        assert name not in vars(owner), "attrs would replace it"
+        setattr(owner, name, _Missing(owner, name, options))
+    return owner
+
+
+if TYPE_CHECKING:
+    from attrs import define, frozen
+else:
+    define, frozen = _lazily, partial(_lazily, frozen=True)
