@@ -37,6 +37,8 @@ _INTERFACE = (
     "links",
     "rename_state",
     "rename_instance",
+    "number_of_value",
+    "value_of_number",
 )
 """What model and kernel call of each other. Nobody else does, so LLVM may inline and drop them."""
 

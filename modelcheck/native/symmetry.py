@@ -16,7 +16,6 @@ from modelcheck.model.types import Sort, Type
 from modelcheck.model.values import Value, cardinality
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import children, walk
-from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, struct
 
 
@@ -114,9 +113,3 @@ class Group:
             fields["list"], self.c.listed = bytes(new for _, new in chain(*pairs)), size - 1
         for name, data in fields.items():
             ctypes.memmove(self.c.allocate(name, -(-len(data) // 8)), data, len(data))
-
-    def use(self, native: Native) -> None:
-        """Take the functions from this machine code, and keep it alive."""
-        self._native = native
-        for name in ("canonical", "orbit", "rename_process"):
-            setattr(self.c, name, native.address(name))

@@ -62,7 +62,11 @@ class Struct(ctypes.Structure):
 
     def allocate(self, field: str, words: int) -> memory.Words:
         """Point a field at so many new words, all zero. Raises OutOfMemory."""
-        array = self._arrays[field] = memory.allocate(words)
+        return self.point(field, memory.allocate(words))
+
+    def point(self, field: str, array: memory.Words) -> memory.Words:
+        """Point a field at an array, and keep that alive."""
+        self._arrays[field] = array
         setattr(self, field, ctypes.addressof(array))
         return array
 

@@ -12,7 +12,7 @@ typedef struct {
 } Abstract;
 
 static u64 *entry_of(const Abstract *a, const u64 *target) {
-  u64 h = hash_words(hash(a->source), target, WORDS);
+  u64 h = hash_words(hash(a->source, WORDS), target, WORDS);
   return a->cache + scale(h, a->entries) * (1 + 2 * WORDS);
 }
 

@@ -58,7 +58,8 @@ typedef struct {
   u32 *pending;
   u64 depth, pending_count, pending_room, stacked;
   /* The state that is being stepped. */
-  u64 *out, *counts;
+  const u64 *source, *stored;
+  u64 *room, *out, *counts;
   u8 *hits;
   u64 index, waiting, sees_fair;
   u8 *names; /* by which each waiting successor became a representative */
@@ -245,9 +246,9 @@ static NOINLINE u64 *look_up_successors(Components *c) {
 }
 
 u64 *emit(Components *c, u64 *out) {
-  if (c->phase == SIFT || equal(out, state_at(c->store, c->index), WORDS)) return out;
-  represent(c->store, out, c->names + c->waiting * MEMBERS);
-  __builtin_prefetch(home_line(c->store, hash(out)));
+  if (c->phase == SIFT || equal(out, c->source, WORDS)) return out;
+  pack(c->store, out, c->source, c->stored, c->names + c->waiting * MEMBERS);
+  __builtin_prefetch(home_line(c->store, hash(out, STORED_WORDS)));
   c->takers[c->waiting++] = c->instance;
   c->instance = -1;
   return c->waiting < TOGETHER ? out + WORDS : look_up_successors(c);
@@ -257,7 +258,8 @@ static NOINLINE void step_state(Components *c, u64 index) {
   c->sees_fair = false;
   c->instance = c->child = -1;
   if (c->phase >= CHECK) zero(c->enabled, c->instance_room / 64);
-  step(state_at(c->store, c->index = index), c, c->out, c->hits, c->counts);
+  c->source = unpack(c->store, c->stored = stored_at(c->store, c->index = index), c->room);
+  step(c->source, c, c->out, c->hits, c->counts);
   look_up_successors(c);
 }
 

@@ -76,15 +76,15 @@ static INLINE u64 fold(u64 a, u64 b) {
   return (u64)product ^ (u64)(product >> 64);
 }
 
-static inline u64 hash_words(u64 seed, const u64 *words, u64 count) {
+static INLINE u64 hash_words(u64 seed, const u64 *words, u64 count) {
   for (u64 i = 1; i < count; i += 2) seed = fold(words[i - 1] ^ K0 ^ seed, words[i] ^ K1);
   if (count % 2) seed = fold(words[count - 1] ^ K0 ^ seed, K1);
   return fold(seed ^ K2, K3);
 }
 
-static INLINE u64 hash(const u64 *state) {
+static INLINE u64 hash(const u64 *state, u64 words) {
   if (SAME_HASH) return 0x5851F42D4C957F2D;
-  return WORDS == 1 ? fold(*state ^ K0, K1) * K2 : hash_words(K3, state, WORDS);
+  return words == 1 ? fold(*state ^ K0, K1) * K2 : hash_words(K3, state, words);
 }
 
 /* --- symmetry: a stored state stands for its orbit, all states that renamings make of it ---
@@ -117,6 +117,11 @@ static INLINE void identity(u8 *names) {
 /* --- the arena: every state once, in the order of discovery; its place there is its index --- */
 
 extern const u64 SEGMENT_BITS;
+extern const u64 COMPRESSED, STORED_WORDS; /* see compression.py; else a state is stored as it is */
+
+/* In place; false if a dictionary is full.  `source` is a similar state, with its stored form. */
+typedef u64 (*Compress)(void *dictionaries, u64 *state, const u64 *source, const u64 *stored);
+typedef void (*Decompress)(void *dictionaries, const u64 *stored, u64 *state);
 
 typedef struct {
   u64 *table, lines;
@@ -124,20 +129,40 @@ typedef struct {
   u64 limit;      /* arena and table have room for the indices below it */
   u64 alone;      /* only one thread inserts */
   Group *group;
-  u64 padding1[2];
+  Compress compress;
+  Decompress decompress;
+  void *dictionaries;
+  u64 *zeros; /* a state, and its stored form as well */
+  u64 padding1[6];
   u64 stop; /* asks every thread to return soon */
   u64 padding2[7];
   u64 next; /* the first index that no thread has reserved */
 } Store;
 
-static INLINE u64 *state_at(const Store *store, u64 index) {
-  return store->segments[index >> SEGMENT_BITS] + (index & ((1ull << SEGMENT_BITS) - 1)) * WORDS;
+static INLINE u64 *stored_at(const Store *store, u64 index) {
+  return store->segments[index >> SEGMENT_BITS] + (index & ((1ull << SEGMENT_BITS) - 1)) * STORED_WORDS;
 }
 
-/* Turns a state into the one that is stored for it.  `names` may be null. */
+/* The state as the model reads it; `room` has WORDS + 1 words. */
+static INLINE const u64 *unpack(const Store *store, const u64 *stored, u64 *room) {
+  if (COMPRESSED) store->decompress(store->dictionaries, stored, room);
+  return COMPRESSED ? room : stored;
+}
+
+static INLINE const u64 *state_at(const Store *store, u64 index, u64 *room) {
+  return unpack(store, stored_at(store, index), room);
+}
+
+/* Turns a state into its representative.  `names` may be null. */
 static INLINE void represent(const Store *store, u64 *state, u8 *names) {
   u8 unwanted[MOST_MEMBERS];
   if (MEMBERS) store->group->canonical(store->group, state, names ? names : unwanted);
+}
+
+/* Turns a successor into what the arena holds for it; false if a dictionary is full. */
+static INLINE bool pack(const Store *store, u64 *state, const u64 *source, const u64 *stored, u8 *names) {
+  represent(store, state, names);
+  return !COMPRESSED || store->compress(store->dictionaries, state, source, stored);
 }
 
 /* --- the hash table ---
@@ -194,13 +219,13 @@ static INLINE struct scan scan_tags(const u64 *line, u64 hash) {
   return found;
 }
 
-/* The index of a state; or -1, and in `free` the slot where it belongs. */
+/* The index of a packed state; or -1, and in `free` the slot where it belongs. */
 static INLINE i64 probe(const Store *store, const u64 *state, u64 hash, u64 **free) {
   for (u64 *line = home_line(store, hash);; line = next_line(store, line)) {
     struct scan found = scan_tags(line, hash);
     for (u64 left = found.matching; left; left &= left - 1) {
       u64 index = index_in(line + lowest_bit(left));
-      if (equal(state_at(store, index), state, WORDS)) return index;
+      if (equal(stored_at(store, index), state, STORED_WORDS)) return index;
     }
     if (found.empty) {
       *free = line + lowest_bit(found.empty);
@@ -211,7 +236,7 @@ static INLINE i64 probe(const Store *store, const u64 *state, u64 hash, u64 **fr
 
 static inline i64 lookup(const Store *store, const u64 *state) {
   u64 *free;
-  return probe(store, state, hash(state), &free);
+  return probe(store, state, hash(state, STORED_WORDS), &free);
 }
 
 /* --- candidates for initial states: one value for each variable that begins with a choice --- */

@@ -11,10 +11,12 @@ typedef u64 (*Leads)(void *abstract, const u64 *from, const u64 *to);
 typedef struct {
   Store *store;
   u64 *out; /* room for TOGETHER successors */
+  u64 *room; /* for the state itself */
   u8 *hits;
   u64 *counts;
   u64 predicates, **truths; /* for `evaluate` */
   /* For possible.c. */
+  const u64 *source, *stored; /* the state that is being stepped, and its place in the arena */
   u64 *reaches;        /* the states from which a goal is known to be reachable */
   u64 down;            /* go from the last state to the first */
   u64 found, changed;  /* a successor of this state is in `reaches`; a state was added to it */
@@ -44,7 +46,7 @@ u64 is_clear(const u64 *set, const u64 *state, u64 index) { return !has(set, ind
 u64 evaluate(Pass *pass, u64 first, u64 end) {
   for (u64 index = first; index < end; index++) {
     if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
-    const u64 *state = state_at(pass->store, index);
+    const u64 *state = state_at(pass->store, index, pass->room);
     judge(state, pass->hits);
     bool outside = !inside(state);
     for (u64 i = 0; i < pass->predicates; i++) {

@@ -12,8 +12,8 @@ static u64 *look_up_successors(Pass *pass, const u64 *end) {
 
 u64 *emit(Pass *pass, u64 *out) {
   if (pass->found) return out;
-  represent(pass->store, out, 0);
-  __builtin_prefetch(home_line(pass->store, hash(out)));
+  pack(pass->store, out, pass->source, pass->stored, 0);
+  __builtin_prefetch(home_line(pass->store, hash(out, STORED_WORDS)));
   out += WORDS;
   /* Half a buffer, since the first successor in the set ends the work. */
   return out < pass->out + TOGETHER / 2 * WORDS ? out : look_up_successors(pass, out);
@@ -24,9 +24,9 @@ u64 spread_back(Pass *pass, u64 first, u64 end) {
     if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
     u64 index = pass->down ? --end : first++;
     if (has(pass->reaches, index)) continue;
-    const u64 *state = state_at(pass->store, index);
+    pass->source = unpack(pass->store, pass->stored = stored_at(pass->store, index), pass->room);
     pass->found = false;
-    look_up_successors(pass, step(state, pass, pass->out, pass->hits, pass->counts));
+    look_up_successors(pass, step(pass->source, pass, pass->out, pass->hits, pass->counts));
     if (pass->found) add_shared(pass->reaches, index);
     pass->changed |= pass->found;
   }

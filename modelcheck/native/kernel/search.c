@@ -22,7 +22,9 @@
 
 extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see Shape in shape.py */
 
-#define CACHES_STORED (RECENT && !MEMBERS) /* else it has successors before they are renamed */
+/* Renaming is dear, so a batch and the cache hold successors as they came, unless these are wide. */
+#define RENAMES_BATCH (MEMBERS && !COMPRESSED)
+#define CACHES_STORED (RECENT && !RENAMES_BATCH)
 enum { LOOK_AHEAD = 12, ASIDE_ROOM = 4096 };
 
 typedef struct {
@@ -37,8 +39,8 @@ typedef struct {
   /* The enabled instances of each action; with MEMBERS then the states outside the constraint and
      those within, all in the full space. */
   u64 *counts, *saved_counts;
-  const u64 *source;             /* with MEMBERS: the state that is being stepped, */
-  u64 *orbit_size, *own_counts;  /* and what it alone counts */
+  const u64 *source, *stored;   /* the state that is being stepped, and its place in the arena */
+  u64 *orbit_size, *own_counts; /* with MEMBERS: what it alone counts */
   /* Statistics, which Python sums over the threads. */
   u64 inserted, inside; /* stored states, and those of them within the constraint */
   u64 generated;        /* initial states, with repetitions */
@@ -77,7 +79,7 @@ static NOINLINE void count_orbit(Thread *t, const u64 *state, bool is_inside) {
 static INLINE u64 *step_orbit(Thread *t, const u64 *state, u64 *out) {
   u64 *counts = t->own_counts;
   zero(counts, ACTIONS);
-  measure_orbit(t, t->source = state, t->orbit_size, counts + ACTIONS);
+  measure_orbit(t, state, t->orbit_size, counts + ACTIONS);
   out = step(state, t, out, t->hits, counts);
   for (u64 i = 0; i < ACTIONS; i++) add_count(t, i, t->orbit_size, counts[i]);
   return out;
@@ -86,11 +88,12 @@ static INLINE u64 *step_orbit(Thread *t, const u64 *state, u64 *out) {
 /* --- insertion --- */
 
 static NOINLINE void judge_new_states(Thread *t) {
-  u64 count = t->next - t->judged, within = 0;
+  u64 count = t->next - t->judged, within = 0, room[WORDS + 1];
   if (!count) return;
-  const u64 *state = state_at(t->store, t->judged);
+  const u64 *stored = stored_at(t->store, t->judged);
   u8 *hits = t->hits;
-  for (u64 i = 0; i < count; i++, state += WORDS) {
+  for (u64 i = 0; i < count; i++, stored += STORED_WORDS) {
+    const u64 *state = unpack(t->store, stored, room);
     judge(state, hits);
     bool is_inside = !HAS_CONSTRAINT || inside(state);
     within += is_inside;
@@ -101,7 +104,14 @@ static NOINLINE void judge_new_states(Thread *t) {
   t->judged = t->next;
 }
 
-/* If there is no block left, abandons the batch and asks all threads to stop. */
+/* Abandons the batch, and asks all threads to stop. */
+static NOINLINE void need_room(Thread *t) {
+  if (t->abandoned == NEED_ROOM) return;
+  t->abandoned = NEED_ROOM;
+  STORE(&t->store->stop, 1, RELAXED);
+  zero(t->recent, RECENT * (DIRECT && !MEMBERS ? 1 : STORED_WORDS + 1)); /* (2) */
+}
+
 static NOINLINE bool reserve_block(Thread *t) {
   Store *store = t->store;
   judge_new_states(t);
@@ -111,9 +121,7 @@ static NOINLINE bool reserve_block(Thread *t) {
     t->block_end = first + BLOCK;
     return true;
   }
-  t->abandoned = NEED_ROOM;
-  STORE(&store->stop, 1, RELAXED);
-  zero(t->recent, RECENT * (DIRECT && !MEMBERS ? 1 : WORDS + 1)); /* (2) */
+  need_room(t);
   return false;
 }
 
@@ -134,7 +142,7 @@ static INLINE u64 cache_entry(u64 hash) { return hash >> 20 & (RECENT - 1); }
 static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
   u64 *batch = t->batch, **lines = t->fetched, *recent = t->recent, kept = 0;
   for (u64 i = 0; i < count; i++) { /* without a branch, which would be mispredicted */
-    u64 slot = batch[i] + 1, h = hash(batch + i), *line = home_line(store, h);
+    u64 slot = batch[i] + 1, h = hash(batch + i, STORED_WORDS), *line = home_line(store, h);
     u64 *cached = CACHES_STORED ? recent + cache_entry(h) : line;
     bool is_new = !CACHES_STORED || *cached != slot;
     if (CACHES_STORED) *cached = slot;
@@ -153,7 +161,7 @@ static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
       } else if (!has_room(t)) {
         return;
       } else if (claim(store, line + lowest_bit(found.empty), slot)) {
-        *state_at(store, t->next++) = slot - 1;
+        *stored_at(store, t->next++) = slot - 1;
         break;
       }
     }
@@ -162,33 +170,33 @@ static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
 
 /* Whether the state is in the cache; afterwards it is. */
 static INLINE bool seen_lately(u64 *recent, const u64 *state, u64 hash) {
-  u64 *entry = recent + cache_entry(hash) * (WORDS + 1);
-  if (*entry == (hash | 1) && equal(entry + 1, state, WORDS)) return true;
+  u64 *entry = recent + cache_entry(hash) * (STORED_WORDS + 1);
+  if (*entry == (hash | 1) && equal(entry + 1, state, STORED_WORDS)) return true;
   *entry = hash | 1;
-  copy(entry + 1, state, WORDS);
+  copy(entry + 1, state, STORED_WORDS);
   return false;
 }
 
 static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
   u64 *batch = t->batch, *hashes = t->hashes, **alike = t->fetched, *recent = t->recent, kept = 0;
   for (u64 i = 0; i < count; i++) {
-    u64 *state = batch + i * WORDS, h = hash(state);
+    u64 *state = batch + i * STORED_WORDS, h = hash(state, STORED_WORDS);
     if (CACHES_STORED && seen_lately(recent, state, h)) continue;
     __builtin_prefetch(home_line(store, h));
-    if (kept != i) copy(batch + kept * WORDS, state, WORDS);
+    if (kept != i) copy(batch + kept * STORED_WORDS, state, STORED_WORDS);
     hashes[kept++] = h;
   }
   for (u64 i = 0; i < kept; i++) {
     u64 *line = home_line(store, hashes[i]), matching = scan_tags(line, hashes[i]).matching;
-    alike[i] = matching ? state_at(store, index_in(line + lowest_bit(matching))) : 0;
+    alike[i] = matching ? stored_at(store, index_in(line + lowest_bit(matching))) : 0;
     if (matching) __builtin_prefetch(alike[i]);
   }
   for (u64 i = 0; i < kept; i++) {
-    u64 *state = batch + i * WORDS, *free;
-    if (alike[i] && equal(alike[i], state, WORDS)) continue;
+    u64 *state = batch + i * STORED_WORDS, *free;
+    if (alike[i] && equal(alike[i], state, STORED_WORDS)) continue;
     while (probe(store, state, hashes[i], &free) < 0) {
       if (!has_room(t)) return;
-      copy(state_at(store, t->next), state, WORDS);
+      copy(stored_at(store, t->next), state, STORED_WORDS);
       if (!claim(store, free, tag_of(hashes[i]) | (t->next + 1))) continue;
       t->next++;
       break;
@@ -198,22 +206,22 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
 
 static INLINE u64 *represent_batch(Thread *t, const u64 *end) {
   u64 *kept = t->batch;
-  for (const u64 *state = t->batch; state < end; state += WORDS) {
-    if (RECENT && seen_lately(t->recent, state, hash(state))) continue;
-    if (kept != state) copy(kept, state, WORDS);
+  for (const u64 *state = t->batch; state < end; state += STORED_WORDS) {
+    if (RECENT && seen_lately(t->recent, state, hash(state, STORED_WORDS))) continue;
+    if (kept != state) copy(kept, state, STORED_WORDS);
     represent(t->store, kept, 0);
-    kept += WORDS;
+    kept += STORED_WORDS;
   }
   return kept;
 }
 
 static NOINLINE void insert_batch(Thread *t, const u64 *end) {
   if (t->abandoned) return;
-  if (MEMBERS) end = represent_batch(t, end);
+  if (RENAMES_BATCH) end = represent_batch(t, end);
   const Store *s = t->store; /* the fields of a local copy stay in registers */
   Store store = {.table = s->table, .lines = s->lines, .segments = s->segments, .alone = s->alone};
   if (DIRECT) insert_direct(t, &store, end - t->batch);
-  else insert_tagged(t, &store, (end - t->batch) / WORDS);
+  else insert_tagged(t, &store, (end - t->batch) / STORED_WORDS);
   judge_new_states(t); /* (3) */
 }
 
@@ -227,7 +235,8 @@ static NOINLINE __attribute__((cold)) u64 *overflow(Thread *t) {
 extern INLINE u64 *emit(Thread *t, u64 *out) {
   if (ARRIVES) arrive(out);
   if (MEMBERS && equal(out, t->source, WORDS)) return out;
-  return __builtin_expect(out + WORDS == t->batch_end, 0) ? overflow(t) : out + WORDS;
+  if (COMPRESSED && !pack(t->store, out, t->source, t->stored, 0)) need_room(t);
+  return __builtin_expect(out + STORED_WORDS == t->batch_end, 0) ? overflow(t) : out + STORED_WORDS;
 }
 
 /* Inserts the batch; DONE, or why it was abandoned. */
@@ -238,10 +247,9 @@ static u64 finish_batch(Thread *t, const u64 *end) {
   return status;
 }
 
-/* The index of the state's representative, which takes its place; or -1. */
+/* The index of the state's representative, or -1.  Overwrites the state. */
 i64 find(const Store *store, u64 *state) {
-  represent(store, state, 0);
-  return lookup(store, state);
+  return pack(store, state, store->zeros, store->zeros, 0) ? lookup(store, state) : -1;
 }
 
 /* --- levels --- */
@@ -263,16 +271,19 @@ static u64 contiguous(const Thread *t, const Job *job, u64 *index) {
 
 /* Steps the states of a job, and inserts their successors. */
 NOINLINE u64 expand(Thread *t, Job *job) {
-  u64 *counts = t->counts, *enough = t->batch + BATCH * 3 / 4 * WORDS;
+  u64 *counts = t->counts, *enough = t->batch + BATCH * 3 / 4 * STORED_WORDS, room[WORDS + 1];
   u8 *hits = t->hits;
   while (has_chunk(t, job)) {
     if (must_stop(t)) return STOPPED;
     u64 index, count = contiguous(t, job, &index), done = 0, *out = t->batch;
-    const u64 *state = state_at(t->store, index);
+    const u64 *stored = stored_at(t->store, index);
     copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);
-    for (; done < count && out < enough; done++, state += WORDS)
-      if (!HAS_CONSTRAINT || inside(state))
-        out = MEMBERS ? step_orbit(t, state, out) : step(state, t, out, hits, counts);
+    for (; done < count && out < enough; done++, stored += STORED_WORDS) {
+      const u64 *state = unpack(t->store, stored, room);
+      if (HAS_CONSTRAINT && !inside(state)) continue;
+      if (MEMBERS || COMPRESSED) t->source = state, t->stored = stored;
+      out = MEMBERS ? step_orbit(t, state, out) : step(state, t, out, hits, counts);
+    }
     u64 status = finish_batch(t, out);
     if (status != DONE) {
       copy(counts, t->saved_counts, ACTIONS * COUNT_WORDS); /* (4) */
@@ -348,9 +359,10 @@ static u64 fill_batch(Thread *t, Initial *all) {
   for (int tried = 0; tried < 4096 && !all->done && (count < room || !room); tried++) {
     bool is_initial = accept(all->state, t->hits);
     if (is_initial && room) {
-      u64 *out = t->batch + count++ * WORDS;
+      u64 *out = t->batch + count++ * STORED_WORDS;
       copy(out, all->state, WORDS);
       if (ARRIVES) arrive(out);
+      if (COMPRESSED && !pack(t->store, out, t->store->zeros, t->store->zeros, 0)) need_room(t);
     }
     all->limited = is_initial && !room;
     all->done = all->limited || !next_combination(all);
@@ -363,7 +375,7 @@ u64 initial(Thread *t, Initial *all) {
     if (must_stop(t)) return STOPPED;
     combine(all);
     copy(all->saved_digits, all->digits, all->count);
-    u64 count = fill_batch(t, all), status = finish_batch(t, t->batch + count * WORDS);
+    u64 count = fill_batch(t, all), status = finish_batch(t, t->batch + count * STORED_WORDS);
     if (status != DONE) {
       copy(all->digits, all->saved_digits, all->count);
       all->done = false;
@@ -376,7 +388,7 @@ u64 initial(Thread *t, Initial *all) {
 
 /* The first of the initial states that a stored one stands for. */
 void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
-  u64 stored[WORDS + 1], hits[HIT_WORDS];
+  u64 stored[WORDS + 1], room[WORDS + 1], hits[HIT_WORDS];
   zero(all->digits, all->count);
   combine(all);
   do {
@@ -385,7 +397,7 @@ void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
     if (ARRIVES) arrive(out);
     copy(stored, out, WORDS + 1);
     represent(store, stored, 0);
-    if (equal(stored, state_at(store, index), WORDS)) return;
+    if (equal(stored, state_at(store, index, room), WORDS)) return;
   } while (next_combination(all));
 }
 
@@ -413,9 +425,9 @@ u64 refill(Thread *t, Job *job, u64 indexed) {
   while (has_chunk(t, job)) {
     if (must_stop(t)) return STOPPED;
     u64 hashes[64], index, count = min(contiguous(t, job, &index), 64);
-    const u64 *states = state_at(store, index);
+    const u64 *states = stored_at(store, index);
     for (u64 i = 0; i < count; i++) {
-      hashes[i] = hash(states + i * WORDS);
+      hashes[i] = hash(states + i * STORED_WORDS, STORED_WORDS);
       __builtin_prefetch(home_line(store, hashes[i]));
     }
     for (u64 i = 0; i < count; i++) {
@@ -443,7 +455,7 @@ u64 spread(Thread *t, u64 old) {
     copy(taken, lowest, lines * LINE_SLOTS);
     zero(lowest, lines * LINE_SLOTS);
     for (u64 i = 0; i < SLOTS; i++)
-      __builtin_prefetch(homes[i] = home_line(&store, hash(&(u64){taken[i] - 1})));
+      __builtin_prefetch(homes[i] = home_line(&store, hash(&(u64){taken[i] - 1}, STORED_WORDS)));
     for (u64 n = 0; n < SLOTS; n++) {
       /* Column by column: a line that has just been written is slow to read. */
       u64 i = n % GROUP * LINE_SLOTS + n / GROUP, *free;
@@ -454,6 +466,6 @@ u64 spread(Thread *t, u64 old) {
     }
   }
   for (u64 i = 0; i < waiting; i++)
-    *free_slot(&store, home_line(&store, hash(&(u64){aside[i] - 1}))) = aside[i];
+    *free_slot(&store, home_line(&store, hash(&(u64){aside[i] - 1}, STORED_WORDS))) = aside[i];
   return DONE;
 }

@@ -5,6 +5,7 @@ from __future__ import annotations
 from attrs import field
 
 from modelcheck.classes import frozen
+from modelcheck.native.compression import STORED_WORDS
 from modelcheck.native.kernel.abi import Struct
 from modelcheck.native.memory import Words, as_bytes
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
@@ -35,6 +36,7 @@ class Tuning:
     direct     a state of fewer than 64 bits may itself be the table's entry
     lines      of the first table
     listed     a group of at most so many renamings is tried in full
+    wide       states of so many words, or more, are compressed
     """
 
     buffer: int | None = None
@@ -46,6 +48,7 @@ class Tuning:
     direct: bool = True
     lines: int = 1 << 11
     listed: int = 4
+    wide: int = 5
 
 
 SANITY = Tuning(
@@ -58,6 +61,7 @@ SANITY = Tuning(
     direct=False,
     lines=2,
     listed=0,
+    wide=2,
 )
 """Everything collides, nothing has room."""
 
@@ -72,6 +76,7 @@ class Shape:
     actions     how many counts `step` keeps
     constraint  whether states may lie outside
     arrives     the model's `@arrive` completes a state before anybody looks at it
+    dictionaries  if states are compressed, the words of a value in each
     """
 
     words: int
@@ -82,11 +87,20 @@ class Shape:
     arrives: bool = False
     tuning: Tuning = field(factory=Tuning)
     symmetry: Symmetry = NO_SYMMETRY
+    dictionaries: tuple[int, ...] | None = None
+
+    @property
+    def compressed(self) -> bool:
+        return self.dictionaries is not None
+
+    @property
+    def stored_words(self) -> int:
+        return STORED_WORDS if self.compressed else self.words
 
     @property
     def stride(self) -> int:
-        """Bytes of a state."""
-        return _WORD_BYTES * self.words
+        """Bytes of a stored state."""
+        return _WORD_BYTES * self.stored_words
 
     @property
     def direct(self) -> bool:
@@ -147,6 +161,8 @@ class Shape:
         """The values of the kernel's `extern const`s."""
         return {
             "WORDS": self.words,
+            "STORED_WORDS": self.stored_words,
+            "COMPRESSED": self.compressed,
             "HIT_WORDS": self.hit_words,
             "ACTIONS": self.actions,
             "HAS_CONSTRAINT": self.constraint,

@@ -132,15 +132,17 @@ u64 replay(Stepper *s, u64 event, u64 *labels, u64 count, u64 *log) {
 enum { CHANGE_BIT = 32, NO_WAY_BIT = 62 };
 
 static u64 *slot_of(const Marks *m, const u64 *state) {
-  for (u64 at = hash(state) >> 8;; at++) {
+  u64 room[WORDS + 1];
+  for (u64 at = hash(state, WORDS) >> 8;; at++) {
     u64 *slot = m->table + (at & m->mask);
-    if (!*slot || equal(state_at(m->store, m->next_indices[*slot - 1]), state, WORDS)) return slot;
+    if (!*slot || equal(state_at(m->store, m->next_indices[*slot - 1], room), state, WORDS)) return slot;
   }
 }
 
 void index_marks(Marks *m) {
+  u64 room[WORDS + 1];
   for (u64 row = 0; row < m->next_count; row++)
-    *slot_of(m, state_at(m->store, m->next_indices[row])) = row + 1;
+    *slot_of(m, state_at(m->store, m->next_indices[row], room)) = row + 1;
 }
 
 /* The row of a state in the next level, or -1.  Gives `process` the name that it has there. */
@@ -179,7 +181,8 @@ void mark(Stepper *s, u64 first, u64 end) {
   bool steps = m->next_count || m->expanding >= 0 || m->stepping >= 0 || m->step_test;
   m->count = 0;
   for (u64 index = first; index < end; index++) {
-    u64 *state = state_at(m->store, index), *row = m->rows + m->count * (PROCESSES + 2);
+    const u64 *state = state_at(m->store, index, s->state);
+    u64 *row = m->rows + m->count * (PROCESSES + 2);
     for (u64 i = 0; i < PROCESSES + 2; i++) row[i] = 1ull << NO_WAY_BIT;
     zero(s->hits, HIT_WORDS);
     if (m->judging >= 0) judge(state, s->hits, s->record, s);

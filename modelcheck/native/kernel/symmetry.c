@@ -124,7 +124,7 @@ static u64 reach_leaf(struct labelling *l, const struct cells *c, u64 depth) {
   struct leaf leaf;
   name_in_order(l->group, c, leaf.names);
   rename_state(l->state, l->image, leaf.names);
-  leaf.hash = hash(l->image);
+  leaf.hash = hash(l->image, WORDS);
   for (const struct leaf *old = l->leaves; old < l->leaves + l->leaf_count; old++) {
     if (old->hash != leaf.hash) continue;
     rename_state(l->state, l->other, old->names);

@@ -391,8 +391,7 @@ class _Search:
         left = list(arguments)
         while left:
             function = self.program.native.function(name, len(arguments[0]))
-            if store.shape.symmetry:
-                store.group.use(self.program.native)
+            store.use_latest_code()
             store.c.stop = 0
             store.c.alone = int(len(arguments) == 1)
             if self._must_end():

@@ -6,12 +6,15 @@ import ctypes
 import time
 from collections.abc import Callable, Sequence
 
+from attrs import evolve
+
 from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
 from modelcheck.native import record
 from modelcheck.native.background_compile import compile_ir
+from modelcheck.native.compression import add_compression, stored_state
 from modelcheck.native.jit import Native, linked_text
 from modelcheck.native.kernel.link import text_for_kernel, with_kernel
 from modelcheck.native.kernel.shape import Shape, Tuning
@@ -76,9 +79,15 @@ def prepare_code(
     began = time.perf_counter()
     lowered = write(AT_ONCE)
     shape = shape_of(lowered, tuning, arrives=arrives)
+    stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
+    if stored is not None:
+        shape = evolve(shape, dictionaries=stored.dictionaries)
+        add_compression(lowered.module, stored, shape.words)
 
     def better(memory: int) -> Native:
         module = write(FOR_LONG_SEARCHES).module
+        if stored is not None:
+            add_compression(module, stored, shape.words)
         text, parts = text_for_kernel(module, shape), ("search", *module.parts)
         return compile_ir(text, FOR_LONG_SEARCHES, parts, module.addresses, memory)
 

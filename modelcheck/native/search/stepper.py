@@ -98,7 +98,7 @@ class Stepper:
         self.native = with_kernel("stepper", program.module, shape, level, **constants)
         self.c = struct("Stepper")
         self.hits, self.counts = own.allocate_reports(self.c)
-        self._state = as_bytes(self.c.allocate("state", shape.words + 1))[: shape.stride]
+        self._state = as_bytes(self.c.allocate("state", shape.words + 1))[: 8 * shape.words]
         self.c.allocate("out", shape.words + 1)
         self.c.allocate("record", program.record_words + 1)
         # An action takes few arguments, each in many states.

@@ -5,7 +5,7 @@ What must hold:
 (1) Memory is counted before it is taken, and the peak while growing is what counts.
 (2) Nothing grows while a thread is in the kernel.
 (3) Every index below `limit` has its place in the arena, and with as many states in it
-    the table is no fuller than `_LOAD`.
+    the table is no fuller than `_most_load`.
 """
 
 from __future__ import annotations
@@ -21,10 +21,11 @@ from attrs import field
 from modelcheck.classes import define
 from modelcheck.model.members import Member
 from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.compression import NUMBER_BITS
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.kernel.shape import Shape
-from modelcheck.native.memory import Region, address_space_is_limited
+from modelcheck.native.memory import Region, address_space_is_limited, allocate, state_words
 from modelcheck.native.search.levels import Range
 from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
@@ -32,7 +33,7 @@ from modelcheck.native.threads import ThreadPool
 _LINE_SLOTS: int = C.LINE_SLOTS
 _LINE_BYTES = 8 * _LINE_SLOTS
 
-_LOAD = 0.8
+_LOAD, _COMPRESSED_LOAD = 0.8, 0.9
 _GROWTH = 1.4
 """8 / (_LOAD / _GROWTH) = 14: just after it has grown, the table takes 14 bytes for each state."""
 
@@ -76,7 +77,7 @@ class Worker:
         c.allocate("saved_counts", shape.counts_length)
         c.allocate("own_counts", shape.actions + shape.symmetry.members)
         c.allocate("orbit_size", shape.symmetry.count_words)
-        c.allocate("batch", shape.buffer * shape.words + 1)
+        c.allocate("batch", (shape.buffer - 1) * shape.stored_words + shape.words + 1)
         c.batch_end = c.batch + shape.buffer * shape.stride
         c.allocate("recent", shape.recent * shape.recent_stride // 8)
         c.allocate("hashes", shape.buffer)
@@ -103,7 +104,7 @@ class Store:
         self, program: SearchCode, threads: int, budget: int, pinned: Collection[Member] = ()
     ) -> None:
         self.program, self.shape, self.budget = program, program.shape, budget
-        self.lines = 0
+        self.lines, self._most_load = 0, _COMPRESSED_LOAD if self.shape.compressed else _LOAD
         self._segments: list[Region] = []
         self._table: Region | None = None
         self.indexed = not self.shape.direct
@@ -119,6 +120,21 @@ class Store:
         self._elsewhere = threads * self.workers[0].c.bytes
         self._add_segment()
         self._set_table(self.shape.tuning.lines)
+        self._dictionaries = [
+            (struct("Dictionary", count=1), n) for n in self.shape.dictionaries or ()
+        ]
+        addresses = [each.address for each, _ in self._dictionaries]
+        self.c.allocate("dictionaries", len(addresses))[:] = addresses
+        self.c.allocate("zeros", self.shape.words)
+        self._grow_dictionaries()
+
+    def use_latest_code(self) -> None:
+        """Point the kernel at the program's functions, and keep these alive."""
+        self._native = self.program.native
+        for name in ("canonical", "orbit", "rename_process") if self.shape.symmetry else ():
+            setattr(self.group.c, name, self._native.address(name))
+        for name in ("compress", "decompress") if self.shape.compressed else ():
+            setattr(self.c, name, self._native.address(name))
 
     # --- what is there ---
 
@@ -164,6 +180,10 @@ class Store:
         """A state's words, unsigned."""
         segment = self._segments[index >> self.shape.segment_bits]
         address = segment.address + (index & (self.shape.segment - 1)) * self.shape.stride
+        if self.shape.compressed:
+            room = state_words(0, self.shape.words)
+            stored, address = address, ctypes.addressof(room)
+            self._native.function("decompress", 3)(self.c.dictionaries, stored, address)
         return tuple((ctypes.c_uint64 * self.shape.words).from_address(address))
 
     def find(self, state: Sequence[int]) -> int | None:
@@ -180,6 +200,7 @@ class Store:
 
         Raises OutOfMemory, with nothing lost; Stopped, with a table that is not sound.
         """
+        self._grow_dictionaries()
         wanted = self.c.next + len(self.workers) * self.shape.block
         if wanted > _MOST_INDICES:
             raise OutOfMemory("states have 40-bit numbers")
@@ -188,15 +209,31 @@ class Store:
         # A state with many successors is stepped again each time: some more at once, if there are.
         with contextlib.suppress(OutOfMemory):
             for _ in range(len(self._segments) // _SPARE_SEGMENTS):
-                if len(self._segments) * self.shape.segment < int(self.slots * _LOAD):
+                if len(self._segments) * self.shape.segment < int(self.slots * self._most_load):
                     self._add_segment()
-        if int(self.slots * _LOAD) < wanted:
+        if int(self.slots * self._most_load) < wanted:
             self._grow_table(pool, wanted)
         self._set_limit()
 
+    def _grow_dictionaries(self) -> None:
+        for c, words in self._dictionaries:
+            if c.count < c.room:
+                continue
+            room, each = int(c.room * _GROWTH) + self.shape.block, 8 * (words + 1)
+            if room >> NUMBER_BITS:
+                raise OutOfMemory("the values of a part of a state have 32-bit numbers")
+            self._check(room * each)
+            values, slots = allocate(room * words), allocate(room)
+            ctypes.memmove(values, c.values, 8 * words * c.room)
+            self._elsewhere += (room - c.room) * each
+            c.room = room
+            c.point("values", values)
+            c.point("slots", slots)
+            self.program.native.function("index_values", 2)(c.address, words)
+
     def _set_limit(self) -> None:
         arena = len(self._segments) * self.shape.segment
-        self.c.limit = min(arena, int(self.slots * _LOAD), _MOST_INDICES)
+        self.c.limit = min(arena, int(self.slots * self._most_load), _MOST_INDICES)
 
     def reserve(self, size: int) -> None:
         """Count bytes that somebody else takes for the search. Raises OutOfMemory."""
@@ -238,7 +275,7 @@ class Store:
     def _grow_table(self, pool: ThreadPool, wanted: int) -> None:
         assert self._table is not None
         factor = 2.0 if self.lines < _SMALL_LINES else _GROWTH
-        least = -(-int(wanted / _LOAD + 1) // _LINE_SLOTS)
+        least = -(-int(wanted / self._most_load + 1) // _LINE_SLOTS)
         lines = max(int(self.lines * factor), least)
         try:
             self._check((lines - self.lines) * _LINE_BYTES)

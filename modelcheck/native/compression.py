@@ -1,0 +1,208 @@
+"""Wide states are stored as four numbers of 32 bits (collapse compression, Holzmann 1997).
+
+A state is cut into parts that take few values, such as one server's variables. Each part has a
+dictionary, which numbers the values that come up. Parts are joined into four groups, whose
+dictionaries hold the numbers of their parts. A successor only looks up what its step has changed.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from itertools import count, zip_longest
+from typing import NamedTuple
+
+from modelcheck.classes import frozen
+from modelcheck.model.model import Model
+from modelcheck.model.types import Map, Type
+from modelcheck.model.values import cardinality
+from modelcheck.native.ir import Function, Module, Operand, low_bits, signed
+from modelcheck.native.layout import WORD, Layout, entry_offset, width
+
+NUMBER_BITS = 32
+STORED_WORDS = 2
+_GROUPS = STORED_WORDS * WORD // NUMBER_BITS
+_MOST_WORDS = 256
+"""The code that compresses has no loops."""
+_MOST_ROWS = 64
+
+
+class Bits(NamedTuple):
+    """Some bits within one word of a state."""
+
+    offset: int
+    width: int
+
+
+@frozen(eq=False)
+class Part:
+    """What has a dictionary, or the stored state itself.
+
+    items  bits of the state and numbers of smaller parts, each with its offset in a value
+    """
+
+    dictionary: int
+    items: tuple[tuple[int, Bits | Part], ...]
+    words: int
+
+    def below(self) -> Iterator[Bits | Part]:
+        """All that it consists of, smaller parts first."""
+        for _, item in self.items:
+            if isinstance(item, Part):
+                yield from item.below()
+            yield item
+
+    @property
+    def dictionaries(self) -> tuple[int, ...]:
+        """The words of a value, for each dictionary below it."""
+        parts = (each for each in self.below() if isinstance(each, Part))
+        return tuple(each.words for each in sorted(parts, key=lambda each: each.dictionary))
+
+
+def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
+    """How states are stored; None if as they are."""
+    if not max(STORED_WORDS, least_words) <= layout.words <= _MOST_WORDS:
+        return None
+    groups: list[list[list[Bits]]] = [[] for _ in range(_GROUPS)]
+    for cluster in sorted(_clusters(model, layout), key=lambda parts: -sum(map(_width, parts))):
+        min(groups, key=lambda parts: sum(map(_width, parts))).extend(cluster)
+    numbers = count()
+
+    def numbered(items: Sequence[Bits | Part]) -> Sequence[Bits | Part]:
+        return items if _width(items) <= NUMBER_BITS else [_part(next(numbers), items)]
+
+    items = list[tuple[int, Bits | Part]]()
+    for number, parts in enumerate(groups):
+        flat, at = sum(map(_width, parts)) <= 2 * WORD, number * NUMBER_BITS
+        for item in numbered([x for part in parts for x in (part if flat else numbered(part))]):
+            items.append((at, item))
+            at += _width([item])
+    return Part(-1, tuple(items), STORED_WORDS)
+
+
+def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
+    """Parts that change together: a member's variables, and its rows of maps."""
+    found = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
+    keys = [each.owner.key for each in model.variables]
+    for entry, key in zip_longest(layout.entries, keys):
+        type_, name = entry.type, entry.name
+        if key is not None:
+            rows, bits = [i * entry.stride for i in range(cardinality(key))], entry.stride
+        elif isinstance(type_, Map):
+            key, bits = type_.key, width(type_.value)
+            rows = [entry_offset(type_, i) for i in range(cardinality(key))]
+            type_ = type_.value
+        if key is not None and 1 < len(rows) <= _MOST_ROWS:
+            for row, at in enumerate(rows):
+                for inner in range(0, bits, size := _part_width(type_)):
+                    part = f"{name} {inner}" if bits > WORD else ""
+                    found[key, row][part] += _by_words(entry.offset + at + inner, size)
+            continue
+        most = -(-layout.bits // _GROUPS)
+        for at in range(0, entry.bits, most):
+            found[name, at][""] += _by_words(entry.offset + at, min(most, entry.bits - at))
+    return [list(parts.values()) for parts in found.values()]
+
+
+def _part_width(type_: Type) -> int:
+    """Wide entries of a map, such as queues, are parts by themselves."""
+    if isinstance(type_, Map) and width(type_.value) > WORD:
+        return width(type_.value)
+    return max(1, width(type_))
+
+
+def _by_words(offset: int, bits: int) -> Iterator[Bits]:
+    while bits:
+        yield Bits(offset, some := min(bits, WORD - offset % WORD))
+        offset, bits = offset + some, bits - some
+
+
+def _width(items: Sequence[Bits | Part]) -> int:
+    return sum(each.width if isinstance(each, Bits) else NUMBER_BITS for each in items)
+
+
+def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
+    """Each item in the first word that has room for it."""
+    used, placed = [0] * len(items), []
+    for item in sorted(items, key=lambda each: -_width([each])):
+        word = next(i for i, taken in enumerate(used) if taken + _width([item]) <= WORD)
+        placed.append((word * WORD + used[word], item))
+        used[word] += _width([item])
+    return Part(dictionary, tuple(placed), sum(map(bool, used)))
+
+
+# --- code ---
+
+
+def add_compression(module: Module, stored: Part, words: int) -> None:
+    """The `compress` and `decompress` of the kernel's `Store`, for states of so many words."""
+    module.parts.append("dictionary")
+    module.declare("number_of_value", "declare i64 @number_of_value(ptr, i64, ptr, i64)")
+    module.declare("value_of_number", "declare ptr @value_of_number(ptr, i64, i64, i64)")
+    f = Function(module, "i64 @compress(ptr %all, ptr %s, ptr %source, ptr %stored)")
+    for index, word in enumerate(_compressed(f, stored, "%stored")):
+        f.store(word, f.word("%s", index))
+    f.ret("i64 1")
+    module.add(f)
+    f = Function(module, "void @decompress(ptr %all, ptr %stored, ptr noalias %out)")
+    state: list[Operand] = [0] * words
+    _decompress(f, stored, "%stored", state)
+    for index, word in enumerate([*state, 0]):
+        f.store(word, f.word("%out", index))
+    f.ret()
+    module.add(f)
+
+
+def _compressed(f: Function, part: Part, old: str) -> list[Operand]:
+    """The words of the part's value in `%s`; `old` points to its value in `%source`."""
+    words: list[Operand] = [0] * part.words
+    for at, item in part.items:
+        if isinstance(item, Bits):
+            _put(f, words, at, _get(f, "%s", *item))
+        else:
+            _put(f, words, at, _number(f, item, _get(f, old, at, NUMBER_BITS)))
+    return words
+
+
+def _number(f: Function, part: Part, old: Operand) -> Operand:
+    masks = defaultdict[int, int](int)
+    for each in part.below():
+        if isinstance(each, Bits):
+            masks[each.offset // WORD] |= low_bits(each.width) << each.offset % WORD
+    changed: Operand = 0
+    for index, mask in masks.items():
+        difference = f.xor(f.fetch("%s", index), f.fetch("%source", index))
+        changed = f.or_(changed, f.and_(difference, signed(mask)))
+
+    def look_up() -> Operand:
+        value = f.alloca(part.words, "value")
+        for index, word in enumerate(_compressed(f, part, _value(f, part, old))):
+            f.store(word, f.word(value, index))
+        operands = f"ptr %all, i64 {part.dictionary}, ptr {value}, i64 {part.words}"
+        number = f.value(f"call i64 @number_of_value({operands})")
+        f.when(f.icmp("slt", number, 0), lambda: f.ret("i64 0"))
+        return number
+
+    return f.choose(f.icmp("ne", changed, 0), look_up, lambda: old)
+
+
+def _decompress(f: Function, part: Part, value: str, state: list[Operand]) -> None:
+    for at, item in part.items:
+        code = _get(f, value, at, _width([item]))
+        if isinstance(item, Bits):
+            _put(f, state, item.offset, code)
+        else:
+            _decompress(f, item, _value(f, item, code), state)
+
+
+def _value(f: Function, part: Part, number: Operand) -> str:
+    operands = f"ptr %all, i64 {part.dictionary}, i64 {number}, i64 {part.words}"
+    return f.value(f"call ptr @value_of_number({operands})")
+
+
+def _get(f: Function, base: str, offset: int, bits: int) -> Operand:
+    return f.mask(f.lshr(f.fetch(base, offset // WORD), offset % WORD), bits)
+
+
+def _put(f: Function, words: list[Operand], offset: int, code: Operand) -> None:
+    words[offset // WORD] = f.or_(words[offset // WORD], f.shl(code, offset % WORD))
