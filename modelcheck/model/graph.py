@@ -21,7 +21,7 @@ class Edge(NamedTuple):
 
     action  its position in the model
     fault   1 for a fault, 0 for an action: to be added up
-    collective  see `members.is_collective`
+    collective  see `is_collective`
     """
 
     action: int

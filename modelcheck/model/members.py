@@ -6,12 +6,10 @@ from collections.abc import Callable, Iterator
 from functools import lru_cache
 from typing import Any, TypeAlias
 
-from modelcheck.model.model import Action
-from modelcheck.model.statements import Choice, Invoke, Lose, Place, Repeat, Statement
+from modelcheck.model.statements import Repeat
 from modelcheck.model.terms import Binder, Values
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import Value, values_of
-from modelcheck.model.variables import Owner
 from modelcheck.model.visit import walk
 
 Member: TypeAlias = tuple[Sort, int]
@@ -43,6 +41,12 @@ def is_unordered(binder: Binder) -> bool:
     return bool(sorts_in(binder.type)) and not in_sequence
 
 
+def member_loops(part: object) -> Iterator[Repeat]:
+    """The `for` statements in it that go through members."""
+    loops = (each for each in walk(part) if isinstance(each, Repeat))
+    return (each for each in loops if any(map(is_unordered, each.binders)))
+
+
 def renamed(type_: Type, value: Any, name: Callable[[Member], int]) -> Value:
     """The value with each member replaced. `name` must not give two of a sort the same number."""
     match type_:
@@ -61,26 +65,3 @@ def renamed(type_: Type, value: Any, name: Callable[[Member], int]) -> Value:
             return tuple(renamed(inner, each, name) for _, each in entries)
     same: Value = value
     return same
-
-
-def is_collective(action: Action) -> bool:
-    """Whether the order of members may decide whose step it is: it writes first in their loop.
-
-    Where the simplest trace is chosen, all such steps count as those of one further process.
-    """
-    for statement in action.updates if action.process is None else ():
-        if not isinstance(statement, Choice | Repeat | Invoke):
-            if any(owner.kind != "channel" for owner in _owners(statement)):
-                return False
-            continue
-        for loop in walk(statement):
-            if isinstance(loop, Repeat) and any(map(is_unordered, loop.binders)):
-                owners = _owners(loop)
-                if len(owners) > 1 or any(owner.key for owner in owners):
-                    return True
-    return False
-
-
-def _owners(statement: Statement) -> set[Owner]:
-    written = (each for each in walk(statement) if isinstance(each, Place | Lose))
-    return {each.owner if isinstance(each, Lose) else each.variable.owner for each in written}

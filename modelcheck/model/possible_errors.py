@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from modelcheck.model.members import is_unordered, sorts_in, types_in
+from modelcheck.model.members import is_unordered, member_loops, sorts_in, types_in
 from modelcheck.model.model import ERROR_KINDS, Action, ErrorKind, Model, Obligation, Refinement
 from modelcheck.model.statements import (
     AbandonOperation,
@@ -64,9 +64,11 @@ def _rivals(node: Any) -> Iterator[set[ErrorKind]]:
     loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))
     if loops or (isinstance(node, MapOf) and sorts_in(node.type)):
         yield errors_of(node)
-        writes = [each for each in walk(node) if isinstance(each, Assign | Change)]
-        if any(_may_be_missing(each.place) for each in writes):
+        if any(_may_be_missing(each.place) for each in _writes(node)):
             yield {"undefined", "two-writes"}
+    if isinstance(node, Action):  # places are judged in the order of their first writes
+        looped = {each.place.variable for loop in member_loops(node) for each in _writes(loop)}
+        writes = (each for each in _writes(node) if each.place.variable in looped)
         yield {kind for each in writes for kind in _write_errors(each)}
     if isinstance(node, Refinement):
         yield from (errors_of(term) for member, term in node.mapping if member)
@@ -77,6 +79,10 @@ def _rivals(node: Any) -> Iterator[set[ErrorKind]]:
         match type_:
             case Set(inner) | Bag(inner) | Map(_, inner) if sorts_in(type_):
                 yield _misfits(inner, None)
+
+
+def _writes(part: object) -> Iterator[Assign | Change]:
+    return (each for each in walk(part) if isinstance(each, Assign | Change))
 
 
 def _own_errors(node: Any) -> Iterator[ErrorKind]:

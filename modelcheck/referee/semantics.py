@@ -25,8 +25,8 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.next_state import Written, reset, write_all
 from modelcheck.interpreter.statements import Statements, guard_meaning
 from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.collective import is_collective
 from modelcheck.model.events import Event
-from modelcheck.model.members import is_collective
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.terms import Term

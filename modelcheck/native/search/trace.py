@@ -26,7 +26,7 @@ from array import array
 from attrs import evolve
 
 from modelcheck.classes import define, frozen
-from modelcheck.model.members import is_collective
+from modelcheck.model.collective import is_collective
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
