@@ -15,6 +15,7 @@ import tempfile
 import time
 from collections.abc import Sequence
 from functools import cache, lru_cache
+from hashlib import sha256
 from threading import Thread
 
 from modelcheck.cache import cached
@@ -74,12 +75,16 @@ def object_code_in_subprocess(
     Raises BadIR, OutOfMemory, and OutOfTime by the current budget.
     """
     with contextlib.suppress(OSError, ValueError, MemoryError):
-        status, code = _run_compiler(text, str(level), str(memory), *parts)
+        status, code = _run_compiler(text, str(level), str(memory), _digest(level, parts), *parts)
         if status == _OUT_OF_MEMORY:
             raise OutOfMemory("the compiler needs more")
         if status == 0 and code:
             return code
     return object_code(text, level, parts)
+
+
+def _digest(level: int, parts: Sequence[str]) -> str:
+    return sha256(str(cache_key("", level, parts)).encode()).hexdigest()
 
 
 def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
@@ -89,6 +94,7 @@ def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
         module.seek(0)
         process = subprocess.Popen(
             [sys.executable, "-P", "-m", __name__, *arguments],
+            env=os.environ | {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))},
             stdin=module,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
@@ -117,12 +123,14 @@ def _watch(budget: Budget, parent: int) -> None:
 
 
 def main() -> int:
-    """Compile what is on stdin; the arguments are the level, its bytes, and the parts."""
+    """Compile what is on stdin; the arguments are the level, its bytes, a digest, and the parts."""
     level, parent = int(sys.argv[1]), os.getppid()
     object_code("define void @warm() { ret void }", level)  # LLVM's own pages do not count
     Thread(target=_watch, args=(Budget(memory=float(sys.argv[2])), parent), daemon=True).start()
     try:
-        code = object_code(sys.stdin.buffer.read().decode(), level, sys.argv[3:])
+        if sys.argv[3] != _digest(level, sys.argv[4:]):  # another version has been installed
+            return 1
+        code = object_code(sys.stdin.buffer.read().decode(), level, sys.argv[4:])
     except BadIR:
         return 1
     sys.stdout.buffer.write(code)

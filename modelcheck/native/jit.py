@@ -93,6 +93,7 @@ def _machine(level: int) -> llvm.TargetMachine:
     return target.create_target_machine(cpu=cpu, features=features, opt=level, jit=True)
 
 
+@cache
 def _bitcode(part: str) -> bytes:
     if (_BITCODE / "checksum").read_text("ascii") != CHECKSUM:
         raise BadIR("the kernel has changed: run `python -m modelcheck.native.kernel.build`")
