@@ -35,7 +35,6 @@ from modelcheck.solver.formulas.algebra import (
     at_most,
     both,
     choose,
-    either,
     equal,
     every,
     exists,
@@ -259,7 +258,7 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
         return _quantify_members(options, binders, body, frame, universal)
     with reach.going_on():
         for option in options:
-            parts.append(part := _for_option(option, binders, body, frame, universal))
+            parts.append(part := _for_option(option, binders, body, frame, universal, []))
             if not option.ordered:
                 continue  # a later one may come first
             if part is (not universal):
@@ -272,25 +271,30 @@ def _quantify_members(
     options: list[Alternative], binders: Sequence[Binder], body: Term, frame: Frame, universal: bool
 ) -> Any:
     """A member without a value is an error only if no other one decides."""
-    parts, failures = [], []
+    parts, failures, deciding = [], [], list[Callable[[], Expr]]()
     for option in options:
         with frame.reach.held_back() as failed:
-            parts.append(_for_option(option, binders, body, frame, universal))
+            parts.append(_for_option(option, binders, body, frame, universal, deciding))
         failures.append(failed)
     if any(failures):
-        undecided = every(
-            either(part if universal else negated(part), *failed.values())
-            for part, failed in zip(parts, failures, strict=True)
-        )
+        undecided = negated(some(each() for each in deciding))
         for kind, condition in (each for failed in failures for each in failed.items()):
             frame.reach.fail(kind, both(undecided, condition))
     return every(parts) if universal else some(parts)
 
 
 def _for_option(
-    option: Alternative, binders: Sequence[Binder], body: Term, frame: Frame, universal: bool
+    option: Alternative,
+    binders: Sequence[Binder],
+    body: Term,
+    frame: Frame,
+    universal: bool,
+    deciding: list[Callable[[], Expr]],
 ) -> Any:
-    """The quantifier, if its first binder had this alternative alone."""
+    """The quantifier, if its first binder had this alternative alone.
+
+    deciding  gets the condition that one of its values has no error and decides; seldom needed
+    """
     first, reach = binders[0], frame.reach
     frame.names[first.name] = option.value
     with reach.quantified(option.variables, option.condition, ordered=option.ordered):
@@ -300,7 +304,14 @@ def _for_option(
         with reach.under(fits):
             bind_lets(first, frame)
             inner = _quantify(binders[1:], body, frame, universal)
+        failed = list(reach.failed.values())
     chosen = both(option.condition, fits)
+
+    def decides() -> Expr:
+        wanted = negated(inner) if universal else inner
+        return exists(option.variables, both(chosen, negated(some(failed)), wanted))
+
+    deciding.append(decides)
     if universal:
         return for_all(option.variables, implied(chosen, inner))
     return exists(option.variables, both(chosen, inner))
