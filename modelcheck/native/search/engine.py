@@ -412,7 +412,8 @@ class Run:
     def stepper(self) -> Stepper:
         """Detailed code, compiled when it is first asked for."""
         if self._stepper is None:
-            many = self.explored.counts.generated > _MANY_STEPS
+            counts = self.explored.counts  # the steps of the stored states
+            many = counts.generated * self.store.inside > _MANY_STEPS * counts.distinct
             level = FOR_LONG_SEARCHES if many else AT_ONCE
             with Budget().applied():  # what was found gets its trace, whatever is left
                 self._stepper = Stepper(self.model, level, self.shape)
