@@ -156,8 +156,8 @@ def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str 
     if emit is None and len(files) > 1 and options.allows_workers:
         from modelcheck.commands.workers import check_files
 
-        check_files(options, out, files)
-        return
+        if check_files(options, out, files):
+            return
     for file, names in files:
         if emit is None:
             Checking(options, out).check_file(file, names)

@@ -29,6 +29,7 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import BUG, NOT_DECIDED, REFUSED
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.model.outcome import Outcome
 from modelcheck.native.memory import available_memory
 from modelcheck.report import json_output
 
@@ -40,11 +41,18 @@ _BYTES_A_WORKER = 1 << 28
 _SHARE_OF_MEMORY = 0.1
 
 
-def check_files(options: Options, out: Console, files: Files) -> None:
-    """Check the files, and show them in their order. The process must have no other threads."""
+def check_files(options: Options, out: Console, files: Files) -> bool:
+    """Check the files, and show them in their order; False if there can be no workers.
+
+    The process must have no other threads.
+    """
     affordable = int(_SHARE_OF_MEMORY * available_memory()) // _BYTES_A_WORKER
     count = min(min(options.threads or api.processors(), len(files)) - 1, affordable)
-    with TemporaryDirectory() as folder:
+    try:
+        scratch = TemporaryDirectory()
+    except OSError:
+        return False
+    with scratch as folder:
         results = [Path(folder, str(number)) for number in range(len(files))]
         fork = multiprocessing.get_context("fork")
         workers = [
@@ -70,6 +78,7 @@ def check_files(options: Options, out: Console, files: Files) -> None:
             for worker in (each for each in workers if each.pid):
                 worker.kill()
                 worker.join()
+    return True
 
 
 def _claim(result: Path) -> bool:
@@ -81,11 +90,21 @@ def _claim(result: Path) -> bool:
     return True
 
 
+class _TooLarge(BaseException):
+    """A worker's limit was reached. It passes `Console.guarded`."""
+
+
 @define
 class _Recorder(Console):
     """Keeps the calls that print."""
 
     calls: list[tuple[str, Any, dict[str, Any]]] = Factory(list)
+
+    def count(self, outcome: Outcome) -> None:
+        reasons = str([outcome.limits, *(found.reason for found in outcome.found)])
+        if "seconds:" in reasons or "memory:" in reasons:
+            raise _TooLarge
+        super().count(outcome)
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
         self.calls.append(("say", text, {"blank_after": blank_after}))
@@ -108,16 +127,16 @@ def _work(options: Options, out: Console, files: Files, results: Sequence[Path])
     for (file, names), result in zip(reversed(files), reversed(results), strict=True):
         if os.getppid() == parent and _claim(result):
             recorder = _Recorder(out.printer, out.format)
-            Checking(evolve(options, limits=limits), recorder).check_file(file, names)
-            result.with_suffix(".claim").write_bytes(_recorded(recorder, file.path))
+            with suppress(_TooLarge):
+                Checking(evolve(options, limits=limits), recorder).check_file(file, names)
+                result.with_suffix(".claim").write_bytes(_recorded(recorder, file.path))
             result.symlink_to(result.with_suffix(".claim"))
 
 
 def _recorded(recorder: _Recorder, path: str) -> bytes:
-    """Nothing if a worker's limits may show in it."""
+    """Nothing if something went wrong that is told on the standard error."""
     outcomes = recorder.outcomes[path]
-    reasons = str([(each.limits, [found.reason for found in each.found]) for each in outcomes])
-    if {NOT_DECIDED, BUG} & set(recorder.codes) or "seconds:" in reasons or "memory:" in reasons:
+    if {NOT_DECIDED, BUG} & set(recorder.codes):
         return b""
     as_json = json_output.document((), [(path, outcomes if recorder.as_json else [])])["files"][0]
     return pickle.dumps((path, recorder.codes, recorder.calls, as_json))
