@@ -64,7 +64,7 @@ def compile_ir(
 
 @cache
 def _kernel_code(part: str) -> bytes:
-    return cached(cache_key("", 0, (part,)), lambda: object_code("", 0, (part,)))
+    return cached(cache_key("", 1, (part,)), lambda: object_code("", 1, (part,)))
 
 
 def object_code_in_subprocess(

@@ -145,8 +145,9 @@ def linked_text(text: str, parts: Sequence[str]) -> str:
 def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
     """A module with parts of the kernel, as an object file for this processor. Raises BadIR."""
     with _linked(text, parts, level) as (module, machine):
-        builder = llvm.create_pass_builder(machine, llvm.create_pipeline_tuning_options(level))
-        builder.getModulePassManager().run(module, builder)
+        if text:  # clang has optimised the kernel by itself
+            builder = llvm.create_pass_builder(machine, llvm.create_pipeline_tuning_options(level))
+            builder.getModulePassManager().run(module, builder)
         return bytes(machine.emit_object(module))
 
 

@@ -123,7 +123,8 @@ class Shape:
         """States in a segment of the arena."""
         if self.tuning.segment is not None:
             return self.tuning.segment
-        return _power_of_two_at_most(max(1024, _SEGMENT_BYTES // self.stride))
+        size = _SEGMENT_BYTES // 2 if self.compressed else _SEGMENT_BYTES
+        return _power_of_two_at_most(max(1024, size // self.stride))
 
     @property
     def segment_bits(self) -> int:

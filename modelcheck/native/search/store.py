@@ -43,7 +43,7 @@ _SMALL_GROWTH = 1.1
 _SMALL_LINES = 1 << 17
 """Tables of up to 8 MiB double."""
 
-_SPARE_SEGMENTS = 16
+_SPARE_SEGMENTS = 32
 """One segment for so many is added before it is needed."""
 
 _HUGE_PAGES_FROM = 1 << 22
