@@ -34,6 +34,9 @@ class Expect:
 
     expectations: tuple[t.Expectation, ...]
 
+_COUNT_DIGITS = 600
+"""With symmetry reduction, counts go far beyond 64 bits."""
+
 
 class ClaimMaker(BehaviourMaker):
     """A method for each rule of a declaration that says what has to hold."""
@@ -272,7 +275,8 @@ class ClaimMaker(BehaviourMaker):
 
     def expect_count(self, span: Span, kind: Token, count: Token) -> t.ExpectCount:
         word: Any = str(kind)
-        return t.ExpectCount(word, self._number(count), span=span)
+        number = int(count) if len(count) <= _COUNT_DIGITS else self._number(count)
+        return t.ExpectCount(word, number, span=span)
 
     def path(self, span: Span, *names: t.Identifier | None) -> Names:
         return present(names)
