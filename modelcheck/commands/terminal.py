@@ -29,6 +29,8 @@ CLOSED = 141
 _QUIET_SECONDS = 1.0
 """For so long a search tells nothing of itself: most are over by then."""
 
+_WIDEST_ESTIMATE = 1000
+
 NARROWEST = 40
 """Columns to which a report is laid out at least."""
 
@@ -127,13 +129,14 @@ def progress(label: str) -> Iterator[Progress]:
     from tqdm import tqdm  # type: ignore[import-untyped]
 
     how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    with tqdm(desc=label, unit=" states", **how) as bar:
+    with tqdm(bar_format="{desc} [{elapsed}{postfix}]", **how) as bar:
 
         def advance(so_far: Snapshot) -> bool:
             for line in _news(label, so_far, told):
                 bar.write(line, file=sys.stderr)
             bar.set_postfix(_counts(so_far), refresh=False)
-            bar.update(so_far.distinct - bar.n)
+            bar.set_description_str(f"{label}: {_rounded(so_far.distinct)} states", refresh=False)
+            bar.update()
             return interruption.came
 
         yield advance
@@ -159,15 +162,30 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
     if so_far.judging is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
-    shown["frontier"] = f"{so_far.frontier:,}"
     if so_far.bytes:
         shown["memory"] = size_text(so_far.bytes)
-    rate = so_far.distinct / so_far.seconds if so_far.seconds > 0 else 0.0
-    if rate > 0:
-        # Of this level: nobody knows how many more there are.
-        left = max(0, so_far.frontier - so_far.expanded)
-        shown["level left"] = f"{left / rate:.0f} s"
+    if so_far.growth is not None:
+        shown["expect"] = _expected(so_far, *so_far.growth)
     return shown
+
+
+def _expected(so_far: Snapshot, least: float, most: float) -> str:
+    """States, time and memory of the whole search. An upper end that says nothing is left out."""
+    if least > _WIDEST_ESTIMATE or (least == 1 and most > _WIDEST_ESTIMATE):
+        return "no end in sight"
+    factors = [least] if most > _WIDEST_ESTIMATE * least else [least, most]
+    states = "..".join(_rounded(so_far.distinct * round(100 * each) // 100) for each in factors)
+    seconds = "..".join(f"{so_far.seconds * each:.0f}" for each in factors)
+    memory = "..".join(f"{so_far.bytes * each / (1 << 30):.1f}" for each in factors)
+    return f"{'over ' * (len(factors) == 1)}{states} states, {seconds} s, {memory} GiB"
+
+
+def _rounded(count: int) -> str:
+    """`7,312`, `4.5M`, `8.1e38`; it may be too large for a float."""
+    if count < 10**9:
+        return f"{count:,}" if count < 10**6 else f"{count / 1e6:.1f}M"
+    digits = str(count)
+    return f"{digits[0]}.{digits[1]}e{len(digits) - 1}"
 
 
 @contextmanager

@@ -34,6 +34,8 @@ class Snapshot:
               traces
     judging   the property that is judged when the search has ended, None before; `frontier` and
               `expanded` then count the states that are gone through for it
+    stored    states up to renaming; 0 where that is not known
+    growth    by which factor, at least and at most, the search is expected to grow; None if unknown
     """
 
     distinct: int
@@ -45,6 +47,8 @@ class Snapshot:
     seconds: float
     violated: tuple[Found, ...] = ()
     judging: str | None = None
+    stored: int = 0
+    growth: tuple[float, float] | None = None
 
 
 Progress: TypeAlias = Callable[[Snapshot], bool | None]

@@ -63,5 +63,5 @@ class Deadline:
 
     def tell(self, search: Snapshot) -> bool:
         """The progress of a search that is made for the judging."""
-        self.done = search.distinct
+        self.done = search.stored
         return self.is_over()

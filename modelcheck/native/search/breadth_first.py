@@ -17,6 +17,7 @@ from typing import TypeAlias
 from attrs import field
 
 from modelcheck.classes import frozen
+from modelcheck.model.estimate import states_to_come
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.members import Member
 from modelcheck.model.progress import Progress, Reports, Snapshot
@@ -112,7 +113,14 @@ class Explored:
         """How far it has come."""
         counts = self.counts
         return Snapshot(
-            counts.distinct, counts.generated, counts.depth, 0, 0, self.bytes, self.seconds
+            counts.distinct,
+            counts.generated,
+            counts.depth,
+            0,
+            0,
+            self.bytes,
+            self.seconds,
+            stored=self.levels.states,
         )
 
 
@@ -315,13 +323,13 @@ class _Search:
         small.begun_inside = worker.inside
         small.others = store.inserted - worker.inserted
         small.others_inside = store.inside - worker.inside
-        small.logged, small.log_room = 0, room
+        small.log_room = room
         before = self.levels.states
         finished = self._call("levels", [(worker.address, small.address)])
         if next_ < end:
             self.levels.add_piece(before, next_)
         self.levels.add_piece(before + end - next_, begun)
-        logged = small.logged
+        logged, small.logged = small.logged, 0
         self.levels.end_many(memoryview(self.log)[:logged])
         self.depth += logged
         if finished:
@@ -467,7 +475,23 @@ class _Search:
             min(job.cursor, job.total),
             store.bytes,
             time.monotonic() - self.started,
+            stored=store.inside,
+            growth=self._growth(),
         )
+
+    def _growth(self) -> tuple[float, float]:
+        """From the finished levels, with those that only the kernel's log has so far."""
+        levels, logged, now = self.levels, self.small.logged, max(1, self._store.inserted)
+
+        def end(entry: int) -> int:
+            return int(self.log[entry]) if entry >= 0 else levels.states
+
+        def size(depth: int) -> int:
+            entry = depth - len(levels)
+            return levels.size(depth) if entry < 0 else end(entry) - end(entry - 1)
+
+        least, most = states_to_come(size, len(levels) + logged)
+        return max(1, (end(logged - 1) + least) / now), max(1, (end(logged - 1) + most) / now)
 
     # --- the result ---
 

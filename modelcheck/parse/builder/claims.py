@@ -34,6 +34,7 @@ class Expect:
 
     expectations: tuple[t.Expectation, ...]
 
+
 _COUNT_DIGITS = 600
 """With symmetry reduction, counts go far beyond 64 bits."""
 
