@@ -26,6 +26,11 @@ PARAMETERS: dict[str, dict[str, str]] = {
         "T": "TRANSACTIONS",
         "L": "LOG",
     },
+    "mutex": {"C": "CLOCK"},
+    "filter": {"N": "PROCESSES"},
+    "chain": {"W": "WRITES", "K": "KEYS"},
+    "window": {"L": "LENGTH"},
+    "replicated_log": {"E": "EPOCHS", "N": "ENTRIES"},
 }
 """For each model, what our file calls a parameter of the table."""
 
@@ -103,9 +108,16 @@ LARGER = (
     case("paxos", "A=3 B=4 V=2", 8_220_065, 67_903_141, 33),
     case("fenced", "N=4 E=3 W=1 L=2", 3_115_888, 22_600_769, 28),
     case("fenced", "N=3 E=3 W=2 L=3", 4_988_594, 34_240_327, 32),
+    case("mutex", "C=7", 1_528_797, 5_231_104, 67),
+    case("mutex", "C=8", 2_763_329, 9_516_436, 72),
+    case("filter", "N=5", 8_152_159, 31_819_139, 120),
+    case("chain", "W=15 K=3", 2_575_498, 6_681_292, 136),
+    case("window", "L=50000", 3_849_846, 11_099_526, 112_506),
+    case("replicated_log", "E=3 N=3", 2_538_361, 8_912_464, 30),
 )
 """Not in the table. Paxos: Spin, breadth first, agrees with the search under yardstick/. Fenced:
-Spin, breadth first, agrees with Rumur, which does not tell the depth."""
+Spin, breadth first, agrees with Rumur, which does not tell the depth. The others: Spin agrees on
+states and steps; but the replicated log was counted by us alone, with and without compression."""
 
 QUICK = ("twophase N=5", "paxos A=3 B=2 V=2", "fenced N=2 E=2 W=1 L=2", "kafka P=1 R=1 E=3 T=1 L=2")
 USUAL = (
@@ -117,6 +129,10 @@ USUAL = (
     "fenced N=3 E=3 W=2 L=3",
     "kafka P=2 R=2 E=3 T=2 L=3",
     "kafka P=2 R=2 E=4 T=2 L=3",
+    "mutex C=7",
+    "filter N=5",
+    "chain W=15 K=3",
+    "window L=50000",
 )
 
 

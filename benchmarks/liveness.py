@@ -90,7 +90,7 @@ def measure(cost: Cost, directory: Path, size: Size) -> None:
     path = directory / "fenced_fair.model"
     path.write_text(text_of(cost.row, size), "utf-8")
     command = [sys.executable, "-m", "modelcheck", "check", str(path), "-j", "1"]
-    done = run([*command, "--format", "json"], directory, _LIMIT_SECONDS)
+    done = run([*command, "--symmetry", "off", "--format", "json"], directory, _LIMIT_SECONDS)
     try:
         found = json.loads(done.output)["files"][0]["checks"][0]
     except (ValueError, LookupError) as error:

@@ -10,10 +10,8 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 from collections.abc import Iterator, Sequence
-from functools import cache
 from pathlib import Path
 from typing import Protocol
 
@@ -84,18 +82,20 @@ class Ours:
 
     threads: int | None = None
     engine: str | None = None
+    symmetry: bool = False
     reports_search_time: bool = True
 
     @property
     def label(self) -> str:
-        return "modelcheck" if self.threads is None else f"modelcheck -j {self.threads}"
+        name = "modelcheck" if self.threads is None else f"modelcheck -j {self.threads}"
+        return f"{name}, symmetry" if self.symmetry else name
 
     def takes(self, case: Case) -> bool:
-        return True
+        return not self.symmetry or "\nsort " in case.path.read_text("utf-8")
 
     def plan(self, case: Case, directory: Path) -> Plan:
         command = [sys.executable, "-m", "modelcheck", "check", str(case.path), case.check]
-        command += ["--format", "json", *stats_option()]
+        command += ["--format", "json", "--stats", "--symmetry", "on" if self.symmetry else "off"]
         if self.engine is not None:
             command += ["--engine", self.engine]
         if self.threads is not None:
@@ -121,14 +121,6 @@ class Ours:
             raise Unreadable(f"not the JSON of one check: {error}\n{output[-2000:]}") from error
 
 
-@cache
-def stats_option() -> tuple[str, ...]:
-    """`--stats` where this version has it."""
-    command = (sys.executable, "-m", "modelcheck", "check", "--help")
-    usage = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    return ("--stats",) if "--stats" in usage else ()
-
-
 @frozen
 class Spin:
     """Full state vectors, no partial-order reduction, depth first: its fastest exact mode."""
@@ -137,7 +129,7 @@ class Spin:
     reports_search_time: bool = True
 
     def takes(self, case: Case) -> bool:
-        return three_acceptors(case)
+        return three_acceptors(case) and (PEERS / "promela" / f"{case.model}.pml").exists()
 
     def plan(self, case: Case, directory: Path) -> Plan:
         source = PEERS / "promela" / f"{case.model}.pml"
@@ -175,7 +167,7 @@ class Rumur:
         return "Rumur" if self.threads == 1 else f"Rumur, {self.threads} threads"
 
     def takes(self, case: Case) -> bool:
-        return three_acceptors(case)
+        return three_acceptors(case) and (PEERS / "murphi" / f"{case.model}.m").exists()
 
     def plan(self, case: Case, directory: Path) -> Plan:
         source = (PEERS / "murphi" / f"{case.model}.m").read_text(encoding="utf-8")
@@ -213,7 +205,7 @@ class Tlc:
         return "TLC" if self.workers == 1 else f"TLC, {self.workers} workers"
 
     def takes(self, case: Case) -> bool:
-        return True
+        return case.model in TLA
 
     def plan(self, case: Case, directory: Path) -> Plan:
         module = TLA[case.model]
@@ -297,6 +289,7 @@ def with_constants(source: str, case: Case) -> str:
 def installed(threads: Sequence[int | None], engine: str | None) -> list[Tool]:
     """What can be run here: ourselves first, then the peers, then the yardsticks."""
     tools: list[Tool] = [Ours(each, engine) for each in threads]
+    tools.append(Ours(threads[0], engine, symmetry=True))
     gcc = shutil.which("gcc") is not None
     if gcc and shutil.which("spin"):
         tools.append(Spin())

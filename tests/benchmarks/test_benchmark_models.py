@@ -15,6 +15,7 @@ from _pytest.mark import ParameterSet
 import modelcheck
 from benchmarks.cases import LARGER, MODELS, PARAMETERS, Case, Row, known, table
 from modelcheck.model.model import ExpectCount
+from modelcheck.native.symmetry import symmetry_of
 
 QUICK = 4_000_000
 """Generated states up to which a row is always run."""
@@ -42,7 +43,7 @@ def rows(broken: bool) -> list[ParameterSet]:
 
 def test_the_table_was_read() -> None:
     assert len(table()) == 28
-    assert {row.case.model for row in table()} == set(PARAMETERS)
+    assert {case.model for case in known().values()} == set(PARAMETERS)
     fenced = next(row for row in table() if row.case.name == "fenced N=2 E=2 W=2 L=3")
     counts = fenced.case.counts
     assert (counts.distinct, counts.generated, counts.depth) == (19_700, 90_877, 23)
@@ -65,7 +66,9 @@ def comes_out(case: Case) -> None:
     if counts.distinct > 100_000_000 and psutil.virtual_memory().available < MOST_BYTES:
         pytest.skip("there are no 10 GB of free memory")
     limits = modelcheck.Limits(memory=MOST_BYTES)
-    outcome = modelcheck.check(file_of(case.model)[case.check], limits)
+    check = file_of(case.model)[case.check]
+    outcome = modelcheck.check(check, limits, symmetry=False)
+    assert not symmetry_of(check.model) or modelcheck.check(check).stats == outcome.stats
     assert outcome.as_expected, outcome.unmet
     assert outcome.complete
     stats = outcome.stats
