@@ -139,3 +139,9 @@ def test_all_values_of_a_type(type_: str) -> None:
             names = {(sort, old): new for sort, order in pairs for old, new in enumerate(order)}
             left.discard(renamed(kind, value, names.__getitem__))
     assert counts(check, Tuning(listed=0)) == (cardinality(kind), orbits)
+
+
+def test_a_check_may_expect_more_states_than_64_bits_count() -> None:
+    text = f"protocol P\nsort Node\nstate\n  each Node{SWITCHES}\nstops when true\n"
+    text += f"check c\n  Node = 64\n  expect distinct {2**64}\n"
+    assert api.check(api.load_source(api.decode("p.model", text.encode()))["c"]).as_expected

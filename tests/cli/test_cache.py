@@ -1,0 +1,118 @@
+"""Whatever is in the cache, and whoever checks a file, the output is the same."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api, cache
+from modelcheck.native import jit
+from modelcheck.parse import stored
+
+
+@pytest.fixture(autouse=True)
+def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    return tmp_path / "modelcheck"
+
+
+def check(*arguments: str, before: str = "", seed: int = 0) -> tuple[int, str, str]:
+    program = f"{before}\nfrom modelcheck.cli import main\nmain()"
+    done = subprocess.run(
+        [sys.executable, "-c", program, "check", *arguments],
+        capture_output=True,
+        text=True,
+        env=os.environ | {"PYTHONHASHSEED": str(seed)},
+    )
+    return done.returncode, done.stdout, done.stderr
+
+
+@pytest.mark.parametrize("harm", ["cut", "bit", "empty", "swap", "writable", "open folder", "pipe"])
+def test_a_harmed_entry_is_not_used(folder: Path, harm: str) -> None:
+    cache.cached(["one"], lambda: b"old")
+    (entry,) = folder.iterdir()
+    assert cache.cached(["one"], lambda: b"new") == b"old"
+    cache.cached(["two"], lambda: b"other")
+    (other,), data = set(folder.iterdir()) - {entry}, entry.read_bytes()
+    if harm == "pipe":
+        entry.unlink()
+        os.mkfifo(entry)
+    elif harm in ("writable", "open folder"):
+        (entry if harm == "writable" else folder).chmod(0o777)
+    else:
+        damaged = {"cut": data[:-1], "bit": data[:-1] + b"e", "swap": other.read_bytes()}
+        entry.write_bytes(damaged.get(harm, b""))
+    assert cache.cached(["one"], lambda: b"new") == b"new"
+
+
+def test_the_folder_of_another_user_is_not_used(monkeypatch: pytest.MonkeyPatch) -> None:
+    cache.cached(["one"], lambda: b"old")
+    monkeypatch.setattr(os, "geteuid", lambda: os.getuid() + 1)
+    assert cache.cached(["one"], lambda: b"new") == b"new"
+
+
+def test_old_entries_go(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cache, "_MOST_BYTES", 1000)
+    for number in range(2000):
+        cache.cached([str(number)], bytes)
+    assert len(list(folder.iterdir())) < 1000
+
+
+@pytest.mark.parametrize("part", [0, 1])
+def test_another_processor_has_other_keys(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    key, processor = jit.cache_key("", 0, ()), list(jit._processor())
+    processor[part] = "other"
+    monkeypatch.setattr(jit, "_processor", lambda: processor)
+    assert jit.cache_key("", 0, ()) != key
+
+
+def test_another_parser_makes_its_own_trees(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    stored.parse(source := api.decode("a.model", b"sort A\n"))
+    before = len(list(folder.iterdir()))
+    assert stored.parse(source).span.source is source
+    monkeypatch.setattr(stored, "parser_source", lambda: "changed")
+    stored.parse(source)
+    assert len(list(folder.iterdir())) == before + 1
+
+
+@pytest.mark.parametrize("processes", [2, pytest.param(10, marks=pytest.mark.full)])
+def test_processes_share_it_and_get_over_rubbish(folder: Path, processes: int) -> None:
+    with ThreadPoolExecutor(processes) as pool:
+        (first,) = set(pool.map(check, ["fencing/fenced_leader"] * processes))
+    assert first[0] == 0
+    for entry in folder.iterdir():
+        entry.write_bytes(entry.read_bytes()[::-1])
+    assert check("fencing/fenced_leader") == first
+
+
+def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
+    """With histories and broken liveness, whose code uses addresses."""
+    asked = "commit/two_phase", "registers/quorum_register", "--states", "2000", "-j1"
+    calm = "from modelcheck.native.search import tier_up\ntier_up._AFTER_SECONDS = 1e9"
+    first, entries = check(*asked, before=calm), set(folder.iterdir())
+    assert "blocks" in first[1]
+    lacking = f"{calm}\nimport sys\nsys.modules.update(lark=None, z3=None)"
+    assert check(*asked, before=lacking, seed=1)[:2] == first[:2]
+    assert set(folder.iterdir()) == entries
+
+
+@pytest.mark.parametrize("trouble", ["", "_SECONDS_A_CHECK = 0", "_recorded = None"])
+def test_workers_change_nothing(tmp_path: Path, trouble: str) -> None:
+    text = "protocol P\nstate\n  s\n    x: 0..3 = 0\n    y: bool = false\naction a\n  s.x += 1\n"
+    for name, expected in zip("abcd", ["range", "range", "range", "holds"], strict=True):
+        (tmp_path / f"{name}.model").write_text(f"{text}check c\n  expect {expected}\n")
+    before = f"from modelcheck.commands import workers\nworkers.{trouble or 'check_files'}"
+    helped = check(str(tmp_path), "-j3", before=before)
+    assert helped == check(str(tmp_path), "-j1") and helped[0] == 1
+    if not trouble:
+        texts = (check(str(tmp_path), "--format", "json", j)[1] for j in ("-j1", "-j3"))
+        one, other = (re.sub(r'("seconds": )[\d.e-]+', r"\g<1>0", each) for each in texts)
+        hook = {"object_hook": lambda fields: fields | {"stats": None}}
+        assert json.loads(one, **hook) == json.loads(other, **hook)
