@@ -29,7 +29,7 @@ class _Missing:
             if vars(owner)[self.name] is self:
                 attrs.define(owner, slots=False, auto_detect=False, **self.options)
                 fields = (each for each in attrs.fields(owner) if each.init and not each.kw_only)
-                owner.__match_args__ = tuple(each.name for each in fields)
+                owner.__match_args__ = tuple(each.name for each in fields)  # type: ignore[misc]
         made = vars(owner)[self.name]
         return made.__get__(instance, kind) if callable(made) else made
 

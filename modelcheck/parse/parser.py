@@ -13,8 +13,10 @@ from __future__ import annotations
 import functools
 import io
 import re
+import sys
 from collections.abc import Iterable, Iterator
 from importlib.resources import files
+from pathlib import Path
 from typing import Any, Final
 
 import attrs
@@ -33,7 +35,6 @@ from modelcheck.parse.lexical import lexical_errors
 from modelcheck.parse.lines import Layout, Piece, lay_out
 from modelcheck.parse.mistakes import diagnose, situation
 from modelcheck.parse.mistakes.starts import unknown_start
-from modelcheck.parse.stored import parser_source
 from modelcheck.parse.words import DECLARATIONS, DEEPEST_TERM
 from modelcheck.source import Source, Span
 
@@ -276,4 +277,7 @@ def grammar() -> Lark:
         compose(grammar_text()).save(written := io.BytesIO())
         return written.getvalue()
 
-    return Lark.load(io.BytesIO(cached(["tables", lark.__version__, parser_source()], make)))
+    own = Path(__file__).read_text("utf-8")  # the tables refer to its functions
+    return Lark.load(
+        io.BytesIO(cached(["tables", lark.__version__, sys.version, own, grammar_text()], make))
+    )

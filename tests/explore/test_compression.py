@@ -54,10 +54,10 @@ def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
         )
 
 
-@pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 1647, 4095, 4096])
+@pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
 def test_parts_on_both_sides_of_each_border(bits: int) -> None:
     check = api.load_source(api.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
-    assert Run(check, Limits()).shape.compressed == (64 <= bits <= 4095)
+    assert Run(check, Limits()).shape.compressed == (bits >= 64)
     agree(check, SANITY)
 
 
@@ -73,3 +73,13 @@ def test_dictionaries_count_for_the_limit_of_memory() -> None:
     assert run.explored.limits == ("memory: 8M",)
     assert run.explored.bytes <= 8 << 20
     assert all(run.index(code) >= 0 for code in run.codes(5))
+
+
+@pytest.mark.parametrize("keys", [255, 256, 257])
+def test_the_widest_states_that_are_compressed(keys: int) -> None:
+    text = f"protocol P\nstate\n  s\n    m: map 1..{keys} to set of 1..64 = {{}}\n"
+    text += (
+        f"action a(k in {{1, {keys}}}, b in {{1, 64}})\n  s.m[k] += b\ncheck c\n  expect holds\n"
+    )
+    run = Run(api.load_source(api.decode("p.model", text.encode()))["c"], Limits())
+    assert (run.stats.distinct, run.shape.compressed) == (16, keys <= 256)

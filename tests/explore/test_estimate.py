@@ -6,7 +6,7 @@ from math import comb, inf
 
 import pytest
 
-from modelcheck.commands.terminal import _counts
+from modelcheck.commands.terminal import _WIDEST_ESTIMATE, _counts
 from modelcheck.model.estimate import states_to_come
 from modelcheck.model.progress import Snapshot
 
@@ -16,7 +16,7 @@ from modelcheck.model.progress import Snapshot
 def test_it_contains_what_is_left_of_a_hypercube(switches: int, share: float) -> None:
     sizes, done = [comb(switches, depth) for depth in range(switches + 1)], int(share * switches)
     least, most = states_to_come(sizes.__getitem__, done)
-    assert least <= sum(sizes[done:]) <= most < 100 * least
+    assert least <= sum(sizes[done:]) <= most < _WIDEST_ESTIMATE * least
 
 
 @pytest.mark.parametrize("factor", [1, 2])
