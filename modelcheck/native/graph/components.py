@@ -21,7 +21,7 @@ from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool
 
 _FIRST_INSTANCES = 64
-_MOST_PENDING = 1 << 27
+_MOST_UNVISITED = 1 << 27
 MOST_STATES = 1 << 30
 
 _LAST_LABEL = (1 << 32) - 1
@@ -81,11 +81,11 @@ class ComponentFinder:
         self._taken, self._regions = 0, list[Region]()
         self._marks = self._region(4 * self.size)
         self._path = self._region(8 * self.size)
-        self._pending = self._region(4 * self.size)
+        self._unvisited = self._region(4 * self.size)
         self.c = c = stepping_place(program).c
         c.store, c.marks = store.c.address, self._marks.address
         c.frames, c.stack = self._path.address, self._path.address + self._path.size
-        c.pending, c.pending_room = self._pending.address, min(self.size, _MOST_PENDING)
+        c.unvisited, c.unvisited_room = self._unvisited.address, min(self.size, _MOST_UNVISITED)
         if members := program.symmetry.members:
             c.tree = self._region(4 * self.size).address
             c.in_tree = self._region(self.size // 8 + 8).address
@@ -132,7 +132,7 @@ class ComponentFinder:
         c.fair = fair.address
         c.must = 0 if must is None else must.address
         c.words = fair.words
-        c.depth = c.stacked = c.pending_count = 0  # the walk before may have been stopped
+        c.depth = c.stacked = c.unvisited_count = 0  # the walk before may have been stopped
         c.phase = C.VISIT
         before: Bitmap | None = None
         while True:

@@ -54,6 +54,10 @@ from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.trace import Goal, Test
 
+_STACK_WORDS = 1 << 15
+_FEW_STATES = 5_000_000
+"""So many may be searched without reduction, if that is less work."""
+
 
 @frozen
 class TraceOmitted:
@@ -192,10 +196,11 @@ class Obligations:
             c.allocate("owed", len(obligations))
             c.obligation_count, c.dirty, c.roots = len(obligations), dirty.address, roots.address
         with closing(Passes(self.run.store, places, runs.deadline)) as passes:
-            down = False
             while dirty:
-                passes.go(runs.code.native, "sweep", self.run.store.used(), down=down)
-                down = not down
+                passes.go(runs.code.native, "sweep", self.run.store.used())
+                # What one pass in the order of the arena has left over is followed depth first.
+                for place in places:
+                    place.c.unvisited_room = 2 * len(place.c.allocate("unvisited", _STACK_WORDS))
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:

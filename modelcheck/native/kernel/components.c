@@ -21,7 +21,7 @@ u64 rename_instance(u64 action, u64 *key, const u8 *names); /* returns the words
 /* Why a state is stepped. */
 enum {
   SWEEP, /* to pass its pending obligations on */
-  VISIT, /* to put its successors on the pending stack */
+  VISIT, /* to put its successors on the stack `unvisited` */
   SEEK,  /* that stack was full: to find one successor that has not been visited */
   CHECK, /* to see what its component enables and takes */
   SIFT,  /* to see whether it enables a starved strong instance */
@@ -29,7 +29,7 @@ enum {
 
 struct frame {
   u32 state;
-  u32 pending : 28; /* how many successors it has on the pending stack */
+  u32 unvisited : 28; /* how many successors it has on the stack `unvisited` */
   u32 seeks : 1;    /* there may be more than these */
   u32 inner : 1;    /* it reaches an earlier state, so it is not the root of its component */
   u32 fair : 1;     /* some instance is enabled */
@@ -55,8 +55,8 @@ typedef struct {
   u64 order, label, root_word;
   struct frame *frames;
   u32 *stack; /* finished states without a component; it grows down, towards the frames */
-  u32 *pending;
-  u64 depth, pending_count, pending_room, stacked;
+  u32 *unvisited;
+  u64 depth, unvisited_count, unvisited_room, stacked;
   /* The state that is being stepped. */
   const u64 *source, *stored;
   u64 *room, *out, *counts;
@@ -201,6 +201,7 @@ static INLINE void pass_on(Components *c, u64 successor, const u8 *names) {
     if (has(each->pending, successor)) continue;
     add_shared(each->pending, successor);
     __atomic_fetch_or(c->dirty + successor / 64, 1ull << successor % 64, __ATOMIC_RELEASE);
+    if (c->unvisited_count < c->unvisited_room) c->unvisited[c->unvisited_count++] = successor;
   }
 }
 
@@ -213,9 +214,9 @@ static void lower_to(Components *c, u32 mark) {
 }
 
 static void remember(Components *c, u32 successor) {
-  if (c->phase == VISIT && c->pending_count < c->pending_room) {
-    c->pending[c->pending_count++] = successor;
-    top(c)->pending++;
+  if (c->phase == VISIT && c->unvisited_count < c->unvisited_room) {
+    c->unvisited[c->unvisited_count++] = successor;
+    top(c)->unvisited++;
   } else {
     c->child = successor;
   }
@@ -247,7 +248,7 @@ static NOINLINE u64 *look_up_successors(Components *c) {
 
 u64 *emit(Components *c, u64 *out) {
   if (c->phase == SIFT || equal(out, c->source, WORDS)) return out;
-  pack(c->store, out, c->source, c->stored, c->names + c->waiting * MEMBERS);
+  to_stored(c->store, out, c->source, c->stored, c->names + c->waiting * MEMBERS);
   __builtin_prefetch(home_line(c->store, hash(out, STORED_WORDS)));
   c->takers[c->waiting++] = c->instance;
   c->instance = -1;
@@ -258,7 +259,7 @@ static NOINLINE void step_state(Components *c, u64 index) {
   c->sees_fair = false;
   c->instance = c->child = -1;
   if (c->phase >= CHECK) zero(c->enabled, c->instance_room / 64);
-  c->source = unpack(c->store, c->stored = stored_at(c->store, c->index = index), c->room);
+  c->source = from_stored(c->store, c->stored = stored_at(c->store, c->index = index), c->room);
   step(c->source, c, c->out, c->hits, c->counts);
   look_up_successors(c);
 }
@@ -269,8 +270,8 @@ static NOINLINE void step_state(Components *c, u64 index) {
    It also finds the roots for the depth-first search: a run can stay for ever only where no
    instance is enabled, or in a loop, and every loop has a step to an index that is not greater. */
 u64 sweep(Components *c, u64 first, u64 end) {
-  while (first < end) {
-    u64 index = c->down ? --end : first++;
+  while (c->unvisited_count || first < end) {
+    u64 index = c->unvisited_count ? c->unvisited[--c->unvisited_count] : c->down ? --end : first++;
     if (!has(c->dirty, index)) continue;
     if (LOAD(&c->store->stop, RELAXED)) return STOPPED;
     __atomic_fetch_and(c->dirty + index / 64, ~(1ull << index % 64), __ATOMIC_ACQUIRE);
@@ -375,9 +376,9 @@ static void advance(Components *c) {
   if (!c->marks[frame->state]) {
     c->marks[frame->state] = c->order++;
     visit(c, frame, VISIT);
-  } else if (frame->pending) {
-    frame->pending--;
-    u32 child = c->pending[--c->pending_count];
+  } else if (frame->unvisited) {
+    frame->unvisited--;
+    u32 child = c->unvisited[--c->unvisited_count];
     if (c->marks[child]) lower_to(c, c->marks[child]);
     else enter(c, child);
   } else if (frame->seeks) {

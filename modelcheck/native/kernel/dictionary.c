@@ -31,7 +31,7 @@ static INLINE i64 seek(const Dictionary *d, const u64 *value, u64 words, u32 **f
 }
 
 static NOINLINE i64 add_value(Dictionary *d, const u64 *value, u64 words) {
-  while (!COMPARE_AND_SWAP(&d->lock, 0, 1, ACQUIRE)) {}
+  while (LOAD(&d->lock, RELAXED) || !COMPARE_AND_SWAP(&d->lock, 0, 1, ACQUIRE)) {}
   u32 *free;
   i64 number = seek(d, value, words, &free);
   if (number < 0 && d->count < d->room) {

@@ -144,13 +144,13 @@ static INLINE u64 *stored_at(const Store *store, u64 index) {
 }
 
 /* The state as the model reads it; `room` has WORDS + 1 words. */
-static INLINE const u64 *unpack(const Store *store, const u64 *stored, u64 *room) {
+static INLINE const u64 *from_stored(const Store *store, const u64 *stored, u64 *room) {
   if (COMPRESSED) store->decompress(store->dictionaries, stored, room);
   return COMPRESSED ? room : stored;
 }
 
 static INLINE const u64 *state_at(const Store *store, u64 index, u64 *room) {
-  return unpack(store, stored_at(store, index), room);
+  return from_stored(store, stored_at(store, index), room);
 }
 
 /* Turns a state into its representative.  `names` may be null. */
@@ -159,8 +159,9 @@ static INLINE void represent(const Store *store, u64 *state, u8 *names) {
   if (MEMBERS) store->group->canonical(store->group, state, names ? names : unwanted);
 }
 
-/* Turns a successor into what the arena holds for it; false if a dictionary is full. */
-static INLINE bool pack(const Store *store, u64 *state, const u64 *source, const u64 *stored, u8 *names) {
+/* Turns a successor into what the arena holds for it; false if a dictionary is full.  That cannot
+   happen for a state that has been stored: its values have their numbers. */
+static INLINE bool to_stored(const Store *store, u64 *state, const u64 *source, const u64 *stored, u8 *names) {
   represent(store, state, names);
   return !COMPRESSED || store->compress(store->dictionaries, state, source, stored);
 }

@@ -12,7 +12,7 @@ static u64 *look_up_successors(Pass *pass, const u64 *end) {
 
 u64 *emit(Pass *pass, u64 *out) {
   if (pass->found) return out;
-  pack(pass->store, out, pass->source, pass->stored, 0);
+  to_stored(pass->store, out, pass->source, pass->stored, 0);
   __builtin_prefetch(home_line(pass->store, hash(out, STORED_WORDS)));
   out += WORDS;
   /* Half a buffer, since the first successor in the set ends the work. */
@@ -24,7 +24,7 @@ u64 spread_back(Pass *pass, u64 first, u64 end) {
     if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
     u64 index = pass->down ? --end : first++;
     if (has(pass->reaches, index)) continue;
-    pass->source = unpack(pass->store, pass->stored = stored_at(pass->store, index), pass->room);
+    pass->source = from_stored(pass->store, pass->stored = stored_at(pass->store, index), pass->room);
     pass->found = false;
     look_up_successors(pass, step(pass->source, pass, pass->out, pass->hits, pass->counts));
     if (pass->found) add_shared(pass->reaches, index);

@@ -93,7 +93,7 @@ static NOINLINE void judge_new_states(Thread *t) {
   const u64 *stored = stored_at(t->store, t->judged);
   u8 *hits = t->hits;
   for (u64 i = 0; i < count; i++, stored += STORED_WORDS) {
-    const u64 *state = unpack(t->store, stored, room);
+    const u64 *state = from_stored(t->store, stored, room);
     judge(state, hits);
     bool is_inside = !HAS_CONSTRAINT || inside(state);
     within += is_inside;
@@ -235,7 +235,7 @@ static NOINLINE __attribute__((cold)) u64 *overflow(Thread *t) {
 extern INLINE u64 *emit(Thread *t, u64 *out) {
   if (ARRIVES) arrive(out);
   if (MEMBERS && equal(out, t->source, WORDS)) return out;
-  if (COMPRESSED && !pack(t->store, out, t->source, t->stored, 0)) need_room(t);
+  if (COMPRESSED && !to_stored(t->store, out, t->source, t->stored, 0)) need_room(t);
   return __builtin_expect(out + STORED_WORDS == t->batch_end, 0) ? overflow(t) : out + STORED_WORDS;
 }
 
@@ -249,7 +249,7 @@ static u64 finish_batch(Thread *t, const u64 *end) {
 
 /* The index of the state's representative, or -1.  Overwrites the state. */
 i64 find(const Store *store, u64 *state) {
-  return pack(store, state, store->zeros, store->zeros, 0) ? lookup(store, state) : -1;
+  return to_stored(store, state, store->zeros, store->zeros, 0) ? lookup(store, state) : -1;
 }
 
 /* --- levels --- */
@@ -279,7 +279,7 @@ NOINLINE u64 expand(Thread *t, Job *job) {
     const u64 *stored = stored_at(t->store, index);
     copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);
     for (; done < count && out < enough; done++, stored += STORED_WORDS) {
-      const u64 *state = unpack(t->store, stored, room);
+      const u64 *state = from_stored(t->store, stored, room);
       if (HAS_CONSTRAINT && !inside(state)) continue;
       if (MEMBERS || COMPRESSED) t->source = state, t->stored = stored;
       out = MEMBERS ? step_orbit(t, state, out) : step(state, t, out, hits, counts);
@@ -362,7 +362,7 @@ static u64 fill_batch(Thread *t, Initial *all) {
       u64 *out = t->batch + count++ * STORED_WORDS;
       copy(out, all->state, WORDS);
       if (ARRIVES) arrive(out);
-      if (COMPRESSED && !pack(t->store, out, t->store->zeros, t->store->zeros, 0)) need_room(t);
+      if (COMPRESSED && !to_stored(t->store, out, t->store->zeros, t->store->zeros, 0)) need_room(t);
     }
     all->limited = is_initial && !room;
     all->done = all->limited || !next_combination(all);
