@@ -7,6 +7,7 @@ over the states that it has found.
 
 from __future__ import annotations
 
+import gc
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -30,6 +31,8 @@ from modelcheck.native.search.engine import Answer, NotCompiled, OrderMatters, R
 from modelcheck.native.symmetry import symmetry_of
 from modelcheck.referee.refinement import map_state, mapped_misfit
 from modelcheck.referee.semantics import Semantics
+
+_MANY_BYTES = 1 << 25
 
 
 @contextmanager
@@ -60,12 +63,20 @@ def native(
     """The outcome of a search in machine code. Raises Refused."""
     began = time.monotonic()
     try:
-        return _search(check, limits, settings, progress)
+        return _freed(_search(check, limits, settings, progress))
     except (OrderMatters, Unsupported):  # perhaps only the renaming cannot be compiled
         if not (settings.symmetry and symmetry_of(check.model)):
             raise
+    gc.collect()
     plain = evolve(settings, symmetry=False, spent=time.monotonic() - began)
-    return _search(check, limits, plain, progress)
+    return _freed(_search(check, limits, plain, progress))
+
+
+def _freed(outcome: Outcome) -> Outcome:
+    """Reference cycles hold the states, and the next check needs their memory."""
+    if outcome.stats.measured is not None and outcome.stats.measured.bytes > _MANY_BYTES:
+        gc.collect()
+    return outcome
 
 
 def _search(

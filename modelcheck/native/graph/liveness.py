@@ -15,7 +15,7 @@ the time. Then another search decides, in which the members of one choice keep t
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import ExitStack, closing
 from functools import cache, cached_property, partial, reduce
 from operator import or_
@@ -29,6 +29,7 @@ from modelcheck.model.members import Member
 from modelcheck.model.obligations import Broken
 from modelcheck.model.outcome import Coverage, Verdict
 from modelcheck.model.trace import Step, Trace
+from modelcheck.model.values import cardinality
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph.claims import BoundObligation, Family, families
 from modelcheck.native.graph.components import ComponentFinder, Components, stepping_place
@@ -148,16 +149,16 @@ class Obligations:
         if any({claim.goal, claim.premise} & self.truths.unclear for claim in claims):
             return LivenessResult(None, unclear=True)
         broken: list[Broken | TraceOmitted] = []
-        settled: set[Family] = set()
+        settled, looping = set[Family](), set[Family]()
         for claim in claims:
             if self._families[claim] in settled:
                 continue
             blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
-            found = self.broken(claim, blocks_only=blocks)
+            found = self._judge_of(claim, looping).broken(claim, blocks_only=blocks)
             broken += [found] if found else []
             # Only the length of the loop that is drawn may differ within a family.
-            if not isinstance(found, Broken) or found.steps == found.trace.loop:
-                settled.add(self._families[claim])
+            loops = isinstance(found, Broken) and found.steps != found.trace.loop
+            (looping if loops else settled).add(self._families[claim])
         if broken:
             return LivenessResult(min(broken, key=order))
         return LivenessResult(None, said=tuple(self._said(line, claims) for line in range(lines)))
@@ -250,9 +251,8 @@ class Obligations:
             if not memory.enter_context(closing(found)).fair:
                 return None
             if family[claim]:
-                runs = self.runs.pinning(family[claim])
-                with closing(Obligations(runs, runs.truths(), [claim])) as alone:
-                    return alone.broken(claim, blocks_only=blocks_only)
+                alone = self._pinning(family[claim], [claim], memory)
+                return alone.broken(claim, blocks_only=blocks_only)
             blocked = self._blocked(claim, memory)
             if blocks_only and not blocked:
                 return None
@@ -265,6 +265,24 @@ class Obligations:
                 return TraceOmitted(verdict, long.steps)
         steps = max(len(stem.steps), len(trace.steps) - 1)  # without the one that returns
         return Broken(verdict, steps, trace, claim.obligation, claim.binding)
+
+    def _pinning(
+        self, members: Sequence[Member], claims: Sequence[BoundObligation], memory: ExitStack
+    ) -> Obligations:
+        runs = self.runs.pinning(members)
+        memory.callback(runs.run.store.close)
+        return memory.enter_context(closing(Obligations(runs, runs.truths(), claims)))
+
+    @cached_property
+    def _unreduced(self) -> Obligations:
+        members = [(s, m) for s in self.run.shape.symmetry.sorts for m in range(cardinality(s))]
+        return self._pinning(members, self.claims, self._memory)
+
+    def _judge_of(self, claim: BoundObligation, looping: Collection[Family]) -> Obligations:
+        """If each claim of a family needs its loop, one full search may be less than one each."""
+        family, full = self._families[claim], self.run.explored.counts.distinct
+        one_each = len(family.members) * (len(family.members) - 1) * self.run.store.inside
+        return self._unreduced if family in looping and full < min(one_each, _FEW_STATES) else self
 
     def _blocked(self, claim: BoundObligation, memory: ExitStack) -> Bitmap:
         """Where the claim is pending and no path of actions leads to its goal."""

@@ -80,4 +80,6 @@ def shortest_pending(
     detailed = lower_pending(run.model, known, level, symmetry, detailed=True)
     stepper = Stepper(detailed.model, level, program.shape, detailed)
     trace = Backtracker(stepper, explored, least=settings.least).way(goal).trace
+    assert explored.store is not None
+    explored.store.close()
     return evolve(trace, states=tuple(state[:-1] for state in trace.states))

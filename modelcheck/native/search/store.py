@@ -128,6 +128,13 @@ class Store:
         self.c.allocate("zeros", self.shape.words)
         self._grow_dictionaries()
 
+    def close(self) -> None:
+        """Give the memory back now, without waiting for the garbage collector."""
+        for region in (*self._segments, self._table):
+            assert region is not None
+            region.close()
+        self._dictionaries.clear()
+
     def use_latest_code(self) -> None:
         """Point the kernel at the program's functions, and keep these alive."""
         self._native = self.program.native
