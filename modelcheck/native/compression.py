@@ -23,7 +23,7 @@ NUMBER_BITS = 32
 STORED_WORDS = 2
 _GROUPS = STORED_WORDS * WORD // NUMBER_BITS
 _MOST_WORDS = 256
-"""The code that compresses has no loops."""
+"""The code that compresses is unrolled, and grows with the width."""
 _MOST_ROWS = 64
 
 

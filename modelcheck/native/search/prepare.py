@@ -23,7 +23,7 @@ from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import SearchCode
-from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 
 AT_ONCE = 0
 FOR_LONG_SEARCHES = 2
@@ -45,8 +45,8 @@ class Prepared:
 
 def text_of(model: Model) -> str:
     """The module of a long search of the model. Raises Unsupported."""
-    lowered = lower(model, FOR_LONG_SEARCHES)
-    text = text_for_kernel(lowered.module, shape_of(lowered))
+    lowered = lower(model, FOR_LONG_SEARCHES, symmetry_of(model))
+    text = text_for_kernel(lowered.module, _compressing(lowered, shape_of(lowered)))
     return linked_text(text, ("search", *lowered.module.parts))
 
 
@@ -65,6 +65,15 @@ def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = 
     )
 
 
+def _compressing(lowered: Lowered, shape: Shape) -> Shape:
+    """If states are wide, add the code that compresses them, and say so in the shape."""
+    stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
+    if stored is None:
+        return shape
+    add_compression(lowered.module, stored, shape.words)
+    return evolve(shape, dictionaries=stored.dictionaries)
+
+
 def prepare(
     model: Model, tuning: Tuning | None = None, symmetry: Symmetry = NO_SYMMETRY
 ) -> Prepared:
@@ -78,17 +87,11 @@ def prepare_code(
     """Compile the search of code that is written for a level. Raises Unsupported."""
     began = time.perf_counter()
     lowered = write(AT_ONCE)
-    shape = shape_of(lowered, tuning, arrives=arrives)
-    stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
-    if stored is not None:
-        shape = evolve(shape, dictionaries=stored.dictionaries)
-        add_compression(lowered.module, stored, shape.words)
+    shape = _compressing(lowered, shape_of(lowered, tuning, arrives=arrives))
 
     def better(memory: int) -> Native:
-        module = write(FOR_LONG_SEARCHES).module
-        if stored is not None:
-            add_compression(module, stored, shape.words)
-        text, parts = text_for_kernel(module, shape), ("search", *module.parts)
+        module = (long := write(FOR_LONG_SEARCHES)).module
+        text, parts = text_for_kernel(module, _compressing(long, shape)), ("search", *module.parts)
         return compile_ir(text, FOR_LONG_SEARCHES, parts, module.addresses, memory)
 
     program = SearchCode(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
