@@ -162,22 +162,22 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
     if so_far.judging is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
-    if so_far.bytes:
-        shown["memory"] = size_text(so_far.bytes)
     if so_far.growth is not None:
         shown["expect"] = _expected(so_far, *so_far.growth)
+    if so_far.bytes:
+        shown["memory"] = size_text(so_far.bytes)
     return shown
 
 
 def _expected(so_far: Snapshot, least: float, most: float) -> str:
     """States, time and memory of the whole search. An upper end that says nothing is left out."""
     if least > _WIDEST_ESTIMATE or (least == 1 and most > _WIDEST_ESTIMATE):
-        return "no end in sight"
+        return "unknown"
     factors = [least] if most > _WIDEST_ESTIMATE * least else [least, most]
     states = "..".join(_rounded(so_far.distinct * round(100 * each) // 100) for each in factors)
     seconds = "..".join(f"{so_far.seconds * each:.0f}" for each in factors)
     memory = "..".join(f"{so_far.bytes * each / (1 << 30):.1f}" for each in factors)
-    return f"{'over ' * (len(factors) == 1)}{states} states, {seconds} s, {memory} GiB"
+    return f"{'over ' * (len(factors) == 1)}{seconds} s, {memory} GiB, {states} states"
 
 
 def _rounded(count: int) -> str:

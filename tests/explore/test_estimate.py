@@ -27,10 +27,10 @@ def test_steady_growth_has_no_upper_end(factor: int) -> None:
 @pytest.mark.parametrize(
     ("states", "growth", "text"),
     [
-        (10**6, (2, 8), "2.0M..8.0M states, 20..80 s, 2.0..8.0 GiB"),
-        (10**400, (3, inf), "over 3.0e400 states, 30 s, 3.0 GiB"),
-        (10**6, (1, inf), "no end in sight"),
-        (10**6, (inf, inf), "no end in sight"),
+        (10**6, (2, 8), "20..80 s, 2.0..8.0 GiB, 2.0M..8.0M states"),
+        (10**400, (3, inf), "over 30 s, 3.0 GiB, 3.0e400 states"),
+        (10**6, (1, inf), "unknown"),
+        (10**6, (inf, inf), "unknown"),
     ],
     ids=["interval", "huge", "unknown", "endless"],
 )
