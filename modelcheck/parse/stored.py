@@ -6,6 +6,7 @@ import io
 import pickle
 import sys
 from functools import cache
+from importlib.util import find_spec
 from pathlib import Path
 
 from modelcheck.cache import cached
@@ -36,8 +37,10 @@ def parse(source: Source) -> tree.File:
 
 @cache
 def parser_source() -> str:
-    """All our code that a tree depends on. A version number would be stale while it is edited."""
+    """All the code that a tree depends on. A version number would be stale while it is edited."""
     here = Path(__file__).parent
     paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
     paths += [here.parent / "source.py", here.parent / "classes.py"]
+    lark = find_spec("lark")  # its first file has its version
+    paths += [Path(lark.origin)] if lark and lark.origin else []
     return sys.version + "".join(path.read_text("utf-8") for path in paths)

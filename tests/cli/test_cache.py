@@ -98,7 +98,7 @@ def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     calm = "from modelcheck.native.search import tier_up\ntier_up._AFTER_SECONDS = 1e9"
     first, entries = check(*asked, before=calm), set(folder.iterdir())
     assert "blocks" in first[1]
-    lacking = f"{calm}\nimport sys\nsys.modules.update(lark=None, z3=None)"
+    lacking = f"{calm}\nimport sys\nsys.modules |= dict.fromkeys(['lark.lark', 'z3'])"
     assert check(*asked, before=lacking, seed=1)[:2] == first[:2]
     assert set(folder.iterdir()) == entries
 
