@@ -146,6 +146,8 @@ def _rank_of_list(c: Context, value: Value, type_: Set | Bag | Seq) -> Operand:
 def unrank(c: Context, type_: Type, index: Operand) -> Value:
     """The value at a position among all of its type; the position must be one."""
     f = c.f
+    if isinstance(index, int) and not 0 <= index < cardinality(type_):
+        return placeholder(c, type_)  # control never comes here
     if isinstance(index, int) and cardinality(type_) <= _MOST_IN_TABLE:
         return constant_value(c, type_, values_of(type_)[index])
     if is_dense(type_):
