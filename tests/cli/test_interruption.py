@@ -199,7 +199,7 @@ WORKS_ON = "time.sleep(100)"
 @pytest.mark.parametrize("name", SIGNALS)
 @pytest.mark.parametrize("then", [ASKS, WORKS_ON], ids=["asks", "works on"])
 def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: str) -> None:
-    out = at(here, name, "native.graph.properties.FairRuns", "check", "short.model", then=then)
+    out = at(here, name, "native.graph.liveness.lower_claims", "check", "short.model", then=then)
     first, *_, last = out.splitlines()
     assert first.startswith("unfinished  one")
     assert "Returns is undecided" in first and "4 states, depth 4" in first

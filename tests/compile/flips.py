@@ -231,7 +231,7 @@ def _fields_reversed(old: Callable[..., Any]) -> Callable[..., Any]:
 
 def _several_hold(old: Callable[..., Any]) -> Callable[..., Any]:
     """What is said of all choices of several names is not asked."""
-    return lambda self, binders, *rest: old(self, binders, *rest) if len(binders) == 1 else None
+    return lambda self, binders, *rest: old(self, binders, *rest) if len(binders) < 2 else None
 
 
 def _names_reversed(old: Callable[..., Any]) -> Callable[..., Any]:
@@ -371,8 +371,8 @@ FLIPS = [
     Flip(domains, "_above", _always(0), "sets", "no greater member"),
     Flip(domains, "each_member", _flag("occurrences"), "sequences"),
     # Terms
-    Flip(terms, "_forall", _several_hold, "around"),
-    Flip(terms, "_exists", _nothing, "sets"),
+    Flip(terms, "_quantify", _several_hold, "around"),
+    Flip(terms, "_quantify", _nothing, "sets"),
     Flip(terms, "_compare", _negated, "numbers"),
     Flip(terms, "_divide", _second_arm, "numbers", "without Euclid's correction"),
     Flip(collection_terms, "_clamped", _identity(1), "sequences"),

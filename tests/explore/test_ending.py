@@ -12,7 +12,7 @@ from modelcheck.model.model import Check
 from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.model.progress import Snapshot
 from modelcheck.native.budget import OutOfTime
-from modelcheck.native.graph.liveness import FairRuns
+from modelcheck.native.graph.liveness import FairRuns, Obligations
 
 WIDE = """protocol Wide
 
@@ -229,7 +229,7 @@ def test_an_error_is_open_as_long_as_a_goal_may_have_it(
     method: str, verdict: Verdict, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """`undefined` is, before the goal was evaluated in every state; the others are not."""
-    monkeypatch.setattr(FairRuns, method, late)
+    monkeypatch.setattr(Obligations if method == "answer" else FairRuns, method, late)
     outcome = api.check(lively("(the n in 0..9: n == it.at) == 6"), Limits(seconds=1000))
     assert outcome["Second"].verdict is Verdict.UNDECIDED
     assert outcome["undefined"].verdict is verdict

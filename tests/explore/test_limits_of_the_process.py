@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parents[2]
 TWO_PHASE = ROOT / "benchmarks" / "models" / "twophase.model"
 COMMAND = [sys.executable, "-m", "modelcheck", "check"]
-LARGE = [*COMMAND, str(TWO_PHASE), "n9"]
+LARGE = [*COMMAND, str(TWO_PHASE), "n9", "--symmetry", "off"]
 SMALL = [*COMMAND, str(TWO_PHASE), "n4"]
 _LONG_SECONDS = 120
 _MORE_ADDRESSES = 200 << 20
@@ -119,12 +119,12 @@ def test_killed_at_any_moment_it_leaves_nothing_behind_that_matters(times: int) 
         process.communicate(timeout=_LONG_SECONDS)
     code, out, err = run(*SMALL)
     assert (code, err) == (0, "")
-    assert "1,568 states, depth 14" in out
+    assert "1,568 states (166 up to renaming), depth 14" in out
 
 
 def test_an_interruption_inside_a_level_ends_it(interruptible: None) -> None:
     # A quarter of a minute's work at least: it cannot be over.
-    command = [*COMMAND, str(TWO_PHASE), "n10"]
+    command = [*COMMAND, str(TWO_PHASE), "n10", "--symmetry", "off"]
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     while psutil.Process(process.pid).memory_info().rss < _SEARCHING and process.poll() is None:
         time.sleep(0.05)

@@ -89,5 +89,6 @@ def test_an_interrupted_compiler_leaves_no_module_to_the_garbage_collector() -> 
 
 def test_bitcode_of_another_source_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(jit, "CHECKSUM", "0")
+    jit._bitcode.cache_clear()
     with pytest.raises(jit.BadIR, match=r"kernel\.build"):
         jit.object_code("", 0, ["search"])

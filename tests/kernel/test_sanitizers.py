@@ -14,7 +14,12 @@ from modelcheck.native.kernel.abi import FOLDER
 
 ROOT = Path(__file__).resolve().parents[2]
 CORPUS = sorted(f"{each.parent.name}/{each.stem}" for each in ROOT.glob("protocols/*/*.model"))
-SOME = ["fencing/fenced_leader", "commit/two_phase", "registers/quorum_register"]
+SOME = [
+    "fencing/fenced_leader",
+    "commit/two_phase",
+    "registers/quorum_register",
+    "tests/cases/wide_states_with_loops.model",
+]
 """Together they use every part of the kernel."""
 
 SANITIZERS = {"asan": "address,undefined", "tsan": "thread"}
@@ -55,12 +60,17 @@ def test_the_kernel_is_clean(sanitizer: str, everything: bool) -> None:
     [
         (
             "asan",
-            "counts, counts, ACTIONS)",
-            "counts, counts, ACTIONS + 1)",
+            "counts, counts, ACTIONS * COUNT_WORDS)",
+            "counts, counts, (ACTIONS + 2) * COUNT_WORDS + 1)",
             "heap-buffer-overflow",
         ),
         ("asan", "hash >> 20", "hash >> (63 + WORDS)", "shift exponent"),
-        ("tsan", "copy(t->saved_counts, counts, ACTIONS);", "job->padding[0]++;", "data race"),
+        (
+            "tsan",
+            "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);",
+            "job->padding[0]++;",
+            "data race",
+        ),
     ],
 )
 def test_a_planted_fault_is_reported(
