@@ -14,9 +14,12 @@ from concurrent.futures import Future, ThreadPoolExecutor
 
 from modelcheck.native.budget import Budget
 from modelcheck.native.jit import Native
+from modelcheck.native.memory import available_memory
 from modelcheck.native.search.store import SearchCode
 
 _AFTER_SECONDS = 0.15
+_LEAST_BYTES = 1 << 26
+"""Of free memory. With less, the compiler's thread would take the last of it from the search."""
 
 _pool: ThreadPoolExecutor | None = None
 
@@ -52,6 +55,9 @@ class TierUp:
         self._budget.cancel()
 
     def _order(self, better: Callable[[int], Native]) -> None:
+        if available_memory() < _LEAST_BYTES:
+            self._program.better = None
+            return
         try:
             self._coming = _in_background().submit(self._budget.applied()(better), self._memory)
         except (RuntimeError, MemoryError):  # no room for a thread: what there is will do
