@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TypeAlias
 
-import llvmlite  # type: ignore[import-untyped]
+import llvmlite
 import llvmlite.binding as llvm
 from attrs import field
 
