@@ -117,7 +117,7 @@ LARGER = (
 )
 """Not in the table. Paxos: Spin, breadth first, agrees with the search under yardstick/. Fenced:
 Spin, breadth first, agrees with Rumur, which does not tell the depth. The others: Spin agrees on
-states and steps; but the replicated log was counted by us alone, with and without compression."""
+states and steps; but the replicated log and `mutex C=8` were counted by us alone."""
 
 QUICK = ("twophase N=5", "paxos A=3 B=2 V=2", "fenced N=2 E=2 W=1 L=2", "kafka P=1 R=1 E=3 T=1 L=2")
 USUAL = (
