@@ -90,13 +90,13 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
         assert [f.trace for f in ours.found] == [f.trace for f in right.found]
 
 
-def test_without_room_for_pending_successors_they_are_looked_up_again(
+def test_without_room_for_unvisited_successors_they_are_looked_up_again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     whole = components.ComponentFinder.components
 
     def cramped(self: components.ComponentFinder, *arguments: object) -> components.Components:
-        self.c.pending_room = 1
+        self.c.unvisited_room = 1
         return whole(self, *arguments)  # type: ignore[arg-type]
 
     cases = [random_case(seed, FORMULAS)[2] for seed in range(300, 306)]
