@@ -124,7 +124,7 @@ typedef u64 (*Compress)(void *dictionaries, u64 *state, const u64 *source, const
 typedef void (*Decompress)(void *dictionaries, const u64 *stored, u64 *state);
 
 typedef struct {
-  u64 *table, lines;
+  u64 *table, lines, index_bits;
   u64 **segments; /* of the arena, 2^SEGMENT_BITS states each; they never move */
   u64 limit;      /* arena and table have room for the indices below it */
   u64 alone;      /* only one thread inserts */
@@ -133,7 +133,7 @@ typedef struct {
   Decompress decompress;
   void *dictionaries;
   u64 *zeros; /* a state, and its stored form as well */
-  u64 padding1[6];
+  u64 padding1[5];
   u64 stop; /* asks every thread to return soon */
   u64 padding2[7];
   u64 next; /* the first index that no thread has reserved */
@@ -172,10 +172,11 @@ static INLINE bool to_stored(const Store *store, u64 *state, const u64 *source, 
    choose a line, and a full line overflows into the next.  A line fills from the left, and a slot
    never changes until the table grows.  So a lookup may end at a line with an empty slot.
 
-   A slot holds a tag (the low bits of the hash) above the state's index plus 1.  Equal tags are
-   followed by a comparison of the states: the search is exact. */
+   A slot holds a tag above the state's index plus 1.  Equal tags are followed by a comparison of the
+   states: the search is exact.  Beside a short index the tag is all the bits that choose the line,
+   so the table can grow without reading the states.  Beside a long one it is the lowest bits. */
 
-enum { LINE_SLOTS = 8, INDEX_BITS = 40 };
+enum { LINE_SLOTS = 8, SHORT_INDEX_BITS = 28, INDEX_BITS = 40 };
 extern const u64 TAG_BITS;
 
 struct scan { u32 matching, empty; }; /* a bit for each slot of a line */
@@ -199,7 +200,7 @@ static INLINE struct scan scan_line(const u64 *line, u64 mask, u64 wanted) {
 }
 
 static INLINE u64 *home_line(const Store *store, u64 hash) {
-  return store->table + LINE_SLOTS * scale(hash, store->lines);
+  return store->table + LINE_SLOTS * scale(hash & ~0ull << SHORT_INDEX_BITS, store->lines);
 }
 
 static INLINE u64 *next_line(const Store *store, u64 *line) {
@@ -207,25 +208,38 @@ static INLINE u64 *next_line(const Store *store, u64 *line) {
   return line == store->table + LINE_SLOTS * store->lines ? store->table : line;
 }
 
-static INLINE u64 tag_of(u64 hash) { return (hash & ((1ull << TAG_BITS) - 1)) << INDEX_BITS; }
-
-/* The acquire pairs with the release in search.c: the state is in the arena by now. */
-static INLINE u64 index_in(const u64 *slot) {
-  return (LOAD(slot, ACQUIRE) & ((1ull << INDEX_BITS) - 1)) - 1;
+static INLINE u64 tag_of(const Store *store, u64 hash) {
+  if (store->index_bits == SHORT_INDEX_BITS) return hash & ~0ull << SHORT_INDEX_BITS;
+  return (hash & ((1ull << TAG_BITS) - 1)) << INDEX_BITS;
 }
 
-static INLINE struct scan scan_tags(const u64 *line, u64 hash) {
-  struct scan found = scan_line(line, ~0ull << INDEX_BITS, tag_of(hash));
+/* The acquire pairs with the release in search.c: the state is in the arena by now. */
+static INLINE u64 index_in(const Store *store, const u64 *slot) {
+  return (LOAD(slot, ACQUIRE) & ((1ull << store->index_bits) - 1)) - 1;
+}
+
+static INLINE struct scan scan_tags(const Store *store, const u64 *line, u64 hash) {
+  struct scan found = scan_line(line, ~0ull << store->index_bits, tag_of(store, hash));
   found.matching &= ~found.empty; /* an empty slot has the tag 0 */
   return found;
+}
+
+/* Prefetches the stored state that most likely has this hash; null if there is none. */
+static INLINE u64 *prefetch_alike(const Store *store, u64 hash) {
+  u64 *line = home_line(store, hash);
+  struct scan found = scan_tags(store, line, hash);
+  u64 *alike = found.matching ? stored_at(store, index_in(store, line + lowest_bit(found.matching))) : 0;
+  __builtin_prefetch(alike ? alike : line + LINE_SLOTS * !found.empty);
+  if (alike && STORED_WORDS > 2) __builtin_prefetch(alike + STORED_WORDS - 1);
+  return alike;
 }
 
 /* The index of a packed state; or -1, and in `free` the slot where it belongs. */
 static INLINE i64 probe(const Store *store, const u64 *state, u64 hash, u64 **free) {
   for (u64 *line = home_line(store, hash);; line = next_line(store, line)) {
-    struct scan found = scan_tags(line, hash);
+    struct scan found = scan_tags(store, line, hash);
     for (u64 left = found.matching; left; left &= left - 1) {
-      u64 index = index_in(line + lowest_bit(left));
+      u64 index = index_in(store, line + lowest_bit(left));
       if (equal(stored_at(store, index), state, STORED_WORDS)) return index;
     }
     if (found.empty) {

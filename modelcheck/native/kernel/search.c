@@ -136,7 +136,7 @@ static INLINE bool claim(const Store *store, u64 *slot, u64 value) {
   return true;
 }
 
-/* The table takes the highest bits of the hash, and the tag the lowest. */
+/* The table takes the highest bits of the hash. */
 static INLINE u64 cache_entry(u64 hash) { return hash >> 20 & (RECENT - 1); }
 
 static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
@@ -187,9 +187,8 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
     hashes[kept++] = h;
   }
   for (u64 i = 0; i < kept; i++) {
-    u64 *line = home_line(store, hashes[i]), matching = scan_tags(line, hashes[i]).matching;
-    alike[i] = matching ? stored_at(store, index_in(line + lowest_bit(matching))) : 0;
-    if (matching) __builtin_prefetch(alike[i]);
+    if (i + LOOK_AHEAD < kept) __builtin_prefetch(home_line(store, hashes[i + LOOK_AHEAD]));
+    alike[i] = prefetch_alike(store, hashes[i]);
   }
   for (u64 i = 0; i < kept; i++) {
     u64 *state = batch + i * STORED_WORDS, *free;
@@ -197,7 +196,7 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
     while (probe(store, state, hashes[i], &free) < 0) {
       if (!has_room(t)) return;
       copy(stored_at(store, t->next), state, STORED_WORDS);
-      if (!claim(store, free, tag_of(hashes[i]) | (t->next + 1))) continue;
+      if (!claim(store, free, tag_of(store, hashes[i]) | (t->next + 1))) continue;
       t->next++;
       break;
     }
@@ -219,7 +218,8 @@ static NOINLINE void insert_batch(Thread *t, const u64 *end) {
   if (t->abandoned) return;
   if (RENAMES_BATCH) end = represent_batch(t, end);
   const Store *s = t->store; /* the fields of a local copy stay in registers */
-  Store store = {.table = s->table, .lines = s->lines, .segments = s->segments, .alone = s->alone};
+  Store store = {.table = s->table, .lines = s->lines, .index_bits = s->index_bits,
+                 .segments = s->segments, .alone = s->alone};
   if (DIRECT) insert_direct(t, &store, end - t->batch);
   else insert_tagged(t, &store, (end - t->batch) / STORED_WORDS);
   judge_new_states(t); /* (3) */
@@ -403,11 +403,11 @@ void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
 
 /* --- growing the table --- */
 
-/* Empties the lines whose numbers are the job's positions. */
+/* Empties the job's one range of lines. */
 u64 clear(Thread *t, Job *job) {
   for (; has_chunk(t, job); t->position = t->end) {
     if (must_stop(t)) return STOPPED;
-    zero(t->store->table + LINE_SLOTS * t->position, LINE_SLOTS * (t->end - t->position));
+    zero(t->store->table + LINE_SLOTS * (*job->starts + t->position), LINE_SLOTS * (t->end - t->position));
   }
   return DONE;
 }
@@ -431,7 +431,7 @@ u64 refill(Thread *t, Job *job, u64 indexed) {
       __builtin_prefetch(home_line(store, hashes[i]));
     }
     for (u64 i = 0; i < count; i++) {
-      u64 slot = indexed ? tag_of(hashes[i]) | (index + i + 1) : states[i] + 1;
+      u64 slot = indexed ? tag_of(store, hashes[i]) | (index + i + 1) : states[i] + 1;
       while (!COMPARE_AND_SWAP(free_slot(store, home_line(store, hashes[i])), 0, slot, RELAXED)) {}
     }
     t->position += count;
@@ -439,33 +439,49 @@ u64 refill(Thread *t, Job *job, u64 indexed) {
   return DONE;
 }
 
-/* Rehashes a DIRECT table that has grown in place from `old` lines, without reading the arena.
+static INLINE u64 *home_of_slot(const Store *store, u64 slot) {
+  return home_line(store, DIRECT ? hash(&(u64){slot - 1}, 1) : slot);
+}
+
+enum { SPREAD_LINES = 128, WINDOW = 288 }; /* old lines that move together, and new ones for them */
+
+/* Puts slots into some lines from `first` on, and keeps those that belong elsewhere.  It counts what
+   each line holds, since a line that has just been written is slow to read. */
+static u64 place_in_window(const Store *store, u64 first, u64 lines, u64 *slots, u64 count) {
+  u64 *window = store->table + LINE_SLOTS * first, held[WINDOW], kept = 0;
+  for (u64 at = 0; at < lines; at++)
+    held[at] = lowest_bit(scan_line(window + LINE_SLOTS * at, 0, 0).empty | 1 << LINE_SLOTS);
+  for (u64 i = 0; i < count; i++) {
+    u64 at = (u64)(home_of_slot(store, slots[i]) - window) / LINE_SLOTS;
+    while (at < lines && held[at] == LINE_SLOTS) at++;
+    if (at < lines) window[LINE_SLOTS * at + held[at]++] = slots[i];
+    else slots[kept++] = slots[i];
+  }
+  return kept;
+}
+
+/* Rehashes a table that has grown in place from `old` lines, without reading the arena.  It must be
+   DIRECT, or have short indices.
 
    Lines are emptied from the last to the first.  The home line of a state only rises when the table
    grows, so the state moves among lines that are done.  The few that would not (they had
    overflowed, or wrap around) wait until the end.  Unless it returns DONE, the table is lost. */
 u64 spread(Thread *t, u64 old) {
-  enum { GROUP = 16, SLOTS = GROUP * LINE_SLOTS };
   const Store store = {.table = t->store->table, .lines = t->store->lines};
-  u64 taken[SLOTS], *homes[SLOTS], aside[ASIDE_ROOM], waiting = 0;
-  while (DIRECT && old) {
+  u64 taken[SPREAD_LINES * LINE_SLOTS], aside[ASIDE_ROOM], waiting = 0;
+  for (double growth = (double)store.lines / old; old;) {
     if (must_stop(t)) return STOPPED;
-    u64 lines = min(old, GROUP), *lowest = store.table + LINE_SLOTS * (old -= lines);
-    zero(taken, SLOTS);
-    copy(taken, lowest, lines * LINE_SLOTS);
+    u64 lines = min(old, SPREAD_LINES), *lowest = store.table + LINE_SLOTS * (old -= lines), count = 0;
+    for (u64 i = 0; i < lines * LINE_SLOTS; i++) count += (taken[count] = lowest[i]) != 0;
     zero(lowest, lines * LINE_SLOTS);
-    for (u64 i = 0; i < SLOTS; i++)
-      __builtin_prefetch(homes[i] = home_line(&store, hash(&(u64){taken[i] - 1}, STORED_WORDS)));
-    for (u64 n = 0; n < SLOTS; n++) {
-      /* Column by column: a line that has just been written is slow to read. */
-      u64 i = n % GROUP * LINE_SLOTS + n / GROUP, *free;
-      if (!taken[i]) continue;
-      if (homes[i] >= lowest && (free = free_slot(&store, homes[i])) >= homes[i]) *free = taken[i];
-      else if (waiting < ASIDE_ROOM) aside[waiting++] = taken[i];
+    u64 first = old * growth, wide = min(min(lines * growth + 2, WINDOW), store.lines - first);
+    for (count = place_in_window(&store, first, wide, taken, count); count--;) {
+      u64 *home = home_of_slot(&store, taken[count]), *free;
+      if (home >= lowest && (free = free_slot(&store, home)) >= home) *free = taken[count];
+      else if (waiting < ASIDE_ROOM) aside[waiting++] = taken[count];
       else return CROWDED;
     }
   }
-  for (u64 i = 0; i < waiting; i++)
-    *free_slot(&store, home_line(&store, hash(&(u64){aside[i] - 1}, STORED_WORDS))) = aside[i];
+  for (u64 i = 0; i < waiting; i++) *free_slot(&store, home_of_slot(&store, aside[i])) = aside[i];
   return DONE;
 }

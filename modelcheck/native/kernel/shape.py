@@ -6,7 +6,7 @@ from attrs import field
 
 from modelcheck.classes import frozen
 from modelcheck.native.compression import STORED_WORDS
-from modelcheck.native.kernel.abi import Struct
+from modelcheck.native.kernel.abi import C, Struct
 from modelcheck.native.memory import Words, as_bytes
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
@@ -31,7 +31,8 @@ class Tuning:
     block      indices a thread reserves at once, a power of two
     segment    states in a segment of the arena, a power of two and at least `block`
     recent     how many states a thread remembers to have looked up, a power of two; 0 is none
-    tag_bits   of the hash in a slot of the table, 1 to 24
+    short      a table of fewer slots has short indices
+    tag_bits   of the hash beside a long index, 1 to 24
     same_hash  every state has the same hash
     direct     a state of fewer than 64 bits may itself be the table's entry
     lines      of the first table
@@ -43,6 +44,7 @@ class Tuning:
     block: int = 1024
     segment: int | None = None
     recent: int | None = None
+    short: int = 1 << C.SHORT_INDEX_BITS
     tag_bits: int = 24
     same_hash: bool = False
     direct: bool = True
@@ -56,6 +58,7 @@ SANITY = Tuning(
     block=2,
     segment=8,
     recent=4,
+    short=64,
     tag_bits=1,
     same_hash=True,
     direct=False,

@@ -267,9 +267,14 @@ class Store:
         except OutOfMemory:
             table = Region.of(lines * _LINE_BYTES)
         table.use_huge_pages(after=_HUGE_PAGES_FROM)
-        self._table, self.lines = table, lines
-        self.c.table, self.c.lines = table.address, lines
+        self._table, self.c.table = table, table.address
+        self._set_lines(lines)
         self._set_limit()
+
+    def _set_lines(self, lines: int) -> None:
+        self.c.lines = self.lines = lines
+        short = self.slots < self.shape.tuning.short
+        self.c.index_bits = C.SHORT_INDEX_BITS if short else C.INDEX_BITS
 
     def _room_for_table(self) -> int:
         """Bytes of the largest table the budget can ever want; 0 where addresses are scarce."""
@@ -303,11 +308,12 @@ class Store:
                 self.sound = True
                 raise
             self._refill(pool, clear=0)
-        elif self.indexed:
-            self.c.lines = self.lines = lines
+        elif self.indexed and lines * _LINE_SLOTS >= self.shape.tuning.short:
+            self._set_lines(lines)
             self._refill(pool, clear=old)
         else:
-            self.c.lines = self.lines = lines
+            self._set_lines(lines)
+            self._run(pool, "clear", [(old, lines)])  # all threads fetch the new pages
             spread = self.program.native.function("spread", 2)
             (status,) = pool.run([partial(spread, self.workers[0].c.address, old)])
             if status is Status.CROWDED:
