@@ -21,7 +21,7 @@ from modelcheck.native.layout import WORD, Layout, entry_offset, width
 
 NUMBER_BITS = 32
 STORED_WORDS = 2
-_GROUPS = STORED_WORDS * WORD // NUMBER_BITS
+GROUPS = STORED_WORDS * WORD // NUMBER_BITS
 _MOST_WORDS = 256
 """The code that compresses is unrolled, and grows with the width."""
 _MOST_ROWS = 64
@@ -63,7 +63,7 @@ def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
     """How states are stored; None if as they are."""
     if not max(STORED_WORDS, least_words) <= layout.words <= _MOST_WORDS:
         return None
-    groups: list[list[list[Bits]]] = [[] for _ in range(_GROUPS)]
+    groups: list[list[list[Bits]]] = [[] for _ in range(GROUPS)]
     for cluster in sorted(_clusters(model, layout), key=lambda parts: -sum(map(_width, parts))):
         min(groups, key=lambda parts: sum(map(_width, parts))).extend(cluster)
     numbers = count()
@@ -98,7 +98,7 @@ def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
                     part = f"{name} {inner}" if bits > WORD else ""
                     found[key, row][part] += _by_words(entry.offset + at + inner, size)
             continue
-        most = -(-layout.bits // _GROUPS)
+        most = -(-layout.bits // GROUPS)
         for at in range(0, entry.bits, most):
             found[name, at][""] += _by_words(entry.offset + at, min(most, entry.bits - at))
     return [list(parts.values()) for parts in found.values()]
@@ -137,9 +137,9 @@ def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
 def add_compression(module: Module, stored: Part, words: int) -> None:
     """The `compress` and `decompress` of the kernel's `Store`, for states of so many words."""
     module.parts.append("dictionary")
-    module.declare("number_of_value", "declare i64 @number_of_value(ptr, i64, ptr, i64)")
+    module.declare("number_of_value", "declare i64 @number_of_value(ptr, i64, ptr, i64, ptr, ptr)")
     module.declare("value_of_number", "declare ptr @value_of_number(ptr, i64, i64, i64)")
-    f = Function(module, "i64 @compress(ptr %all, ptr %s, ptr %source, ptr %stored)")
+    f = Function(module, "i64 @compress(ptr %all, ptr %s, ptr %source, ptr %stored, ptr %queue)")
     for index, word in enumerate(_compressed(f, stored, "%stored")):
         f.store(word, f.word("%s", index))
     f.ret("i64 1")
@@ -160,11 +160,15 @@ def _compressed(f: Function, part: Part, old: str) -> list[Operand]:
         if isinstance(item, Bits):
             _put(f, words, at, _get(f, "%s", *item))
         else:
-            _put(f, words, at, _number(f, item, _get(f, old, at, NUMBER_BITS)))
+            later = "ptr null, ptr null"
+            if part.dictionary < 0:  # no other look-up needs a number of the stored state
+                result = f.value(f"getelementptr i8, ptr %s, i64 {at // 8}")
+                later = f"ptr %queue, ptr {result}"
+            _put(f, words, at, _number(f, item, _get(f, old, at, NUMBER_BITS), later))
     return words
 
 
-def _number(f: Function, part: Part, old: Operand) -> Operand:
+def _number(f: Function, part: Part, old: Operand, later: str) -> Operand:
     masks = defaultdict[int, int](int)
     for each in part.below():
         if isinstance(each, Bits):
@@ -179,7 +183,7 @@ def _number(f: Function, part: Part, old: Operand) -> Operand:
         for index, word in enumerate(_compressed(f, part, _value(f, part, old))):
             f.store(word, f.word(value, index))
         operands = f"ptr %all, i64 {part.dictionary}, ptr {value}, i64 {part.words}"
-        number = f.value(f"call i64 @number_of_value({operands})")
+        number = f.value(f"call i64 @number_of_value({operands}, {later})")
         f.when(f.icmp("slt", number, 0), lambda: f.ret("i64 0"))
         return number
 

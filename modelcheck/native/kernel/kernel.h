@@ -119,8 +119,10 @@ static INLINE void identity(u8 *names) {
 extern const u64 SEGMENT_BITS;
 extern const u64 COMPRESSED, STORED_WORDS; /* see compression.py; else a state is stored as it is */
 
-/* In place; false if a dictionary is full.  `source` is a similar state, with its stored form. */
-typedef u64 (*Compress)(void *dictionaries, u64 *state, const u64 *source, const u64 *stored);
+/* In place; false if a dictionary is full.  `source` is a similar state, with its stored form.
+   With a `queue`, the numbers in the result may be missing until it is flushed: see dictionary.c. */
+typedef u64 (*Compress)(void *dictionaries, u64 *state, const u64 *source, const u64 *stored, u64 *queue);
+typedef u64 (*Flush)(u64 *queue);
 typedef void (*Decompress)(void *dictionaries, const u64 *stored, u64 *state);
 
 typedef struct {
@@ -130,10 +132,11 @@ typedef struct {
   u64 alone;      /* only one thread inserts */
   Group *group;
   Compress compress;
+  Flush flush;
   Decompress decompress;
   void *dictionaries;
   u64 *zeros; /* a state, and its stored form as well */
-  u64 padding1[5];
+  u64 padding1[4];
   u64 stop; /* asks every thread to return soon */
   u64 padding2[7];
   u64 next; /* the first index that no thread has reserved */
@@ -163,7 +166,7 @@ static INLINE void represent(const Store *store, u64 *state, u8 *names) {
    happen for a state that has been stored: its values have their numbers. */
 static INLINE bool to_stored(const Store *store, u64 *state, const u64 *source, const u64 *stored, u8 *names) {
   represent(store, state, names);
-  return !COMPRESSED || store->compress(store->dictionaries, state, source, stored);
+  return !COMPRESSED || store->compress(store->dictionaries, state, source, stored, 0);
 }
 
 /* --- the hash table ---

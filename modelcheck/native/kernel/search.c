@@ -32,6 +32,7 @@ typedef struct {
   u64 *batch, *batch_end;
   u64 *hashes, **fetched; /* for each state of the batch; what has been prefetched for it */
   u64 *recent;            /* the cache */
+  u64 *queue;             /* if COMPRESSED: the look-ups that the batch waits for */
   u64 judged, next, block_end; /* its block of the arena: judged, then inserted, then free */
   u64 position, end;           /* what is left of its chunk of the job */
   u64 abandoned;               /* if not 0, the status to return instead of finishing the batch */
@@ -215,6 +216,7 @@ static INLINE u64 *represent_batch(Thread *t, const u64 *end) {
 }
 
 static NOINLINE void insert_batch(Thread *t, const u64 *end) {
+  if (COMPRESSED && !t->store->flush(t->queue)) need_room(t);
   if (t->abandoned) return;
   if (RENAMES_BATCH) end = represent_batch(t, end);
   const Store *s = t->store; /* the fields of a local copy stay in registers */
@@ -235,7 +237,10 @@ static NOINLINE __attribute__((cold)) u64 *overflow(Thread *t) {
 extern INLINE u64 *emit(Thread *t, u64 *out) {
   if (ARRIVES) arrive(out);
   if (MEMBERS && equal(out, t->source, WORDS)) return out;
-  if (COMPRESSED && !to_stored(t->store, out, t->source, t->stored, 0)) need_room(t);
+  if (COMPRESSED) {
+    represent(t->store, out, 0);
+    if (!t->store->compress(t->store->dictionaries, out, t->source, t->stored, t->queue)) need_room(t);
+  }
   return __builtin_expect(out + STORED_WORDS == t->batch_end, 0) ? overflow(t) : out + STORED_WORDS;
 }
 

@@ -115,7 +115,7 @@ class Shape:
         """Entries of a batch."""
         if self.tuning.buffer is not None:
             return self.tuning.buffer
-        return min(1024, max(64, _BUFFER_BYTES // self.stride))
+        return min(256 if self.compressed else 1024, max(64, _BUFFER_BYTES // self.stride))
 
     @property
     def block(self) -> int:

@@ -21,7 +21,7 @@ from attrs import field
 from modelcheck.classes import define
 from modelcheck.model.members import Member
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.compression import NUMBER_BITS
+from modelcheck.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.kernel.shape import Shape
@@ -80,6 +80,8 @@ class Worker:
         c.allocate("batch", (shape.buffer - 1) * shape.stored_words + shape.words + 1)
         c.batch_end = c.batch + shape.buffer * shape.stride
         c.allocate("recent", shape.recent * shape.recent_stride // 8)
+        largest = sorted(shape.dictionaries or ())[-GROUPS:]
+        c.allocate("queue", 1 + shape.buffer * sum(C.REQUEST_WORDS + words for words in largest))
         c.allocate("hashes", shape.buffer)
         c.allocate("fetched", shape.buffer + C.LOOK_AHEAD)
 
@@ -140,7 +142,7 @@ class Store:
         self._native = self.program.native
         for name in ("canonical", "orbit", "rename_process") if self.shape.symmetry else ():
             setattr(self.group.c, name, self._native.address(name))
-        for name in ("compress", "decompress") if self.shape.compressed else ():
+        for name in ("compress", "flush", "decompress") if self.shape.compressed else ():
             setattr(self.c, name, self._native.address(name))
 
     # --- what is there ---
@@ -230,7 +232,7 @@ class Store:
             if room >> NUMBER_BITS:
                 raise OutOfMemory("the values of a part of a state have 32-bit numbers")
             self._check(room * each)
-            values, slots = allocate(room * words), allocate(room)
+            values, slots = allocate(room * words), allocate(room + 1)
             ctypes.memmove(values, c.values, 8 * words * c.room)
             self._elsewhere += (room - c.room) * each
             c.room = room
