@@ -227,16 +227,6 @@ static INLINE struct scan scan_tags(const Store *store, const u64 *line, u64 has
   return found;
 }
 
-/* Prefetches the stored state that most likely has this hash; null if there is none. */
-static INLINE u64 *prefetch_alike(const Store *store, u64 hash) {
-  u64 *line = home_line(store, hash);
-  struct scan found = scan_tags(store, line, hash);
-  u64 *alike = found.matching ? stored_at(store, index_in(store, line + lowest_bit(found.matching))) : 0;
-  __builtin_prefetch(alike ? alike : line + LINE_SLOTS * !found.empty);
-  if (alike && STORED_WORDS > 2) __builtin_prefetch(alike + STORED_WORDS - 1);
-  return alike;
-}
-
 /* The index of a packed state; or -1, and in `free` the slot where it belongs. */
 static INLINE i64 probe(const Store *store, const u64 *state, u64 hash, u64 **free) {
   for (u64 *line = home_line(store, hash);; line = next_line(store, line)) {

@@ -25,7 +25,7 @@ extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see Shape in shape.py */
 /* Renaming is dear, so a batch and the cache hold successors as they came, unless these are wide. */
 #define RENAMES_BATCH (MEMBERS && !COMPRESSED)
 #define CACHES_STORED (RECENT && !RENAMES_BATCH)
-enum { LOOK_AHEAD = 12, ASIDE_ROOM = 4096 };
+enum { LOOK_AHEAD = 24, ASIDE_ROOM = 4096 };
 
 typedef struct {
   Store *store;
@@ -154,6 +154,8 @@ static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
   }
   for (u64 i = 0; i < kept; i++) {
     __builtin_prefetch(lines[i + LOOK_AHEAD]); /* processors drop prefetches that come too fast */
+    const u64 *soon = lines[min(i + LOOK_AHEAD / 2, kept - 1)]; /* if it is full, the next line */
+    __builtin_prefetch(soon + LINE_SLOTS * (LOAD(soon + LINE_SLOTS - 1, RELAXED) != 0));
     for (u64 *line = lines[i], slot = batch[i];;) {
       struct scan found = scan_line(line, ~0ull, slot);
       if (found.matching) break;
@@ -176,6 +178,16 @@ static INLINE bool seen_lately(u64 *recent, const u64 *state, u64 hash) {
   *entry = hash | 1;
   copy(entry + 1, state, STORED_WORDS);
   return false;
+}
+
+/* Prefetches the stored state that most likely has this hash; null if there is none. */
+static INLINE u64 *prefetch_alike(const Store *store, u64 hash) {
+  u64 *line = home_line(store, hash);
+  struct scan found = scan_tags(store, line, hash);
+  u64 *alike = found.matching ? stored_at(store, index_in(store, line + lowest_bit(found.matching))) : 0;
+  __builtin_prefetch(alike ? alike : line + LINE_SLOTS * !found.empty);
+  if (alike && STORED_WORDS > 2) __builtin_prefetch(alike + STORED_WORDS - 1);
+  return alike;
 }
 
 static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
