@@ -17,7 +17,7 @@ from modelcheck.native.layout import WIDEST_VALUE, WORD, Unsupported, is_small, 
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.scope import Memory, Value, Word
 
-_AT_ANY_BIT = 57
+AT_ANY_BIT = 57
 _HALF = 32
 _UNROLLED_WORDS = 8
 
@@ -86,7 +86,7 @@ def read_bits(c: Context, base: str, offset: Operand, bits: int, hint: str = "v"
         if shift + bits > WORD:
             low = f.or_(low, f.shl(f.fetch(base, index + 1, hint), WORD - shift))
         return low if shift + bits == WORD else f.mask(low, bits)
-    if bits > _AT_ANY_BIT:
+    if bits > AT_ANY_BIT:
         low = read_bits(c, base, offset, _HALF)
         high = read_bits(c, base, f.add(offset, _HALF), bits - _HALF)
         return f.or_(low, f.shl(high, _HALF))
@@ -170,7 +170,7 @@ def write_bits(c: Context, base: str, offset: Operand, bits: int, code: Operand)
         if first < bits:
             _replace(c, f.word(base, index + 1), 0, bits - first, f.lshr(code, first))
         return
-    if bits > _AT_ANY_BIT:
+    if bits > AT_ANY_BIT:
         write_bits(c, base, offset, _HALF, f.mask(code, _HALF))
         write_bits(c, base, f.add(offset, _HALF), bits - _HALF, f.lshr(code, _HALF))
         return

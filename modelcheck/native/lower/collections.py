@@ -32,9 +32,11 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.parts import (
     bit_count,
     bits_value,
+    copy_elements,
     element_at,
     length_of,
     list_of,
+    packed_alike,
     put_element,
     set_bit,
     word_of,
@@ -417,11 +419,8 @@ def slice_of(c: Context, sequence: Value, start: Operand, stop: Operand) -> Valu
     base = new_buffer(c, type_)
     length = f.sub(stop, start)
     length = f.select(f.icmp("slt", length, 0), 0, length)
-
-    def copy(i: str) -> None:
-        put_element(c, base, type_, i, element_at(c, sequence, f.add(start, i)))
-
-    f.loop(0, length, copy)
+    if capacity(type_):
+        copy_elements(c, base, type_, 0, sequence, start, length)
     return list_of(c, base, type_, length)
 
 
@@ -430,17 +429,18 @@ def concat(c: Context, a: Value, b: Value) -> Value:
     f = c.f
     to = Seq(join(a.type.element, b.type.element), capacity(a.type) + capacity(b.type))
     base, length = new_buffer(c, to), length_of(c, a)
-    f.loop(
-        0,
-        length,
-        lambda i: put_element(c, base, to, i, retype(c, element_at(c, a, i), to.element)),
-    )
 
-    def append(i: str) -> None:
-        element = retype(c, element_at(c, b, i), to.element)
-        put_element(c, base, to, f.add(length, i), element)
+    def append(part: Value, type_: Seq, at: Operand) -> None:
+        def one(i: str) -> None:
+            put_element(c, base, to, f.add(at, i), retype(c, element_at(c, part, i), to.element))
 
-    f.loop(0, length_of(c, b), append)
+        if packed_alike(type_, to):
+            copy_elements(c, base, to, at, part, 0, length_of(c, part))
+        else:
+            f.loop(0, length_of(c, part), one)
+
+    append(a, a.type, 0)
+    append(b, b.type, length)
     return list_of(c, base, to, f.add(length, length_of(c, b)))
 
 

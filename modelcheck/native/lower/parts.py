@@ -32,6 +32,7 @@ from modelcheck.native.layout import (
     width,
 )
 from modelcheck.native.lower.bits import (
+    AT_ANY_BIT,
     assemble,
     code_of,
     constant_bits,
@@ -178,6 +179,46 @@ def put_element(c: Context, base: str, to: Set | Bag | Seq, index: Operand, elem
         at = f.sub(first, step)
         others = f.and_(f.load(base), f.xor(f.shl(low_bits(bits), at), -1))
         f.store(f.or_(others, f.shl(code_of(c, element), at)), base)
+
+
+def packed_alike(a: Bag | Seq, b: Bag | Seq) -> bool:
+    """Whether a run of elements has the same bits in lists of both types."""
+    filled = capacity(a) and capacity(b)
+    return bool(filled) and a.element == b.element and is_small(a) == is_small(b)
+
+
+def copy_elements(
+    c: Context, base: str, to: Bag | Seq, at: Operand, value: Value, start: Operand, count: Operand
+) -> None:
+    """Elements from `start` on into a buffer that is `packed_alike`, and empty from `at` on."""
+    f, source, bits = c.f, value.type, width(to.element)
+    assert isinstance(source, Bag | Seq)
+    total = f.mul(count, bits)
+
+    def lowest(code: Operand, wanted: Operand) -> Operand:
+        return f.and_(code, f.sub(f.shl(1, wanted), 1))
+
+    def offset(type_: Bag | Seq, index: Operand) -> Operand:
+        if is_small(type_):  # the last element lies lowest
+            return f.sub(length_offset(type_), f.add(f.mul(index, bits), total))
+        return f.add(element_offset(type_, 0), f.mul(index, bits))
+
+    def in_one_word() -> None:
+        code = lowest(f.lshr(code_of(c, value), offset(source, start)), total)
+        f.store(f.or_(f.load(base), f.shl(code, offset(to, at))), base)
+
+    def chunk(number: str) -> None:
+        assert isinstance(value, Memory)
+        done = f.mul(number, AT_ANY_BIT)
+        left, first = f.sub(total, done), f.add(value.offset, offset(source, start))
+        code = read_bits(c, value.base, f.add(first, done), AT_ANY_BIT)
+        code = lowest(code, f.select(f.icmp("slt", left, AT_ANY_BIT), left, AT_ANY_BIT))
+        write_bits(c, base, f.add(offset(to, at), done), AT_ANY_BIT, code)
+
+    if is_small(to):
+        f.when(f.icmp("sgt", total, 0), in_one_word)
+    else:
+        f.loop(0, f.udiv(f.add(total, AT_ANY_BIT - 1), AT_ANY_BIT), chunk)
 
 
 def list_of(c: Context, base: str, to: Set | Bag | Seq, length: Operand) -> Value:

@@ -57,6 +57,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.parts import (
     bit_count,
     bits_value,
+    copy_elements,
     each_rank,
     element_at,
     entry_at,
@@ -68,6 +69,7 @@ from modelcheck.native.lower.parts import (
     make_form,
     make_none,
     make_some,
+    packed_alike,
     put_element,
     set_bit,
     tag_of,
@@ -438,9 +440,12 @@ def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
         fits = f.icmp("slt", i, room)
         f.when(fits, lambda: put_element(c, base, to, i, element))
 
-    f.loop(0, length, put)
+    if not (at_once := packed_alike(source, to)):
+        f.loop(0, length, put)
     if most > room:
         _judge_length(c, length, to, misfit)
+    if at_once:
+        copy_elements(c, base, to, 0, value, 0, length)
     return list_of(c, base, to, length)
 
 
