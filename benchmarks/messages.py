@@ -59,8 +59,8 @@ def measure(kind: str, values: int) -> tuple[int, list[float]]:
     flying = 2 if kind == "map" and values > 10_000 else 4  # or it takes gigabytes
     prepared = prepare(check_of(kind, values, flying).model)
     program, (states, steps) = prepared.program, counts(flying)
-    assert program.better is not None
-    program.native, program.better = program.better(available_memory()), None
+    if program.better is not None:
+        program.native, program.better = program.better(available_memory()), None
     first = combinations(prepared.lowered, program.native)
 
     def search(threads: int) -> float:

@@ -19,17 +19,26 @@ _DIGEST_BYTES = sha256().digest_size
 
 def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
     """What `make` gives, or gave for this key in an earlier run. Raises what `make` does."""
-    folder = _folder()
-    if folder is None:
+    path = _path(key)
+    if path is None:
         return make()
-    digests = b"".join(sha256(each.encode(errors="surrogatepass")).digest() for each in key)
-    path = folder / sha256(digests).hexdigest()
     content = _read(path)
     if content is None:
         content = make()
         with suppress(OSError):
             _write(path, content)
     return content
+
+
+def is_cached(key: Sequence[str]) -> bool:
+    """Whether there is an entry for the key."""
+    path = _path(key)
+    return path is not None and _read(path) is not None
+
+
+def _path(key: Sequence[str]) -> Path | None:
+    digests = b"".join(sha256(each.encode(errors="surrogatepass")).digest() for each in key)
+    return (folder := _folder()) and folder / sha256(digests).hexdigest()
 
 
 def _folder() -> Path | None:

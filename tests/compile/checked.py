@@ -185,5 +185,6 @@ def checked() -> Iterator[None]:
     with (
         Flip(program, "write_program", lambda old: partial(_program, old), "").applied(),
         mock.patch("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf")),
+        mock.patch("modelcheck.native.search.prepare.is_cached", lambda _: False),
     ):
         yield

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import math
+from pathlib import Path
 
 import pytest
 
 import modelcheck
 from modelcheck.model.limits import Limits
 from modelcheck.native import threads
-from modelcheck.native.search import breadth_first
+from modelcheck.native.search import breadth_first, tier_up
 from modelcheck.native.search.engine import Run
+from modelcheck.native.search.prepare import prepare
+from modelcheck.native.symmetry import symmetry_of
 
 
 @pytest.fixture
@@ -35,13 +38,19 @@ def change_over_early(monkeypatch: pytest.MonkeyPatch) -> None:
     "file", ["commit/two_phase", "registers/quorum_register", "streams/flink_barrier"]
 )
 def test_what_is_found_does_not_depend_on_the_code(
-    file: str, request: pytest.FixtureRequest
+    file: str, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     check = modelcheck.load(file)["larger"]
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(tier_up, "_AFTER_SECONDS", 1e9)
     first = Run(check, Limits())
+    assert first.prepared.program.better is not None
     request.getfixturevalue("change_over_early")
     second = Run(check, Limits())
     assert second.prepared.program.native is not first.prepared.program.native
     assert second.prepared.program.better is None, "it has not changed over"
     assert second.explored.counts == first.explored.counts
     assert second.explored.first_hit == first.explored.first_hit
+    later = prepare(check.model, None, symmetry_of(check.model))
+    assert later.program.better is None, "the next search begins with the better code"
+    assert Run(check, Limits()).explored.counts == first.explored.counts

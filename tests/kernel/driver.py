@@ -113,6 +113,7 @@ def main() -> None:
             "search.breadth_first.available_memory": lambda: 1 << 28,
             "search.breadth_first._LARGE_LEVEL": 64,
             "search.tier_up._AFTER_SECONDS": float("inf"),
+            "search.prepare.is_cached": lambda _: False,
             "graph.passes._FEW": 64,
             "graph.passes.CHUNK": 100,
         }.items():

@@ -117,9 +117,9 @@ class GraphChecker:
         self._deadline = Deadline(
             Reports(run.watch.progress), run.explored.snapshot, limits.seconds, end
         )
-        states = run.explored.levels.states
+        long = run.explored.levels.states > _MANY_STATES or run.has_many_steps
         hurry = end is not None and end - began < _HURRY_SECONDS
-        self._level = FOR_LONG_SEARCHES if states > _MANY_STATES and not hurry else AT_ONCE
+        self._level = FOR_LONG_SEARCHES if long and not hurry else AT_ONCE
         self._judge_all()
         self.seconds = time.monotonic() - began
 

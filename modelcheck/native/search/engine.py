@@ -65,7 +65,6 @@ from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath, step
 from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 
 _MANY_STEPS = 4_000_000
-"""Above it the code that finds ways back is worth being optimised."""
 
 MOST_STEPS = 200_000
 """Of a trace: nobody reads a longer one, and it would take minutes to put together."""
@@ -409,12 +408,16 @@ class Run:
     # --- ways ---
 
     @property
+    def has_many_steps(self) -> bool:
+        """Whether code that steps the stored states again is worth being optimised."""
+        counts, stored = self.explored.counts, self.explored.levels.states
+        return counts.generated * stored > _MANY_STEPS * (counts.distinct + counts.outside)
+
+    @property
     def stepper(self) -> Stepper:
         """Detailed code, compiled when it is first asked for."""
         if self._stepper is None:
-            counts = self.explored.counts  # the steps of the stored states
-            many = counts.generated * self.store.inside > _MANY_STEPS * counts.distinct
-            level = FOR_LONG_SEARCHES if many else AT_ONCE
+            level = FOR_LONG_SEARCHES if self.has_many_steps else AT_ONCE
             with Budget().applied():  # what was found gets its trace, whatever is left
                 self._stepper = Stepper(self.model, level, self.shape)
         return self._stepper

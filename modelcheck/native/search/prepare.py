@@ -8,6 +8,7 @@ from collections.abc import Callable, Sequence
 
 from attrs import evolve
 
+from modelcheck.cache import cached, is_cached
 from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
@@ -15,7 +16,7 @@ from modelcheck.model.types import Seq
 from modelcheck.native import record
 from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.compression import add_compression, stored_state
-from modelcheck.native.jit import Native, linked_text
+from modelcheck.native.jit import Native, cache_key, linked_text
 from modelcheck.native.kernel.link import text_for_kernel, with_kernel
 from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.layout import WORD, unpack
@@ -88,13 +89,22 @@ def prepare_code(
     began = time.perf_counter()
     lowered = write(AT_ONCE)
     shape = _compressing(lowered, shape_of(lowered, tuning, arrives=arrives))
+    was_long = ["optimised", lowered.module.text()]  # only a hint, which saves writing it in vain
+
+    def optimised() -> tuple[str, int, tuple[str, ...], str]:
+        module = (long := write(FOR_LONG_SEARCHES)).module
+        text = text_for_kernel(module, _compressing(long, shape))
+        return text, FOR_LONG_SEARCHES, ("search", *module.parts), module.addresses
 
     def better(memory: int) -> Native:
-        module = (long := write(FOR_LONG_SEARCHES)).module
-        text, parts = text_for_kernel(module, _compressing(long, shape)), ("search", *module.parts)
-        return compile_ir(text, FOR_LONG_SEARCHES, parts, module.addresses, memory)
+        native = compile_ir(*optimised(), memory)
+        cached(was_long, bytes)
+        return native
 
-    program = SearchCode(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
+    if is_cached(was_long) and is_cached(cache_key(*(code := optimised())[:3])):
+        program = SearchCode(compile_ir(*code), shape)
+    else:
+        program = SearchCode(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
     return Prepared(lowered, program, time.perf_counter() - began)
 
 
