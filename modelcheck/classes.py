@@ -7,6 +7,7 @@ the classes that it imports. They have no slots, since that would take a new cla
 from __future__ import annotations
 
 from functools import partial
+from reprlib import recursive_repr
 from threading import RLock
 from typing import TYPE_CHECKING, Any
 
@@ -27,11 +28,17 @@ class _Missing:
         owner = self.owner
         with _LOCK:
             if vars(owner)[self.name] is self:
-                attrs.define(owner, slots=False, auto_detect=False, **self.options)
+                attrs.define(owner, slots=False, auto_detect=False, repr=False, **self.options)
                 fields = (each for each in attrs.fields(owner) if each.init and not each.kw_only)
                 owner.__match_args__ = tuple(each.name for each in fields)  # type: ignore[misc]
         made = vars(owner)[self.name]
         return made.__get__(instance, kind) if callable(made) else made
+
+
+@recursive_repr()
+def _repr(self: Any) -> str:
+    shown = (each.name for each in attrs.fields(type(self)) if each.repr)
+    return f"{type(self).__name__}({', '.join(f'{n}={getattr(self, n)!r}' for n in shown)})"
 
 
 def _lazily(owner: type | None = None, **options: Any) -> Any:
@@ -39,7 +46,8 @@ def _lazily(owner: type | None = None, **options: Any) -> Any:
         return partial(_lazily, **options)
     names = ["__init__", "__attrs_attrs__", "__match_args__"]
     names += ["__eq__", "__ne__", "__hash__"] * options.get("eq", True)
-    names += ["__repr__"] * options.get("repr", True)
+    if options.pop("repr", True):
+        owner.__repr__ = _repr  # type: ignore[method-assign]
     for name in names:
         assert name not in vars(owner), "attrs would replace it"
         setattr(owner, name, _Missing(owner, name, options))

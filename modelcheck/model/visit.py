@@ -19,8 +19,14 @@ def children(part: Any, *, called: bool = True) -> Sequence[Any]:
     """
     if isinstance(part, tuple):
         return part
+    return [getattr(part, name) for name in _inner_fields(part.__class__, called) or ()]
+
+
+@cache
+def _inner_fields(kind: Any, called: bool) -> list[str] | None:
+    """None for what is no node, such as a number."""
     aside = ("type", "variable") if called else ("type", "variable", "function", "effect")
-    return [getattr(part, name) for name in _fields(part.__class__) if name not in aside]
+    return [name for name in _fields(kind) if name not in aside] if has(kind) else None
 
 
 def walk(part: object, *, called: bool = True) -> Iterator[Any]:
@@ -28,11 +34,13 @@ def walk(part: object, *, called: bool = True) -> Iterator[Any]:
     seen, waiting = set[int](), [part]
     while waiting:
         node = waiting.pop()
-        if id(node) not in seen:
+        if isinstance(node, tuple):
+            waiting += node[::-1]
+        elif (names := _inner_fields(node.__class__, called)) is not None and id(node) not in seen:
             seen.add(id(node))
-            waiting += reversed(children(node, called=called))
-            if has(type(node)):
-                yield node
+            for name in reversed(names):
+                waiting.append(getattr(node, name))
+            yield node
 
 
 def rebuilt(part: Any, put: Callable[[Any], Any]) -> Any:

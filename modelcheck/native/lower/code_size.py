@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Any
 
 import attrs
@@ -36,16 +37,16 @@ class Weights:
 
     def of(self, node: Any) -> int:
         """About how many operations it has, its `let`s and effects written out."""
+        if isinstance(node, tuple):
+            return min(_MANY, sum(map(self.of, node)))
+        if not _is_code(node.__class__):
+            return 0
         known = self._known.get(id(node))
         if known is None:
             known = self._known[id(node)] = (node, min(_MANY, self._weigh(node)))
         return known[1]
 
     def _weigh(self, node: Any) -> int:
-        if isinstance(node, tuple):
-            return sum(self.of(each) for each in node)
-        if not attrs.has(type(node)) or isinstance(node, Type):
-            return 0
         match node:
             case Forall(binders, body) | Exists(binders, body) | Count(binders, body):
                 return self.chosen(binders, self.of(body))
@@ -71,6 +72,11 @@ class Weights:
             times = most_values(binder.domain) if self._unrolled else 1
             total = min(_MANY, self.of(binder.domain) + times * each)
         return total
+
+
+@cache
+def _is_code(kind: Any) -> bool:
+    return attrs.has(kind) and not issubclass(kind, Type)
 
 
 def most_values(domain: Any) -> int:

@@ -196,7 +196,7 @@ def looked_up(c: Context, type_: Type, index: Operand) -> Value:
                 return unrank(c, type_, index)
             case _:
                 raise Unsupported(f"a choice among values of {width(type_):,} bits")
-    bits, codes = width(type_), [pack(type_, value) for value in values_of(type_)]
+    bits, codes = width(type_), _all_codes(type_)
     words = max(1, -(-bits // WORD))
     table = c.module.table(
         [code >> (WORD * i) & low_bits(WORD) for code in codes for i in range(words)] + [0]
@@ -320,3 +320,8 @@ def _bases(forms: tuple[Form, ...]) -> list[int]:
             count *= cardinality(field.type)
         bases.append(bases[-1] + count)
     return bases
+
+
+@lru_cache(maxsize=64)
+def _all_codes(type_: Type) -> tuple[int, ...]:
+    return tuple(pack(type_, value) for value in values_of(type_))
