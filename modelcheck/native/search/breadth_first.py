@@ -39,6 +39,7 @@ NEVER = -2
 
 _LARGE_LEVEL = 1 << 12
 _LOG_ROOM = 1 << 16
+_TRUSTED_GROWTH = 5
 _NO_LIMIT = (1 << 63) - 1
 
 
@@ -433,9 +434,9 @@ class _Search:
             self.store.c.stop = 1
 
     def _tick(self) -> None:
-        now = time.monotonic()
+        expected = (time.monotonic() - self.started) * min(self._growth()[0], _TRUSTED_GROWTH)
         # Not while the table grows: it would be left half filled.
-        if not self.growing and self.tier_up.is_ready(now - self.started):
+        if not self.growing and self.tier_up.is_ready(expected):
             self._stop()  # called again, the kernel goes on with the faster code
         if not self.growing and self._is_full():
             self._stop()

@@ -17,7 +17,8 @@ from modelcheck.native.jit import Native
 from modelcheck.native.memory import available_memory
 from modelcheck.native.search.store import SearchCode
 
-_AFTER_SECONDS = 0.15
+_AFTER_SECONDS = 0.75
+"""A search that takes less is over before the optimiser."""
 _LEAST_BYTES = 1 << 26
 """Of free memory. With less, the compiler's thread would take the last of it from the search."""
 
@@ -32,14 +33,14 @@ class TierUp:
         self._budget = Budget()
         self._coming: Future[Native] | None = None
 
-    def is_ready(self, elapsed: float) -> bool:
+    def is_ready(self, expected: float) -> bool:
         """Whether the program has just changed to better code.
 
-        elapsed  seconds for which the search has run; after a while the better code is ordered
+        expected  seconds that the search will at least take; if many, the better code is ordered
         """
         program = self._program
         if self._coming is None:
-            if program.better is not None and elapsed > _AFTER_SECONDS:
+            if program.better is not None and expected > _AFTER_SECONDS:
                 self._order(program.better)
             return False
         if program.better is None or not self._coming.done():
