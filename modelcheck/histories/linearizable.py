@@ -33,10 +33,14 @@ from typing import NamedTuple, TypeAlias, TypeVar
 from modelcheck.histories.sequential import Effects
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
 from modelcheck.model.model import Claim, Linearizable
-from modelcheck.model.types import Option
+from modelcheck.model.subtypes import agree
+from modelcheck.model.types import Option, Type
 from modelcheck.model.values import State, Value
 
 T = TypeVar("T")
+
+_NO_ANSWER: Answer = (0, 0)
+"""No operation gives it."""
 
 
 class Call(NamedTuple):
@@ -133,13 +137,13 @@ class Orders:
             found.append(Configuration(each.state, progress, each.adrift))
         return self._closed((*before.lanes[:at], lane, *before.lanes[after:]), found)
 
-    def returned(self, before: Possible, event: Returned, is_option: bool) -> Possible:
-        """`is_option` is said of the value's type: the operation may have a T? for a T."""
+    def returned(self, before: Possible, event: Returned, type_: Type | None) -> Possible:
+        """`type_` is that of the value, if there is one."""
         at = _place(before, event.caller)
         lane = before.lanes[at]
         if not before.configurations:
             return Possible(_without(before.lanes, at), frozenset())
-        wanted = self._as_answer(lane.queue[-1], event.answer, is_option)
+        wanted = self._as_answer(lane.queue[-1], event.answer, type_)
         if self.in_time:
             kept = [
                 Configuration(each.state, _without(each.progress, at), each.adrift)
@@ -158,11 +162,12 @@ class Orders:
                 kept.append(each)
         return self._settled((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
 
-    def _as_answer(self, call: Call, answer: Answer, is_option: bool) -> Answer:
-        """In the form of the operation's result."""
+    def _as_answer(self, call: Call, answer: Answer, type_: Type | None) -> Answer:
+        """In the form of the operation's result, which may be a T? for a T."""
         result = self.object.operations[call.operation].result
-        wrapped = answer and isinstance(result, Option) and not is_option
-        return (answer,) if wrapped else answer
+        if result is None or type_ is None or agree(result, type_):
+            return answer
+        return (answer,) if agree(result, Option(type_)) else _NO_ANSWER
 
     def abandoned(self, before: Possible, event: Abandoned) -> Possible:
         """From here on it may take effect at any time after those before it, or never."""

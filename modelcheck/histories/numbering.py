@@ -26,7 +26,7 @@ from modelcheck.model.error_text import NOTHING_OPEN, STILL_OPEN
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.model import Claim, History
 from modelcheck.model.outcome import Failure
-from modelcheck.model.types import INT, Int, Option, Range, Type, identity
+from modelcheck.model.types import INT, Int, Range, Type, identity
 from modelcheck.model.values import show
 
 BITS = 32
@@ -171,8 +171,7 @@ class Tracker:
             case Called():
                 return orders.called(before, event)
             case Returned(_, kind):
-                is_option = kind >= 0 and isinstance(self.kinds[kind], Option)
-                return orders.returned(before, event, is_option)
+                return orders.returned(before, event, self.kinds[kind] if kind >= 0 else None)
             case Abandoned():
                 return orders.abandoned(before, event)
 

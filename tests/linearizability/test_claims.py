@@ -7,6 +7,7 @@ from language.small import loaded, refused
 
 from modelcheck import api
 from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.source import Source
 
 from .texts import cell, shipped
 
@@ -276,3 +277,40 @@ def test_a_computed_number_is_a_member_of_the_only_group(engine: str) -> None:
     computed = text.replace("return 0 by c", "return 0 by 1 - (1 - c)")
     outcome = api.check(loaded(computed)["only"], engine=engine)
     assert outcome.as_expected and outcome.stats.distinct == 2**4
+
+
+MIXED_UP = """
+protocol MixedUp
+type Client = 0..1
+type Reply = Ok | Busy
+type Grant = Refused | Granted
+object Two()
+  state
+    n: 0..1 = 1
+  operation asked(): {0}
+    returns {1}
+  operation other(): {2}
+    returns {3}
+state
+  s
+    done: bool = false
+action go(c in Client)
+  s.done := not s.done
+  call it.asked() by c
+  return {3} by c
+{claim} it: Two()
+check only
+  expect holds
+"""
+
+
+@pytest.mark.parametrize("claim", ["linearizable", "sequentially consistent"])
+@pytest.mark.parametrize(
+    "results", ["0..1 n bool true", "Reply Ok Grant Refused", "Client? n bool true"]
+)
+def test_the_answer_of_another_operation_is_wrong_even_with_equal_bits(
+    results: str, claim: str
+) -> None:
+    text = MIXED_UP.format(*results.split(), claim=claim)
+    outcome = api.check(api.load_source(Source("mixed.model", text))["only"])
+    assert (outcome["it"].verdict.value, outcome["it"].steps) == ("fails", 1)
