@@ -47,7 +47,7 @@ def _lazily(owner: type | None = None, **options: Any) -> Any:
     names = ["__init__", "__attrs_attrs__", "__match_args__"]
     names += ["__eq__", "__ne__", "__hash__"] * options.get("eq", True)
     if options.pop("repr", True):
-        owner.__repr__ = _repr  # type: ignore[method-assign]
+        owner.__repr__ = _repr  # type: ignore[method-assign, assignment]
     for name in names:
         assert name not in vars(owner), "attrs would replace it"
         setattr(owner, name, _Missing(owner, name, options))

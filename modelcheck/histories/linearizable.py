@@ -27,11 +27,13 @@ with one that still owes them; in both cases the latter is left out.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import cache, partial
 from typing import NamedTuple, TypeAlias, TypeVar
 
 from modelcheck.histories.sequential import Effects
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
+from modelcheck.model.members import Member, renamed
 from modelcheck.model.model import Claim, Linearizable
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import Option, Type
@@ -187,6 +189,49 @@ class Orders:
 
         lanes = (*before.lanes[:at], lane, *before.lanes[at + 1 :])
         return self._settled(lanes, map(without, before.configurations))
+
+    def renamed(
+        self, old: Possible, kinds: Sequence[Type], name: Callable[[Member], int]
+    ) -> Possible:
+        """What the same events would have led to, had the members had other names.
+
+        kinds  the types of callers
+        """
+        operations, variables = self.object.operations, self.object.variables
+
+        value = cache(partial(renamed, name=name))
+
+        def arguments(operation: int, given: tuple[Value, ...]) -> tuple[Value, ...]:
+            return tuple(map(value, (t for _, t in operations[operation].parameters), given))
+
+        def answer(call: Call, given: Answer) -> Answer:
+            result = operations[call.operation].result
+            return (value(result, given[0]),) if result and given else given
+
+        def lane(each: Lane) -> Lane:
+            queue = (
+                Call(
+                    call.operation,
+                    call.arguments and arguments(call.operation, call.arguments),
+                    call.answer and answer(call, call.answer),
+                )
+                for call in each.queue
+            )
+            kind, who = each.caller
+            return Lane(Caller(kind, value(kinds[kind], who)), tuple(queue), each.is_open)
+
+        lanes = sorted((lane(each), at) for at, each in enumerate(old.lanes))
+
+        def configuration(each: Configuration) -> Configuration:
+            progress = ((new.queue, each.progress[at]) for new, at in lanes)
+            return Configuration(
+                tuple(map(value, (variable.type for variable in variables), each.state)),
+                tuple(p if isinstance(p, int) else answer(queue[-1], p) for queue, p in progress),
+                tuple(sorted((number, arguments(number, given)) for number, given in each.adrift)),
+            )
+
+        configurations = frozenset(map(configuration, old.configurations))
+        return Possible(tuple(new for new, _ in lanes), configurations)
 
     # --- operations take effect ---
 

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterator
+from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from attrs import evolve
@@ -24,9 +25,10 @@ from modelcheck.histories.linearizable import Orders, Possible
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.error_text import NOTHING_OPEN, STILL_OPEN
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
+from modelcheck.model.members import Member
 from modelcheck.model.model import Claim, History
 from modelcheck.model.outcome import Failure
-from modelcheck.model.types import INT, Int, Range, Type, identity
+from modelcheck.model.types import INT, Int, Range, Sort, Type, identity
 from modelcheck.model.values import show
 
 BITS = 32
@@ -47,6 +49,18 @@ def show_caller(type_: Type, caller: Caller) -> str:
     return shown if declared is None else f"{declared.name} {shown}"
 
 
+class Renaming(NamedTuple):
+    """For each of some sorts, the new numbers of its members."""
+
+    sorts: tuple[Sort, ...]
+    numbers: tuple[Any, ...]
+
+    def name(self, member: Member) -> int:
+        """The new number of any member."""
+        sort, old = member
+        return int(self.numbers[self.sorts.index(sort)][old]) if sort in self.sorts else old
+
+
 class Tracker:
     """The histories of a model, by number. It may be asked by several threads.
 
@@ -61,7 +75,7 @@ class Tracker:
         self._lock = threading.RLock()
         self._numbers: dict[tuple[Possible, ...], int] = {}
         self._histories: list[tuple[Possible, ...]] = []
-        self._known: dict[tuple[int, Event], int | Failure] = {}
+        self._known: dict[tuple[int, Event | Renaming], int | Failure] = {}
         first = tuple(each.first() for each in self._orders)
         self._numbers[first] = BEGIN
         self._histories.append(first)
@@ -120,8 +134,8 @@ class Tracker:
             raise Failed(known)
         return known
 
-    def answer(self, number: int, event: Event) -> int | Failure:
-        """The history after one more event, or why there is none."""
+    def answer(self, number: int, event: Event | Renaming) -> int | Failure:
+        """The history after one more event or a renaming, or why there is none."""
         key = (number, event)
         known = self._known.get(key)
         if known is None:
@@ -129,7 +143,12 @@ class Tracker:
                 known = self._known[key] = self._answered(number, event)
         return known
 
-    def _answered(self, number: int, event: Event) -> int | Failure:
+    def _answered(self, number: int, event: Event | Renaming) -> int | Failure:
+        if isinstance(event, Renaming):
+            pairs = zip(self._orders, self.history(number), strict=True)
+            return self._numbered(
+                tuple(o.renamed(each, self.kinds, event.name) for o, each in pairs)
+            )
         try:
             return self._numbered(tuple(self._after(self.history(number), event)))
         except Failed as failed:

@@ -29,7 +29,7 @@ def _inner_fields(kind: Any, called: bool) -> list[str] | None:
     return [name for name in _fields(kind) if name not in aside] if has(kind) else None
 
 
-def walk(part: object, *, called: bool = True) -> Iterator[Any]:
+def walk(part: Any, *, called: bool = True) -> Iterator[Any]:
     """The terms, statements and binders in a part, each once, outer ones first."""
     seen, waiting = set[int](), [part]
     while waiting:

@@ -17,14 +17,15 @@ import _thread
 import ctypes
 import threading
 from collections.abc import Callable, Sequence
+from functools import partial
 from weakref import WeakKeyDictionary
 
 from modelcheck.classes import frozen
-from modelcheck.histories.numbering import BITS, Tracker, tracker_of
+from modelcheck.histories.numbering import BITS, Renaming, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.model import ERROR_KINDS, History
 from modelcheck.model.outcome import Failure
-from modelcheck.model.types import Type
+from modelcheck.model.types import Map, Sort, Type
 from modelcheck.model.values import Value
 from modelcheck.native.ir import Module
 from modelcheck.native.kernel.abi import C, struct
@@ -39,16 +40,14 @@ _BROKEN = Failure("undefined", "the history could not be followed")
 
 @frozen
 class Marker:
-    """What stands in the code for `call`, `return` or `abandon`.
+    """What stands in the code for `call`, `return`, `abandon`, or a renaming.
 
     make   from the values to the event
-    types  of the values: first the caller
+    types  of the values
     """
 
-    key: tuple[object, ...]
     types: tuple[Type, ...]
-    make: Callable[[Caller, tuple[Value, ...]], Event]
-    caller_kind: int
+    make: Callable[[tuple[Value, ...]], Event | Renaming]
 
     @property
     def words(self) -> int:
@@ -104,11 +103,18 @@ class Histories:
         make: Callable[[Caller, tuple[Value, ...]], Event],
     ) -> int:
         caller = self.tracker.kind(types[0])
-        key = (*key, caller, types)
+        marker = Marker(types, lambda values: make(Caller(caller, values[0]), values[1:]))
+        return self._add((*key, caller, types), marker)
+
+    def renaming(self, sorts: tuple[Sort, ...]) -> int:
+        """The number of a marker: members are renamed, by a map for each sort."""
+        return self._add(sorts, Marker(tuple(Map(s, s) for s in sorts), partial(Renaming, sorts)))
+
+    def _add(self, key: tuple[object, ...], marker: Marker) -> int:
         with self._lock:
             if key not in self._numbers:
                 self._numbers[key] = len(self._markers)
-                self._markers.append(Marker(key, types, make, caller))
+                self._markers.append(marker)
             return self._numbers[key]
 
     def words(self, marker: int) -> int:
@@ -140,12 +146,11 @@ class Histories:
         for type_ in marker.types:
             values.append(value_at(type_, words, at))
             at += words_of(type_)
-        who = Caller(marker.caller_kind, values[0])
-        event = marker.make(who, tuple(values[1:]))
+        event = marker.make(tuple(values))
         known = self.tracker.answer(number, event)
         if isinstance(known, Failure):
             return self._as_failure(known)
-        holder = self.tracker.holder(number, who) if isinstance(event, Returned) else None
+        holder = self.tracker.holder(number, event.caller) if isinstance(event, Returned) else None
         return known | (holder or 0) << BITS
 
     def _as_failure(self, failure: Failure) -> int:

@@ -8,14 +8,12 @@ from itertools import chain, permutations, product
 from math import factorial, prod
 
 from modelcheck.classes import frozen
-from modelcheck.model.members import Member, renamed, sorts_in
+from modelcheck.model.members import Member, member_loops, renamed, sorts_in
 from modelcheck.model.model import Model
-from modelcheck.model.statements import AbandonOperation, CallOperation, Repeat, ReturnOperation
-from modelcheck.model.terms import Typed
-from modelcheck.model.types import Sort, Type
+from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
+from modelcheck.model.types import BOOL, Sort, Type
 from modelcheck.model.values import Value, cardinality
-from modelcheck.model.variables import Variable
-from modelcheck.model.visit import children, walk
+from modelcheck.model.visit import walk
 from modelcheck.native.kernel.abi import C, struct
 
 
@@ -24,9 +22,12 @@ class Symmetry:
     """The sorts whose members are renamed; false if there is none.
 
     The kernel numbers the members of all these sorts through.
+
+    in_history  those of them that a history of calls and returns may name
     """
 
     sorts: tuple[Sort, ...] = ()
+    in_history: tuple[Sort, ...] = ()
 
     def __bool__(self) -> bool:
         return bool(self.sorts)
@@ -67,25 +68,31 @@ def symmetry_of(model: Model) -> Symmetry:
     for sort in dict.fromkeys(chain.from_iterable(map(sorts_in, types))):
         if sort not in fixed and 1 < cardinality(sort) <= C.MOST_MEMBERS - found.members:
             found = Symmetry((*found.sorts, sort))
-    return found
+    named = set(_history_sorts(model))
+    return Symmetry(found.sorts, tuple(sort for sort in found.sorts if sort in named))
+
+
+_Marker = CallOperation | ReturnOperation | AbandonOperation
+
+
+def _history_sorts(model: Model) -> Iterator[Sort]:
+    """Those of callers, and those that an object holds, takes or answers."""
+    if model.history is None:
+        return
+    markers = (each for each in walk(model.actions) if isinstance(each, _Marker))
+    types = [each.caller.type for each in markers if each.caller]
+    for claim in model.history.claims:
+        types += (each.type for each in claim.object.variables)
+        for operation in claim.object.operations:
+            types += [operation.result or BOOL, *(type_ for _, type_ in operation.parameters)]
+    yield from chain.from_iterable(map(sorts_in, types))
 
 
 def _fixed_sorts(model: Model) -> Iterator[Sort]:
-    """Those that calls and returns depend on: a history is a number, which cannot be renamed."""
-    markers = CallOperation | ReturnOperation | AbandonOperation
-    for node in walk(model.actions):
-        if isinstance(node, Repeat) and any(isinstance(each, markers) for each in walk(node)):
-            parts: list[object] = [*node.binders]
-        elif isinstance(node, markers) and model.history is not None:
-            parts = [*children(node), *getattr(node, "arguments", ())]
-        else:
-            continue
-        yield from (
-            sort for each in parts if isinstance(each, Typed) for sort in sorts_in(each.type)
-        )
-    for claim in model.history.claims if model.history else ():
-        typed = (each for each in walk(claim.object) if isinstance(each, Typed | Variable))
-        yield from (sort for each in typed for sort in sorts_in(each.type))
+    """Those over which a loop calls or returns: it does so in the order of the members."""
+    for loop in member_loops(model.actions):
+        if any(isinstance(each, _Marker) for each in walk(loop)):
+            yield from (sort for each in loop.binders for sort in sorts_in(each.type))
 
 
 class Group:

@@ -105,6 +105,20 @@ def _keep_result(
 # --- events ---
 
 
+def ask_history(
+    c: Context, histories: Histories, marker: int, values: Sequence[Value], state: str
+) -> Operand:
+    """What `@history` answers for the history of a state."""
+    entry = c.layout.entries[c.model.history_position]
+    before = read_bits(c, state, entry.offset, entry.stride, "history")
+    count = histories.words(marker)
+    words, at = c.f.alloca(count + 1, "event"), 0
+    for value in values:
+        at = put_words(c, words, at, value, value.type)
+    operands = f"i64 {before}, i64 {marker}, ptr {words}, i64 {count}"
+    return c.f.value(f"call i64 {NAME}({operands})", "history")
+
+
 def _follow(
     c: Context,
     histories: Histories,
@@ -117,13 +131,7 @@ def _follow(
     """The answer: the number of the history after the event, and more above it."""
     f = c.f
     entry = c.layout.entries[c.model.history_position]
-    before = read_bits(c, step.out, entry.offset, entry.stride, "history")
-    count = histories.words(marker)
-    words, at = f.alloca(count + 1, "event"), 0
-    for value in values:
-        at = put_words(c, words, at, value, value.type)
-    operands = f"i64 {before}, i64 {marker}, ptr {words}, i64 {count}"
-    after = f.value(f"call i64 {NAME}({operands})", "history")
+    after = ask_history(c, histories, marker, values, step.out)
     wrong, go_on = f.label("misuse"), f.label("history")
     f.branch(f.icmp("slt", after, 0), wrong, go_on)
     f.begin(wrong)

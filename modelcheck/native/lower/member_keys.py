@@ -74,7 +74,9 @@ def symmetry_functions(c: Context) -> None:
     _links_function(c, linked)
     rename_state_function(c)
     rename_process_function(c)
-    c.module.declare("LINKED", f"@LINKED = constant i64 {len(linked)}")
+    # The number of a history must not be hashed: it depends on names.
+    count = len(linked) + len(c.symmetry.in_history)
+    c.module.declare("LINKED", f"@LINKED = constant i64 {count}")
     c.module.parts.append("symmetry")
 
 

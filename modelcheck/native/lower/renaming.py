@@ -8,6 +8,7 @@ from functools import partial
 from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import cardinality
 from modelcheck.native import record
+from modelcheck.native.histories import Histories
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.layout import (
     WORD,
@@ -26,10 +27,12 @@ from modelcheck.native.lower.bits import (
     offset_of,
     read_bits,
     read_value,
+    write_bits,
     write_value,
 )
 from modelcheck.native.lower.collections import empty_list, finish_list, insert_sorted
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.markers import ask_history
 from modelcheck.native.lower.parts import (
     bits_value,
     each_rank,
@@ -48,7 +51,7 @@ from modelcheck.native.lower.parts import (
 from modelcheck.native.lower.ranks import looked_up, rank_of, unrank
 from modelcheck.native.lower.scope import Value, Word
 from modelcheck.native.lower.steps import copy_state
-from modelcheck.native.lower.values import each_element
+from modelcheck.native.lower.values import each_element, map_of
 
 
 def rename_state_function(c: Context) -> None:
@@ -64,8 +67,20 @@ def rename_state_function(c: Context) -> None:
                 c, Map(key, entry.type), partial(copy_of, c, entry), 0, entry.stride
             )
         write_value(c, "%out", entry.offset, new)
+    if c.histories is not None and c.symmetry.in_history:
+        _rename_history(c, c.histories)
     f.ret()
     c.module.add(f)
+
+
+def _rename_history(c: Context, histories: Histories) -> None:
+    def new_names(sort: Sort) -> Value:
+        return map_of(c, Map(sort, sort), lambda member: rename(c, Word(sort, member)))
+
+    sorts, entry = c.symmetry.in_history, c.layout.entries[c.model.history_position]
+    new = ask_history(c, histories, histories.renaming(sorts), [*map(new_names, sorts)], "%s")
+    # Otherwise the tracker is broken, and the search ends with its exception.
+    c.f.when(c.f.icmp("sge", new, 0), lambda: write_bits(c, "%out", entry.offset, entry.bits, new))
 
 
 def rename_process_function(c: Context) -> None:

@@ -186,6 +186,8 @@ class Run:
 
     def check_order(self, kinds: Collection[ErrorKind]) -> None:
         """Raises OrderMatters if a renamed state may have another error than one of these."""
+        if kinds and self.shape.symmetry.in_history:  # operations take effect caller by caller
+            raise OrderMatters
         if kinds and self.shape.symmetry and errors_that_hide_each_other(self.model) & set(kinds):
             raise OrderMatters
 
