@@ -36,7 +36,7 @@ from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
 from modelcheck.model.members import Member, renamed
 from modelcheck.model.model import Claim, Linearizable
 from modelcheck.model.subtypes import agree
-from modelcheck.model.types import Option, Type
+from modelcheck.model.types import Bag, Option, Set, Type
 from modelcheck.model.values import State, Value
 
 T = TypeVar("T")
@@ -165,9 +165,11 @@ class Orders:
         return self._settled((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
 
     def _as_answer(self, call: Call, answer: Answer, type_: Type | None) -> Answer:
-        """In the form of the operation's result, which may be a T? for a T."""
+        """In the form of the operation's result, which may be a T? for a T, or a bag for a set."""
         result = self.object.operations[call.operation].result
         if result is None or type_ is None or agree(result, type_):
+            return answer
+        if isinstance(type_, Set) and agree(result, Bag(type_.element)):
             return answer
         return (answer,) if agree(result, Option(type_)) else _NO_ANSWER
 

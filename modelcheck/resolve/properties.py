@@ -20,7 +20,7 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.model.subtypes import join
+from modelcheck.model.subtypes import agree, join
 from modelcheck.model.types import BOOL, INT, NOTHING, Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
@@ -35,6 +35,7 @@ from modelcheck.resolve.names import (
 )
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
+from modelcheck.resolve.types import describe
 from modelcheck.source import Span
 
 ARGUMENT = Site("an argument", ghosts=True)
@@ -100,14 +101,19 @@ class Properties:
             for each_name, what in bound.items():
                 self.terms.refuse_shadowing(each_name, what.span, scope)
                 scope = scope.bind(each_name, what)
-        result: Type | None = None
-        for type_ in returned:
-            result = type_ if result is None else join(result, type_)
-            if result is None:
-                result = NOTHING
-        step_site = evolve(STEP, result=result)
+        result = _common_type(returned) if returned else None
+        differ = bool(returned) and result is None
+        step_site = evolve(STEP, result=NOTHING if differ else result)
         with self.terms.watch() as reads:
             parts, _ = self.terms.conjunction(declared.body, scope.at(step_site))
+        if differ and reads.result is not None:
+            self.collector.error(
+                "type-mismatch",
+                "`result` has several types here",
+                reads.result,
+                notes=("the steps return " + " or ".join(dict.fromkeys(map(describe, returned))),),
+                help=("name actions that return one type after `on`",),
+            )
         return StepProperty(
             name,
             events,
@@ -169,14 +175,14 @@ class Properties:
         event: tree.Event,
     ) -> dict[str, Bound]:
         joined: dict[str, Bound] = {}
-        agree = set(first) == set(second)
+        same = set(first) == set(second)
         for name, bound in {**second, **first}.items():
             type_: Type | None = NOTHING
             if name in first and name in second:
-                type_ = join(first[name].type, second[name].type)
-            agree = agree and type_ is not None
+                type_ = _common_type([first[name].type, second[name].type])
+            same = same and type_ is not None
             joined[name] = evolve(bound, type=type_ or NOTHING)
-        if not agree:
+        if not same:
             self.collector.error(
                 "event-names",
                 "the events of one property bind different names",
@@ -269,6 +275,14 @@ class Properties:
         open_parameters(entity.declaration.parameters, instance, self.terms)
         for each in entity.declaration.properties:
             self.property(each, instance)
+
+
+def _common_type(types: Sequence[Type]) -> Type | None:
+    """One that has all their values as they are. A `T` and a `T?` have none: nobody converts."""
+    common: Type | None = NOTHING
+    for each in types:
+        common = join(common, each) if common and agree(common, each) else None
+    return common
 
 
 def open_parameters(

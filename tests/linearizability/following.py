@@ -10,7 +10,7 @@ from modelcheck import api
 from modelcheck.histories.numbering import BEGIN, Tracker
 from modelcheck.model.events import Abandoned, Called, Caller, Returned
 from modelcheck.model.events import Event as Happened
-from modelcheck.model.types import INT, Option
+from modelcheck.model.types import BOOL, INT, Option
 from modelcheck.source import Source
 
 from .objects import Object
@@ -55,6 +55,7 @@ def as_followed(of: Tracker, event: Event) -> Happened:
                 # A `T` where the operation has a `T?`, as a file may write it.
                 return Returned(event.answer, number, caller)
             kind = option if isinstance(event.answer, tuple) else number
+            kind = of.kind(BOOL) if isinstance(event.answer, bool) else kind
             return Returned(answer, kind, caller)
         case _:
             return Abandoned(caller)

@@ -6,6 +6,7 @@ import pytest
 from language.small import loaded, refused
 
 from modelcheck import api
+from modelcheck.diagnostics import Refused
 from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.source import Source
 
@@ -314,3 +315,24 @@ def test_the_answer_of_another_operation_is_wrong_even_with_equal_bits(
     text = MIXED_UP.format(*results.split(), claim=claim)
     outcome = api.check(api.load_source(Source("mixed.model", text))["only"])
     assert (outcome["it"].verdict.value, outcome["it"].steps) == ("fails", 1)
+
+
+def test_a_set_may_be_returned_for_a_bag() -> None:
+    results = "bag of Client up to 2", "{0}", "set of Client", "{0}"
+    text = MIXED_UP.format(*results, claim="linearizable")
+    assert api.check(api.load_source(Source("mixed.model", text))["only"]).verdict == "holds"
+
+
+@pytest.mark.parametrize(
+    ("claim", "refusal"),
+    [
+        ("step S\n  result == true", "type-mismatch"),
+        ("step S on go(v), b(v)\n  v != 0", "event-names"),
+    ],
+)
+def test_a_step_property_does_not_compare_values_of_two_types(claim: str, refusal: str) -> None:
+    text = MIXED_UP.format("0..1", "n", "bool", "true", claim="linearizable")
+    text += f"type Maybe = Client?\naction b(m in Maybe)\n  return 1 by m\n{claim}\n"
+    with pytest.raises(Refused) as refused:
+        api.load_source(Source("mixed.model", text))
+    assert [each.id for each in refused.value.diagnostics if "unused" not in each.id] == [refusal]
