@@ -176,3 +176,30 @@ def test_lets_of_collections_of_any_numbers_agree(last):
         """),
         12,
     )
+
+
+@pytest.mark.parametrize(
+    ("bits", "room"),
+    [(0, 3), (1, 29), (1, 58), (1, 59), (3, 19), (3, 39), (19, 3), (19, 4), (57, 1), (58, 3)],
+)
+def test_runs_of_elements_are_copied_across_words(bits, room):
+    """Lists of just under and over a word, and runs of just under and over 57 bits."""
+    high = 2**bits - 1
+    items = ", ".join(str(high - i * i % 3 % (high + 1)) for i in range(room))
+    compare(
+        model(f"""
+        type V = 0..{high}
+        state
+          v
+            odd: 0..4 = 4
+            long: seq of V up to {room} = [{items}]
+            short: seq of V up to {max(1, room - 1)} = []
+        action rotate(i in 0..{room + 1})
+          v.long := v.long[i + 1 ..] ++ prefix(v.long, i)
+        action cut(i in 0..3, j in {{0, 1, {room - 1}, {room}}})
+          v.short := v.long[i .. j]
+        action join
+          v.long := rest(v.long) ++ v.short
+        """),
+        12,
+    )

@@ -28,6 +28,7 @@ TUNINGS = {
     "tags": Tuning(direct=False),
     "small": Tuning(buffer=3, block=4, segment=16, recent=2, lines=2),
     "small tags": Tuning(buffer=3, block=4, segment=16, recent=2, lines=2, direct=False),
+    "long indices": Tuning(block=4, lines=2, direct=False, short=256),
     "not remembering": Tuning(recent=0, lines=2),
     "same hash": Tuning(same_hash=True, lines=2, buffer=7, block=1, segment=64),
     "sanity": SANITY,

@@ -242,7 +242,9 @@ class Draw:
         names = [(terms.fresh(), kind) for kind in takes]
         terms.names += [Part(name, name, kind=kind) for name, kind in names]
         head = ", ".join(f"{name}: {written(kind)}" for name, kind in names)
-        check = "".join(f"  fitting({plain(kind)}, {name})\n" for name, kind in names)
+        check = "".join(
+            f"  {name} = {name}()\n  fitting({plain(kind)}, {name})\n" for name, kind in names
+        )
         return "".join(f", {name}" for name, _ in names), head, check
 
     # --- actions -------------------------------------------------------------------

@@ -163,7 +163,7 @@ class Terms(Scope):
         let = self.rnd.choice(found)
         arguments = [self.term(each, depth) for each in let.takes]
         holes = ", ".join(f"$any{place}" for place in range(len(arguments)))
-        checked = "".join(f", ${place}" for place in range(len(arguments)))
+        checked = "".join(f", lambda: ${place}" for place in range(len(arguments)))
         model = f"{let.name}({holes})" if holes else let.name
         return make(let.gives, model, f"{let.name}(s{checked})", *arguments)
 

@@ -183,7 +183,7 @@ class Updates(Terms):
         if len(there) < len(arguments):
             return None
         holes = ", ".join(f"$any{place}" for place in range(len(there)))
-        plain = "".join(f", ${place}" for place in range(len(there)))
+        plain = "".join(f", lambda: ${place}" for place in range(len(there)))
         found = Part(f"{effect.name}({holes})", f"{effect.name}(s, step{plain})", tuple(there))
         return self.beside(found, effect.writes)
 
