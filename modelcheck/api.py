@@ -29,6 +29,7 @@ from modelcheck.diagnostics import Diagnostic, Refused, hint
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.outcome import Outcome
+from modelcheck.model.settings import LINES, option_words, setting_text
 from modelcheck.source import Source
 
 if TYPE_CHECKING:
@@ -158,12 +159,14 @@ class File:
         settings: Sequence[tuple[str, str]] = (),
         faults: str | None = None,
         shown: Sequence[str] = (),
+        without: Sequence[str] = (),
     ) -> Check:
         """The check `name` with some settings and fault budgets replaced. Raises Refused.
 
         settings  parameters and sorts by name, each with a value as the file would write it
         faults    budgets as `--faults` takes them: "crash=1,suspect=any", or "none"
         shown     terms that its traces show beside the state; they may name members, `n1.role`
+        without   rules to leave out; the same as the setting `("fenced", "without")`
 
         >>> file = load("fencing/fenced_leader")
         >>> smaller = file.instance("fenced", [("Node", "1")], faults="crash=1")
@@ -174,10 +177,19 @@ class File:
         from modelcheck.resolve.instance import Overrides, instantiate
 
         self._info(name)
-        given = _settings(settings)
+        given = _settings([*settings, *((rule, WITHOUT) for rule in without)])
         budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
         terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
         return instantiate(self.resolved, name, Overrides(given, budgets, terms))
+
+    @property
+    def rules(self) -> tuple[str, ...]:
+        """The names of the rules that a check may leave out.
+
+        >>> load("zoo/commit_broadcast").rules
+        ('tells_first',)
+        """
+        return tuple(self.resolved.table.rules)
 
     def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
         """The parameters that span the file's matrix, without those that are set. Raises Refused.
@@ -229,7 +241,7 @@ class File:
         here |= zip((axis.name for axis in self.axes(settings)), place, strict=True)
         known = {set_apart(self.resolved, each.settings): each.name for each in self.checks}
         own = None if faults else known.get(set_apart(self.resolved, here.items()))
-        here.pop("faults", None)  # those of the check stand anyway
+        here = {k: v for k, v in here.items() if k not in LINES}  # the check's stand anyway
         check = self.instance(own or name, tuple(here.items()), faults)
         if own is None:
             check = evolve(check, expectations=(ExpectHolds(),))
@@ -259,7 +271,9 @@ def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
     return tuple(
         setting
         for left, right in written
-        for setting in parse_settings(f"{left} = {right}", f"-D {left}={right}")
+        for setting in parse_settings(
+            setting_text(left, right), " ".join(option_words(left, right))
+        )
     )
 
 

@@ -215,7 +215,7 @@ def trace(options: Options, out: Console, file: str, check: str | None, **how: A
     help="Listen on this port of 127.0.0.1 (default: any free port).",
 )  # fmt: skip
 @click.option("--open/--no-open", "opens", default=True, help="Whether to open the browser.")
-@shared("-D", "--faults", "--seconds", "--memory", "-j", "--trace", "--color")
+@shared("-D", "--without", "--faults", "--seconds", "--memory", "-j", "--trace", "--color")
 def browse(options: Options, out: Console, **where: Any) -> None:
     """Explore runs in the browser, step by step.
 
@@ -294,7 +294,9 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     show_default=True, help="Output format.",
 )  # fmt: skip
 @click.option("--html", type=_OUT, metavar="OUT", help="Write a page with each cell's trace.")
-@shared("-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color")
+@shared(
+    "-D", "--without", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color"
+)
 def matrix(
     options: Options, out: Console, file: str, check: str | None, traces: bool, html: Path | None
 ) -> None:
@@ -342,7 +344,7 @@ def matrix(
     is_flag=True,
     help="Do all runs, even after finding every expected result or an unexpected one.",
 )
-@shared("-D", "--faults", "--seconds", "-j", "--format", "--color")
+@shared("-D", "--without", "--faults", "--seconds", "-j", "--format", "--color")
 def simulate(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
     """Simulate random runs of a check too large to search.
 
@@ -376,7 +378,16 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
     help="Property whose trace to use (default: first violation).",
 )  # fmt: skip
 @shared(
-    "-D", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--format", "--color"
+    "-D",
+    "--without",
+    "--faults",
+    "--states",
+    "--depth",
+    "--seconds",
+    "--memory",
+    "-j",
+    "--format",
+    "--color",
 )
 def why_not(options: Options, out: Console, file: str, check: str, **question: Any) -> None:
     """Explain why an action is disabled.
@@ -419,7 +430,7 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
     "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
     help="Instead of proofs, run bounded model checking on CHECKs, to depth K.",
 )  # fmt: skip
-@shared("-D", "--faults", "-j", "--format", "--color")
+@shared("-D", "--without", "--faults", "-j", "--format", "--color")
 def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
     """Run all proofs in the files, or only the named ones.
 

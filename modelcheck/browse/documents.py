@@ -16,6 +16,7 @@ from modelcheck.diagnostics import Refused
 from modelcheck.model.matrix import Cell, Matrix
 from modelcheck.model.model import Action, Check, ExpectHolds
 from modelcheck.model.outcome import Outcome
+from modelcheck.model.settings import is_rule
 from modelcheck.model.statements import Effect
 from modelcheck.model.terms import Function
 from modelcheck.model.trace import Trace
@@ -122,7 +123,11 @@ def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
             differing = [
                 words.settings([each]) for each in theirs.items() if each not in ours.items()
             ]
-            differing += [f"{name} at the default" for name in ours if name not in theirs]
+            differing += [
+                f"with {name}" if is_rule(name) else f"{name} at the default"
+                for name in ours
+                if name not in theirs
+            ]
             yield {
                 "check": info.name,
                 "settings": ", ".join(differing),

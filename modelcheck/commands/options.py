@@ -72,6 +72,10 @@ _SHARED = (
         help="Override a parameter or the size of a sort. The file's expectations still apply.",
     ),
     click.option(
+        "--without", multiple=True, metavar="RULE",
+        help="Leave out a named rule. May be repeated. The file's expectations still apply.",
+    ),
+    click.option(
         "--faults", metavar="BUDGETS",
         help="Override the check's fault budgets: `crash=2,suspect=any`, or `none`.",
     ),
@@ -154,6 +158,8 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             from modelcheck.model.limits import Limits
 
             least = given.pop("trace_order", None) == "least"
+            for rule in given.pop("without", ()):
+                given["settings"] += ((rule, "without"),)
             limits = Limits(**take_fields(Limits, given))
             options = Options(limits, least=least, **take_fields(Options, given))
             if least and options.engine == "referee":

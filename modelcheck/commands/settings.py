@@ -11,6 +11,7 @@ from attrs import fields_dict
 
 from modelcheck.classes import frozen
 from modelcheck.model.limits import Limits
+from modelcheck.model.settings import option_words
 
 Vacuity: TypeAlias = Literal["error", "warn", "off"]
 
@@ -57,7 +58,7 @@ class Options:
     @property
     def words(self) -> list[str]:
         """The settings and faults, as on a command line."""
-        words = [word for name, value in self.settings for word in ("-D", f"{name}={value}")]
+        words = [word for each in self.settings for word in option_words(*each)]
         return words if self.faults is None else [*words, "--faults", self.faults]
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:

@@ -11,7 +11,7 @@ at each line that is not indented.
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterator, Sequence
 from itertools import pairwise
 
 from modelcheck.classes import frozen
@@ -22,6 +22,7 @@ from modelcheck.parse.words import (
     LINE_GOES_ON_AFTER,
     LINE_GOES_ON_BEFORE,
     OPENERS,
+    STATEMENTS,
 )
 from modelcheck.source import Source
 
@@ -111,6 +112,14 @@ class Layout:
     head_doc: str | None
 
 
+def keyword_of(tokens: Sequence[RawToken]) -> str:
+    """The word that says what a line is: its first, or the one after the name of a rule."""
+    match [token.text for token in tokens[:3]]:
+        case [_, ":", word] if word in STATEMENTS | {"action", "fault", "fair", "strongly"}:
+            return word
+    return tokens[0].text
+
+
 def lay_out(source: Source, names: Container[int] = ()) -> Layout:
     """Take a text apart; nothing is refused here.
 
@@ -161,7 +170,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
         first = part.code[0]
         # A declaration ends whatever came before it, or one missing bracket
         # would swallow the rest of the file.
-        declares = part.indent == 0 and first.text in DECLARATIONS
+        declares = part.indent == 0 and keyword_of(part.code) in DECLARATIONS
         goes_on = (
             bool(parts)
             and not declares

@@ -32,7 +32,7 @@ from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder import Builder, Item, Protocol
 from modelcheck.parse.lexical import lexical_errors
-from modelcheck.parse.lines import Layout, Piece, lay_out
+from modelcheck.parse.lines import Layout, Piece, keyword_of, lay_out
 from modelcheck.parse.mistakes import diagnose, situation
 from modelcheck.parse.mistakes.starts import unknown_start
 from modelcheck.parse.words import DECLARATIONS, DEEPEST_TERM
@@ -53,7 +53,7 @@ def parse(source: Source) -> t.File:
     items: list[Item] = []
     unknown_before = False
     for piece in layout.pieces:
-        known = piece.lines[0].first.text in DECLARATIONS
+        known = keyword_of(piece.lines[0].tokens) in DECLARATIONS
         reported = len(collector.found)
         if any(piece.start <= offset < piece.end for offset in damaged):
             pass
@@ -191,7 +191,7 @@ _CLASSES: Final = {
     "COMPARE": tuple(sorted(situation.COMPARISONS)),
     "UPDATE": tuple(sorted(situation.UPDATES)),
     "BASIC": ("int", "bool"),
-    "MODIFIER": ("volatile", "ghost"),
+    "MODIFIER": ("volatile", "durable", "ghost"),
     "BLANK": ("_",),
     "PLUS": ("+",),
     "MINUS": ("-",),

@@ -30,6 +30,13 @@ class Identifier(Node):
     name: str
 
 
+@frozen
+class MayBeRule(Node):
+    """What a check can leave out if it has a name: `fenced: when ...`. The span lacks the name."""
+
+    rule: Identifier | None = field(default=None, kw_only=True)
+
+
 # --- types -----------------------------------------------------------------------
 
 
@@ -262,7 +269,7 @@ class TupleTerm(Node):
 
 
 @frozen
-class Parenthesized(Node):
+class Parenthesized(MayBeRule):
     """`(t)`, kept so that the formatter keeps it; it means what `t` means."""
 
     inner: Term
@@ -458,14 +465,14 @@ Term: TypeAlias = (
 
 
 @frozen
-class When(Node):
+class When(MayBeRule):
     """`when P`"""
 
     condition: Term
 
 
 @frozen
-class LocalLet(Node):
+class LocalLet(MayBeRule):
     """`let x = t` in a body"""
 
     name: Identifier
@@ -473,7 +480,7 @@ class LocalLet(Node):
 
 
 @frozen
-class Update(Node):
+class Update(MayBeRule):
     """`place := t`, `place += t`, `place -= t`"""
 
     place: Term
@@ -482,7 +489,7 @@ class Update(Node):
 
 
 @frozen
-class IfStatement(Node):
+class IfStatement(MayBeRule):
     """`if` with its `elif`s in order, and the block of `else`, None if there is none"""
 
     branches: tuple[tuple[Term, tuple[Statement, ...]], ...]
@@ -490,7 +497,7 @@ class IfStatement(Node):
 
 
 @frozen
-class For(Node):
+class For(MayBeRule):
     """`for x in D` over a block"""
 
     binders: tuple[Binder, ...]
@@ -498,14 +505,14 @@ class For(Node):
 
 
 @frozen
-class Lose(Node):
+class Lose(MayBeRule):
     """`lose n`, `lose coordinator`"""
 
     owner: Term
 
 
 @frozen
-class EffectCall(Node):
+class EffectCall(MayBeRule):
     """`decide(true, e)` as a statement"""
 
     effect: Identifier
@@ -513,7 +520,7 @@ class EffectCall(Node):
 
 
 @frozen
-class CallMarker(Node):
+class CallMarker(MayBeRule):
     """`call reg.write(v) by c`"""
 
     object: Identifier
@@ -523,7 +530,7 @@ class CallMarker(Node):
 
 
 @frozen
-class ReturnMarker(Node):
+class ReturnMarker(MayBeRule):
     """`return v by c`, `return by c`"""
 
     value: Term | None
@@ -531,14 +538,14 @@ class ReturnMarker(Node):
 
 
 @frozen
-class Abandon(Node):
+class Abandon(MayBeRule):
     """`abandon c`"""
 
     caller: Term
 
 
 @frozen
-class Returns(Node):
+class Returns(MayBeRule):
     """`returns t`, in an operation of an object"""
 
     value: Term
@@ -589,6 +596,13 @@ class Parameter(Declaration):
     type: TypeRef
     default: Term | None
     axis: bool = False
+
+
+@frozen
+class RuleAxis(Declaration):
+    """`axis fenced, logged`"""
+
+    names: tuple[Identifier, ...]
 
 
 @frozen
@@ -680,7 +694,7 @@ class Let(Declaration):
 
 
 @frozen
-class Variable(Declaration):
+class Variable(Declaration, MayBeRule):
     """`volatile role: Role = Idle`
 
     initial  the term after `=`; choice  the domain after `in`; at most one of the two
@@ -688,7 +702,7 @@ class Variable(Declaration):
 
     name: Identifier
     type: TypeRef
-    modifier: Literal["volatile", "ghost"] | None = None
+    modifier: Literal["volatile", "durable", "ghost"] | None = None
     initial: Term | None = None
     choice: Domain | None = None
 
@@ -725,7 +739,7 @@ class Fairness(Node):
 
 
 @frozen
-class Action(Declaration):
+class Action(Declaration, MayBeRule):
     """`fair action accept(w in network.writes)`, `fault crash(n in Node) at most 2`"""
 
     name: Identifier
@@ -945,7 +959,7 @@ class Use(Declaration):
 
 @frozen
 class Setting(Node):
-    """`MAX_TOKEN = 2`, `Node = 3`"""
+    """`MAX_TOKEN = 2`, `Node = 3`; of `without fenced`, the value is the Name `without`"""
 
     name: Identifier
     value: Term
@@ -1033,6 +1047,7 @@ class Proof(Declaration):
 AnyDeclaration: TypeAlias = (
     Import
     | Parameter
+    | RuleAxis
     | Sort
     | Alias
     | Union

@@ -49,7 +49,7 @@ DECLARATIONS: Final = words(
 STATEMENTS: Final = words("when let if elif else for lose call return abandon returns")
 """Words that begin a line of a body, and therefore name no group."""
 
-INNER: Final = words("operation volatile ghost channel each expect faults")
+INNER: Final = words("operation volatile ghost channel each expect faults without")
 """Words that begin a line inside a declaration, other than statements."""
 
 STEPS: Final = words("step steps")

@@ -22,6 +22,7 @@ from modelcheck.model.values import show
 from modelcheck.report import timeline
 from modelcheck.report.cells import member_name
 from modelcheck.report.itf import encode, encode_state
+from modelcheck.report.lanes import left_out
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.violation import timeline_of
 from modelcheck.report.words import expectation, mismatch
@@ -85,6 +86,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "expected": [expectation(expected) for expected in outcome.check.expectations],
         "unmet": [mismatch(expected, came) for expected, came in outcome.unmet],
         "settings": dict(model.settings),
+        "without": list(left_out(model.settings)),
         "complete": outcome.complete,
         "distinct": stats.distinct,
         "generated": stats.generated,

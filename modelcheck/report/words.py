@@ -15,6 +15,7 @@ from modelcheck.model.model import (
     ExpectProperty,
 )
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
+from modelcheck.model.settings import setting_text
 from modelcheck.text import plural
 
 
@@ -37,10 +38,8 @@ def expectation(expected: Expectation) -> str:
 
 
 def settings(pairs: Iterable[tuple[str, str]]) -> str:
-    """`Node = 2, MAX = 3, faults crash = 1`"""
-    return ", ".join(
-        f"faults {value}" if name == "faults" else f"{name} = {value}" for name, value in pairs
-    )
+    """`Node = 2, without fenced, faults crash = 1`"""
+    return ", ".join(setting_text(*each) for each in pairs)
 
 
 def finding(found: Found) -> str:

@@ -8,6 +8,7 @@ from modelcheck.diagnostics import Collector
 from modelcheck.model.matrix import Axis
 from modelcheck.model.types import Type
 from modelcheck.model.values import cardinality, is_finite, show, values_of
+from modelcheck.parse import tree
 from modelcheck.resolve.file import ResolvedFile, open_elaborator
 from modelcheck.resolve.names import ParameterEntity
 
@@ -15,7 +16,7 @@ _MOST_VALUES = 100
 
 
 def axes(file: ResolvedFile) -> tuple[Axis, ...]:
-    """The file's axes in its order, () if it declares none. Raises Refused.
+    """The file's axes in its order, rules last; () if it declares none. Raises Refused.
 
     What is refused is an axis of which the values cannot be listed before a check sets the rest.
     """
@@ -39,6 +40,9 @@ def axes(file: ResolvedFile) -> tuple[Axis, ...]:
             continue
         found.append(Axis(each.name, tuple(show(type_, value) for value in values_of(type_))))
     collector.refuse_if_any()
+    lines = (each for each in file.table.declarations if isinstance(each, tree.RuleAxis))
+    rules = dict.fromkeys(name.name for line in lines for name in line.names)
+    found += (Axis(name, (WITH, WITHOUT)) for name in rules)
     return tuple(found)
 
 
@@ -55,7 +59,7 @@ def set_apart(
         for each in _parameters(file)
         if each.default is not None
     }
-    return frozenset(settings) - defaults
+    return frozenset(settings) - defaults - {(name, WITH) for name in file.table.rules}
 
 
 def _parameters(file: ResolvedFile) -> list[ParameterEntity]:

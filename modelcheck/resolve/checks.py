@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import cached_property
 from typing import Literal, TypeAlias, assert_never
 
 from attrs import field
@@ -10,8 +11,10 @@ from attrs import field
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.model import model as core
+from modelcheck.model.settings import is_rule
 from modelcheck.parse import tree
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity, TemplateEntity
+from modelcheck.resolve.rules import judge_rule_name, judge_rules, rules_of
 from modelcheck.source import Span
 
 Kind: TypeAlias = Literal["safety", "reachable", "liveness", "refines"]
@@ -89,6 +92,8 @@ class CheckTable:
     def judge(self) -> None:
         """Report what is wrong with the checks, whatever their values."""
         circles: set[str] = set()
+        assert self.module.file is not None
+        judge_rules(self.module.file, self.rules, self.collector)
         for check in self.checks.values():
             self._like(check, circles)
             self.judge_settings(check.settings)
@@ -127,6 +132,11 @@ class CheckTable:
             seen.append(name)
             check = self.checks[name]
 
+    @cached_property
+    def rules(self) -> list[str]:
+        """Those that a check can leave out."""
+        return rules_of(self.module)
+
     def settable(self) -> list[str]:
         """Parameters and sorts that a check can set."""
         return [
@@ -155,6 +165,8 @@ class CheckTable:
 
     def judge_setting_name(self, name: tree.Identifier, collector: Collector) -> bool:
         """Whether a name can be set; if not, that is reported."""
+        if not name.name[0].isupper():
+            return judge_rule_name(name, self.rules, collector)
         entity = self.module.upper.get(name.name)
         if isinstance(entity, ParameterEntity | SortEntity):
             return True
@@ -252,7 +264,7 @@ class CheckTable:
     def settings(self, check: tree.Check) -> dict[str, tree.Setting]:
         """What is set, `like` included, by name; a check's own values win."""
         inherited = {} if check.like is None else self.settings(self.checks[check.like.name])
-        return {**inherited, **{each.name.name: each for each in check.settings}}
+        return changed(inherited, check.settings)
 
     def written_settings(self, check: tree.Check) -> tuple[tuple[str, str], ...]:
         """Names and values as written, and the fault budgets."""
@@ -271,6 +283,12 @@ class CheckTable:
     def expectations(self, check: tree.Check) -> tuple[core.Expectation, ...]:
         """What the check expects."""
         return tuple(_expectation(each) for each in check.expectations)
+
+
+def changed(old: dict[str, tree.Setting], new: Iterable[tree.Setting]) -> dict[str, tree.Setting]:
+    """Settings by name, with some replaced. That a rule is in force goes without saying."""
+    both = old | {each.name.name: each for each in new}
+    return {n: each for n, each in both.items() if not is_rule(n) or each.value.span.text != WITH}
 
 
 def _verdict(expected: tree.ExpectProperty) -> Span:

@@ -10,12 +10,14 @@ from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
+from modelcheck.model.settings import setting_text
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Set, Sort, Type
 from modelcheck.model.values import Value, misfit
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.model.visit import dependence
 from modelcheck.parse import tree
+from modelcheck.report.lanes import left_out
 from modelcheck.resolve.binders import subsets_of
 from modelcheck.resolve.constructors import universe
 from modelcheck.resolve.elaborating import bare
@@ -68,6 +70,8 @@ class Closing:
             self.constant_value,
             bool(self.general),
         )
+        written = ((name, each.value.span.text) for name, each in self.settings.items())
+        self.terms.without = {self.module: left_out(written)}
 
     def everything(self) -> None:
         """Close what the file declares or imports."""
@@ -84,7 +88,7 @@ class Closing:
         if span is None or span.source is not block.source or _inside(span, block):
             return found
         shown = ", ".join(
-            f"{name} = {each.value.span.text}" for name, each in self.settings.items()
+            setting_text(name, each.value.span.text) for name, each in self.settings.items()
         )
         if not shown:
             return found

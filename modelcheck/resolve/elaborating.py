@@ -89,6 +89,8 @@ class Elaborating(ABC):
     _watchers: list[Reads] = Factory(list)
     bound: dict[str, Span] = Factory(dict)
     """Where each name was last bound, whether it is still known or not."""
+    without: dict[Module, tuple[str, ...]] = Factory(dict)
+    """The rules that are left out, by where they stand."""
 
     def __attrs_post_init__(self) -> None:
         self.types = TypeTable(
@@ -102,6 +104,14 @@ class Elaborating(ABC):
     @abstractmethod
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
         """The term, where a condition is wanted, with what it binds and establishes."""
+
+    def leaves_out(self, part: tree.Node, module: Module | None) -> bool:
+        """Whether it is a rule that the check does without."""
+        if not isinstance(part, tree.MayBeRule) or part.rule is None:
+            return False
+        while module is not None and module not in self.without:
+            module = module.parent
+        return module is not None and part.rule.name in self.without[module]
 
     def constant(self, term: tree.Term, module: Module) -> int | None:
         """The number a closed term comes to; None while a parameter is open, or after an error."""
@@ -382,7 +392,7 @@ def is_literal(term: tree.Term) -> bool:
 
 
 def bare(term: tree.Term) -> tree.Term:
-    while isinstance(term, tree.Parenthesized):
+    while isinstance(term, tree.Parenthesized) and term.rule is None:
         term = term.inner
     return term
 

@@ -14,7 +14,7 @@ from modelcheck.model.types import Nothing, Sort
 from modelcheck.model.values import show
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms
-from modelcheck.resolve.checks import shown_budgets
+from modelcheck.resolve.checks import changed, shown_budgets
 from modelcheck.resolve.closing import SETTING, Closing
 from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.names import Module
@@ -45,10 +45,8 @@ def instantiate(file: ResolvedFile, name: str, overrides: Overrides | None = Non
     overrides = overrides or Overrides()
     declared = file.table.checks[name]
     collector = Collector()
-    settings = file.table.settings(declared)
-    for each in overrides.settings:
-        if file.table.judge_setting_name(each.name, collector):
-            settings[each.name.name] = each
+    known = [e for e in overrides.settings if file.table.judge_setting_name(e.name, collector)]
+    settings = changed(file.table.settings(declared), known)
     closing = Closing(file.module, declared, settings, collector)
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)

@@ -183,6 +183,9 @@ class Protocol:
         binders, inner = bind(self.terms, declared.binders, scope)
         written = BodyWrites()
         body = self.statements.body(declared.body, inner.at(Site("an action")), written)
+        if declared.rule is not None and self.terms.leaves_out(declared, scope.module):
+            never = core.Truth(False, span=declared.rule.span)
+            body = (stmt.Guard(never, span=never.span), *body)
         self.returns[name] = written.returns
         return Action(
             name,

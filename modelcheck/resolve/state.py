@@ -152,12 +152,18 @@ class StateBlock:
             owner,
             type_,
             len(self.module.variables),
-            declared.modifier == "volatile",
+            self._is_volatile(declared),
             declared.modifier == "ghost",
             doc=declared.doc,
             span=declared.name.span,
         )
         return variable, Initial(initial, choice)
+
+    def _is_volatile(self, declared: tree.Variable) -> bool:
+        """While no check is chosen: whether it is in any."""
+        if declared.rule is not None and not self.terms.closed:
+            return True
+        return (declared.modifier == "volatile") != self.terms.leaves_out(declared, self.module)
 
     def _refuse_open(self, begins: core.Term | core.Domain | None, declared: tree.Variable) -> None:
         read = read_in(begins) if self.terms.general else None

@@ -66,7 +66,13 @@ class Statements:
         """
         done: list[stmt.Statement] = []
         for statement in statements:
-            more, scope = self.statement(statement, scope, written, condition_ghost)
+            if self.terms.leaves_out(statement, scope.module):
+                continue
+            more, after = self.statement(statement, scope, written, condition_ghost)
+            if statement.rule is None:
+                scope = after
+            else:  # nothing may rely on a rule: it binds no names
+                more = more[:1] if isinstance(statement, tree.When) else more
             done += more
         self._refuse_certain_double_writes(done)
         return tuple(done)
@@ -375,6 +381,8 @@ class Statements:
         condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
         volatile = [v for v in module.variables if v.owner in owners and v.volatile]
+        if not volatile and self.terms.closed:  # rules make all of them durable
+            return []
         if not volatile:
             self.collector.error(
                 "nothing-to-lose",

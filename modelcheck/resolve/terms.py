@@ -38,7 +38,7 @@ from modelcheck.resolve.containers import (
     slice_of,
     subset,
 )
-from modelcheck.resolve.elaborating import Elaborating, is_literal
+from modelcheck.resolve.elaborating import Elaborating, bare, is_literal
 from modelcheck.resolve.intervals import narrowed
 from modelcheck.resolve.names import (
     BoundValue,
@@ -65,8 +65,12 @@ class Elaborator(Elaborating):
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
         """The term, where a condition is wanted, with what it binds and establishes."""
         match term:
-            case tree.Parenthesized(inner):
+            case tree.Parenthesized(inner, rule=None):
                 return self.condition(inner, scope)
+            case tree.Parenthesized() if self.leaves_out(term, scope.module):
+                return Condition(core.Truth(True, span=term.span))
+            case tree.Parenthesized(inner):  # nothing may rely on a rule: it binds no names
+                return Condition(self.condition(inner, scope).term)
             case tree.And():
                 return self._and(term, scope)
             case tree.Or():
@@ -98,7 +102,9 @@ class Elaborator(Elaborating):
         """The term with its type. `hint` types literals (`{}`, `none`); it is not enforced."""
         match term:
             case tree.Parenthesized(inner):
-                return self.term(inner, scope, hint)
+                return (
+                    self.condition(term, scope).term if term.rule else self.term(inner, scope, hint)
+                )
             case tree.Name():
                 return lower_word(self, term, scope)
             case tree.Upper():
@@ -170,9 +176,14 @@ class Elaborator(Elaborating):
         conjunction = core.And((*first, wrap(left.lets, right.term)), span=term.span)
         return Condition(conjunction, left.lets + right.lets, both(left.when_true, right.when_true))
 
+    def _alternative(self, term: tree.Term, scope: Scope) -> Condition:
+        if self.leaves_out(bare(term), scope.module):
+            return Condition(core.Truth(False, span=term.span))
+        return self.condition(term, scope)
+
     def _or(self, term: tree.Or, scope: Scope) -> Condition:
-        left = self.condition(term.left, scope)
-        right = self.condition(term.right, scope.know(left.when_false))
+        left = self._alternative(term.left, scope)
+        right = self._alternative(term.right, scope.know(left.when_false))
         first = left.term.operands if isinstance(left.term, core.Or) else (left.term,)
         disjunction = core.Or((*first, right.term), span=term.span)
         return Condition(

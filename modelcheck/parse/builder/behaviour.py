@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from attrs import evolve
 from lark import Token
 
 from modelcheck.classes import frozen
@@ -43,6 +44,19 @@ class BehaviourMaker(TermMaker):
     ) -> t.Parameter:
         axis = word.type == "AXIS"
         return t.Parameter(names, type, default, axis, doc=self._doc(span), span=span)
+
+    def rule_axis(self, span: Span, word: Token, names: Names) -> t.RuleAxis:
+        return t.RuleAxis(names, doc=self._doc(span), span=span)
+
+    def named(self, span: Span, rule: t.Identifier, part: Any) -> Any:
+        doc = {"doc": self._doc(span)} if isinstance(part, t.Declaration) else {}
+        return evolve(part, rule=rule, **doc)
+
+    def named_variable(self, span: Span, rule: t.Identifier, *parts: Any) -> t.Variable:
+        return evolve(self.variable_with_initial(span, *parts), rule=rule)
+
+    def dotted(self, span: Span, *names: t.Identifier | None) -> t.Identifier:
+        return t.Identifier(".".join(each.name for each in present(names)), span=span)
 
     def sort(self, span: Span, names: Names) -> t.Sort:
         return t.Sort(names, doc=self._doc(span), span=span)

@@ -245,6 +245,10 @@ class ClaimMaker(BehaviourMaker):
     def settings(self, span: Span, *settings: t.Setting) -> Settings:
         return Settings(settings)
 
+    def rules(self, span: Span, word: Token, *names: t.Identifier) -> Settings:
+        value = t.Name(str(word), span=self._span(word))
+        return Settings(tuple(t.Setting(name, value, span=name.span) for name in names))
+
     def setting(self, span: Span, name: t.Identifier, value: t.Term) -> t.Setting:
         return t.Setting(name, value, span=span)
 

@@ -166,6 +166,9 @@ class TermMaker(Maker):
     def parenthesized(self, span: Span, inner: t.Term) -> t.Parenthesized:
         return t.Parenthesized(inner, span=span)
 
+    def named_term(self, span: Span, rule: t.Identifier, inner: t.Term) -> t.Parenthesized:
+        return t.Parenthesized(inner, rule=rule, span=span)
+
     def tuple_term(self, span: Span, first: t.Term, rest: tuple[t.Term, ...]) -> t.TupleTerm:
         return t.TupleTerm((first, *rest), span=span)
 

@@ -9,7 +9,7 @@ from typing import Final, Literal, TypeAlias
 from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Label, listing
 from modelcheck.parse.examples import EXAMPLES, STATEMENT_EXAMPLES
-from modelcheck.parse.lines import Line, Piece
+from modelcheck.parse.lines import Line, Piece, keyword_of
 from modelcheck.parse.tokens import RawToken
 from modelcheck.parse.words import INFIX_SYMBOLS, INFIX_WORDS, OPENERS
 from modelcheck.source import Source, Span
@@ -73,7 +73,7 @@ class Situation:
     @property
     def declaration(self) -> str:
         """The word that the piece begins with."""
-        return self.piece.lines[0].first.text
+        return keyword_of(self.piece.lines[0].tokens)
 
     @property
     def head(self) -> str:
