@@ -77,7 +77,7 @@ _SHARED = (
     ),
     click.option(
         "--faults", metavar="BUDGETS",
-        help="Override the check's fault budgets: `crash=2,suspect=any`, or `none`.",
+        help="Override the check's fault budgets: `crash=2,suspect=any`, `only crash=1`, `none`.",
     ),
     click.option(
         "--states", type=click.IntRange(min=1), metavar="N",

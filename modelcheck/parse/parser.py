@@ -192,6 +192,7 @@ _CLASSES: Final = {
     "UPDATE": tuple(sorted(situation.UPDATES)),
     "BASIC": ("int", "bool"),
     "MODIFIER": ("volatile", "durable", "ghost"),
+    "ONLY": ("only",),
     "BLANK": ("_",),
     "PLUS": ("+",),
     "MINUS": ("-",),

@@ -967,10 +967,19 @@ class Setting(Node):
 
 @frozen
 class Budget(Node):
-    """`crash = 2`, `suspect = any` (bound is None)"""
+    """`crash = 2`, `suspect = any` (bound is None); after `faults only`, no others happen"""
 
     fault: Identifier
     bound: Term | None
+    only: bool = False
+
+
+@frozen
+class Restriction(Node):
+    """`init P` or `constraint P`, in a check"""
+
+    word: str
+    condition: Term
 
 
 @frozen
@@ -1021,6 +1030,7 @@ class Check(Declaration):
     settings: tuple[Setting, ...]
     faults: tuple[Budget, ...] | None
     expectations: tuple[Expectation, ...]
+    restrictions: tuple[Restriction, ...] = ()
 
 
 @frozen

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
 from typing import Literal, TypeAlias, assert_never
@@ -226,18 +227,6 @@ class CheckTable:
             return
         kind, span = found
         verdict = expected.verdict
-        if kind == "liveness" and verdict == "fails":
-            self.collector.error(
-                "liveness-fails",
-                f"`{expected.name}` is a liveness property: it blocks or livelocks",
-                _verdict(expected),
-                labels=(Label(span, "declared here"),),
-                notes=(
-                    "blocked, no path of actions leads to the goal; in a livelock one does, "
-                    "and a fair cycle avoids it",
-                ),
-                help=("expect `blocks` or `livelocks`",),
-            )
         if kind in ("safety", "reachable") and verdict in ("blocks", "livelocks"):
             self.collector.error(
                 "safety-blocks",
@@ -272,7 +261,20 @@ class CheckTable:
         faults = self.faults(check)
         if faults is not None:
             shown.append(("faults", shown_budgets(faults)))
-        return tuple(shown)
+        return (*shown, *self.written_restrictions(check))
+
+    def restrictions(self, check: tree.Check) -> list[tree.Restriction]:
+        """Its `init` and `constraint` lines; of a kind that it lacks, those of what it is like."""
+        inherited = [] if check.like is None else self.restrictions(self.checks[check.like.name])
+        own = {each.word for each in check.restrictions}
+        return [*(each for each in inherited if each.word not in own), *check.restrictions]
+
+    def written_restrictions(self, check: tree.Check) -> Iterable[tuple[str, str]]:
+        """The same, as settings."""
+        texts = defaultdict[str, list[str]](list)
+        for each in self.restrictions(check):
+            texts[each.word].append(" ".join(each.condition.span.text.split()))
+        return ((word, "; ".join(lines)) for word, lines in texts.items())
 
     def faults(self, check: tree.Check) -> tuple[tree.Budget, ...] | None:
         """Its budgets, `like` included: empty for `faults none`, None if it sets none."""
@@ -301,7 +303,7 @@ def shown_budgets(budgets: tuple[tree.Budget, ...]) -> str:
     """`crash = 2, suspect = any`, or `none`."""
     if not budgets:
         return NO_FAULTS
-    return ", ".join(
+    return "only " * any(each.only for each in budgets) + ", ".join(
         f"{each.fault.name} = {'any' if each.bound is None else each.bound.span.text}"
         for each in budgets
     )

@@ -166,6 +166,8 @@ def elaborate_open(module: Module, collector: Collector) -> Protocol:
         module, terms, collector, refine=lambda p, declared: refine_open(p, declared)
     )
     protocol.elaborate()
+    checks = (each for each in protocol.declarations if isinstance(each, tree.Check))
+    protocol.restrict(line for check in checks for line in check.restrictions)
     protocol.unused()
     return protocol
 

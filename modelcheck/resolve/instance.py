@@ -85,13 +85,14 @@ class _Instance:
         self.collector.refuse_if_any()
         protocol = Protocol(self.module, self.terms, self.collector, budgets, refine=self.refine)
         protocol.elaborate()
+        protocol.restrict(self.file.table.restrictions(self.declared))
         self.collector.refuse_if_any()
         judge_axioms(protocol.axioms, self.collector)
         self.collector.refuse_if_any()
         settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
         if shown:
             settings.append(("faults", shown))
-        model = protocol.model(tuple(settings))
+        model = protocol.model((*settings, *self.file.table.written_restrictions(self.declared)))
         return Check(
             self.declared.name.name,
             evolve(model, shown=tuple((text, self.shown(term, model)) for text, term in terms)),
@@ -124,24 +125,18 @@ class _Instance:
 
     def budgets(self) -> tuple[Budgets | None, str]:
         """The budgets that replace the file's, and how they are shown."""
-        own = self.file.table.faults(self.declared)
-        over = self.over
-        if over is not None and not over:
-            own = ()
-            over = None
-        budgets: dict[str, int | None] = {}
+        own, over = self.file.table.faults(self.declared), self.over
         if own is None and over is None:
             return None, ""
-        if own is not None and not own:
-            budgets = {name: 0 for name, action in self.module.actions.items() if action.fault}
-        written = [*(own or ())]
-        for each in over or ():
-            written = [b for b in written if b.fault.name != each.fault.name] + [each]
+        if _excludes_others(over):
+            own, over = over, None
+        only, replaced = _excludes_others(own), {each.fault.name: each for each in over or ()}
+        written = [*(b for b in own or () if b.fault.name not in replaced), *replaced.values()]
+        faults = (name for name, action in self.module.actions.items() if action.fault)
+        budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)
         for each in written:
             self._budget(each, budgets)
-        if own is not None and not own and not over:
-            return budgets, shown_budgets(())
-        return budgets, shown_budgets(tuple(written))
+        return budgets, shown_budgets(tuple(evolve(each, only=only) for each in written))
 
     def _budget(self, budget: tree.Budget, budgets: dict[str, int | None]) -> None:
         if not self.file.table.judge_fault_name(budget.fault, self.collector):
@@ -162,3 +157,8 @@ class _Instance:
             )
             return
         budgets[budget.fault.name] = bound
+
+
+def _excludes_others(budgets: tuple[tree.Budget, ...] | None) -> bool:
+    """Whether it is `faults none`, or `faults only ...`."""
+    return budgets is not None and all(each.only for each in budgets)

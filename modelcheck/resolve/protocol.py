@@ -6,7 +6,7 @@ sets, and with everything set, to make a check's model.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import TypeAlias
 
 from attrs import Factory, evolve, field
@@ -43,6 +43,8 @@ from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.variables import is_member
 
 GUARD = Site("a guard")
+INIT = Site("`init`", ghosts=True)
+CONSTRAINT = Site("a constraint")
 BOUND = Site("a fault bound", state=False)
 AXIOM = Site("an axiom", state=False)
 
@@ -103,20 +105,28 @@ class Protocol:
         for each in self.declarations:
             match each:
                 case tree.Init():
-                    parts, _ = self.terms.conjunction(
-                        each.body, Scope(self.module, Site("`init`", ghosts=True))
-                    )
+                    parts, _ = self.terms.conjunction(each.body, Scope(self.module, INIT))
                     self.init += parts
                 case tree.StopsWhen(condition) if self.only is None:
                     scope = Scope(self.module, Site("`stops when`"))
                     self.stops = self.terms.condition(condition, scope).term
                 case tree.Constraint(condition) if self.only is None:
-                    scope = Scope(self.module, Site("a constraint"))
+                    scope = Scope(self.module, CONSTRAINT)
                     self.constraint = self.terms.condition(condition, scope).term
                 case tree.Action():
                     if self.module.actions.get(each.name.name) is each:
                         self.actions.append(self._action(each))
         self._elaborate_properties()
+
+    def restrict(self, lines: Iterable[tree.Restriction]) -> None:
+        """Add what a check says to the file's `init` and `constraint`."""
+        for line in lines:
+            scope = Scope(self.module, INIT if line.word == "init" else CONSTRAINT)
+            term, old = self.terms.condition(line.condition, scope).term, self.constraint
+            if line.word == "init":
+                self.init.append(term)
+            else:
+                self.constraint = core.And((old, term), span=term.span) if old else term
 
     def _elaborate_properties(self) -> None:
         arguments = {

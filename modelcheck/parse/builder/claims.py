@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from attrs import evolve
 from lark import Token
 
 from modelcheck.classes import frozen
@@ -215,7 +216,7 @@ class ClaimMaker(BehaviourMaker):
         span: Span,
         name: t.Identifier,
         like: t.Identifier | None,
-        *lines: Settings | Faults | Expect,
+        *lines: Settings | Faults | Expect | t.Restriction,
     ) -> t.Check:
         settings: list[t.Setting] = []
         expectations: list[t.Expectation] = []
@@ -238,6 +239,7 @@ class ClaimMaker(BehaviourMaker):
             tuple(settings),
             faults.budgets if faults else None,
             tuple(expectations),
+            tuple(line for line in lines if isinstance(line, t.Restriction)),
             doc=self._doc(span),
             span=span,
         )
@@ -252,8 +254,11 @@ class ClaimMaker(BehaviourMaker):
     def setting(self, span: Span, name: t.Identifier, value: t.Term) -> t.Setting:
         return t.Setting(name, value, span=span)
 
-    def faults(self, span: Span, *budgets: t.Budget) -> Faults:
-        return Faults(span, budgets)
+    def faults(self, span: Span, only: Token | None = None, *budgets: t.Budget) -> Faults:
+        return Faults(span, tuple(evolve(each, only=bool(only)) for each in budgets))
+
+    def restriction(self, span: Span, word: Token, condition: t.Term) -> t.Restriction:
+        return t.Restriction(str(word), condition, span=span)
 
     def budget(self, span: Span, fault: t.Identifier, bound: t.Term) -> t.Budget:
         return t.Budget(fault, bound, span=span)
