@@ -13,11 +13,11 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.model.expectations import matters
+from modelcheck.model.fairness_instances import promises
 from modelcheck.model.model import (
     Action,
     Check,
     ExpectProperty,
-    Fairness,
     Liveness,
     Property,
     Refinement,
@@ -41,11 +41,11 @@ def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
     if not held:
         return evolve(outcome, needs=())
     asking = _Asking(outcome.check, held, decide)
-    fair = [action for action in outcome.check.model.actions if action.fairness is not None]
+    fair = [each.action for each in promises(outcome.check.model)]
     changes = [(action, *asking.without(action)) for action in fair]
     marks = {each.name: _marks(each.name, changes) for each in held}
     unsure = any(not _needed(of) for of in marks.values())
-    without = asking.under({a.name: None for a in fair}) if unsure and fair else {}
+    without = asking.under(fair, weak=False) if unsure and fair else {}
     needs = (
         Needs(
             each.name,
@@ -76,7 +76,7 @@ def _marks(name: str, changes: Sequence[tuple[Action, Others | None, Others]]) -
         weakened = None if weak is None else weak[name]
         enough = weakened is None or weakened.verdict is Verdict.HOLDS
         dropped = none.get(name) if enough else None
-        marks.append(Mark(action.name, action.fairness.strong, weakened, dropped))
+        marks.append(Mark(" or ".join(action.fair_with), action.fairness.strong, weakened, dropped))
     return tuple(marks)
 
 
@@ -95,16 +95,18 @@ class _Asking:
         assert action.fairness is not None
         weak = None
         if action.fairness.strong:
-            weak = self.under({action.name: evolve(action.fairness, strong=False)})
+            weak = self.under([action], weak=True)
             if all(found.verdict is not Verdict.HOLDS for found in weak.values()):
                 return weak, {}
-        return weak, self.under({action.name: None})
+        return weak, self.under([action], weak=False)
 
-    def under(self, fairness: dict[str, Fairness | None]) -> Others:
-        """What becomes of the properties if these actions have another fairness."""
-        model = self.check.model
+    def under(self, fair: Sequence[Action], *, weak: bool) -> Others:
+        """What becomes of the properties if these actions are only weakly fair, or not at all."""
+        model, names = self.check.model, {name for each in fair for name in each.fair_with}
         actions = tuple(
-            evolve(each, fairness=fairness[each.name]) if each.name in fairness else each
+            evolve(each, fairness=evolve(each.fairness, strong=False) if weak else None)
+            if each.fairness and each.name in names
+            else each
             for each in model.actions
         )
         expected = tuple(ExpectProperty(each.name, "holds") for each in self.held)

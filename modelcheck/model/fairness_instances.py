@@ -32,7 +32,7 @@ def promises(model: Model) -> tuple[InstanceCount, ...]:
     return tuple(
         InstanceCount(action, _count(action, action.fairness.per))
         for action in model.actions
-        if action.fairness is not None
+        if action.fairness is not None and action.name == action.fair_with[0]
     )
 
 

@@ -29,10 +29,14 @@ class Initial:
 
 @frozen
 class Fairness:
-    """Weak, or strong; asked for each choice of the arguments at the positions `per`."""
+    """Weak, or strong; asked for each choice of the arguments at the positions `per`.
+
+    among  the actions that share it, in the order of the file: a step of any of them will do
+    """
 
     strong: bool
     per: tuple[int, ...]
+    among: tuple[str, ...] = ()
 
 
 class _Guarded:
@@ -74,10 +78,20 @@ class Action(Documented, _Guarded):
     process: int | None = None
     group: str | None = None
 
+    @property
+    def fair_with(self) -> tuple[str, ...]:
+        """The actions that share its fairness, itself included. The first stands for all."""
+        return (self.fairness and self.fairness.among) or (self.name,)
+
     def call(self, arguments: Sequence[Value]) -> str:
         """With those of its arguments that are chosen: `accept(Write(n1, 1, 1))`."""
         shown = ", ".join(map(show, (binder.type for binder in self.binders), arguments))
         return f"{self.name}({shown})" if shown else self.name
+
+
+def fair_number(actions: Sequence[Action], action: Action) -> int:
+    """The position of the action that stands for this one in a fairness instance."""
+    return [each.name for each in actions].index(action.fair_with[0])
 
 
 # --- properties --------------------------------------------------------------------

@@ -751,6 +751,14 @@ class Action(Declaration, MayBeRule):
 
 
 @frozen
+class FairGroup(Declaration):
+    """`fair one of deliver, drop`"""
+
+    fairness: Fairness
+    actions: tuple[Identifier, ...]
+
+
+@frozen
 class Effect(Declaration):
     """`effect decide(commit: bool)`"""
 
@@ -1065,6 +1073,7 @@ AnyDeclaration: TypeAlias = (
     | State
     | Init
     | Action
+    | FairGroup
     | Effect
     | Object
     | Template

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Sequence
 from modelcheck.classes import frozen
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.lasso import FairInstance, Taken
-from modelcheck.model.model import Action
+from modelcheck.model.model import Action, fair_number
 
 
 @frozen(eq=False)
@@ -61,7 +61,7 @@ def _instance(
     if fairness is None or graph.states[edge.target] == graph.states[source]:
         return None
     arguments = tuple(edge.arguments[position] for position in fairness.per)
-    instance = FairInstance(edge.action, arguments, fairness.strong)
+    instance = FairInstance(fair_number(actions, actions[edge.action]), arguments, fairness.strong)
     return numbers.setdefault(instance, len(numbers))
 
 

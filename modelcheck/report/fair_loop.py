@@ -47,11 +47,11 @@ def _name(treatment: LoopFairness) -> str:
     action = treatment.action
     assert action.fairness is not None
     asked = [action.binders[position] for position in action.fairness.per]
-    if len(asked) == len(action.binders):
+    if len(asked) == len(action.binders) and len(action.fair_with) == 1:
         return call(action.name, asked, treatment.arguments)
     pairs = zip(asked, treatment.arguments, strict=True)
     named = ", ".join(f"{each.name} = {show(each.type, value)}" for each, value in pairs)
-    return visible(f"{action.name}({named})") if named else action.name
+    return " or ".join(visible(f"{name}({named})") if named else name for name in action.fair_with)
 
 
 def _how(how: How) -> str:

@@ -225,7 +225,7 @@ def _treatment(treatment: LoopFairness) -> dict[str, Any]:
     binders = [action.binders[position] for position in action.fairness.per]
     pairs = zip(binders, treatment.arguments, strict=True)
     return {
-        "action": action.name,
+        "action": " or ".join(action.fair_with),
         "arguments": {binder.name: encode(binder.type, value) for binder, value in pairs},
         "strong": action.fairness.strong,
         "taken": how.step if isinstance(how, Taken) else None,

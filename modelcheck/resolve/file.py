@@ -194,6 +194,7 @@ _ONLY_IN_PROTOCOL: tuple[tuple[type, str], ...] = (
     (tree.State, "a `state` block"),
     (tree.Init, "an `init` block"),
     (tree.Action, "an action"),
+    (tree.FairGroup, "fairness"),
     (tree.Invariant, "an invariant"),
     (tree.Step, "a `step` property"),
     (tree.Reachable, "a `reachable` property"),

@@ -12,10 +12,10 @@ from typing import TypeAlias
 from attrs import Factory, evolve, field
 
 from modelcheck.classes import define
-from modelcheck.diagnostics import Collector, Severity
+from modelcheck.diagnostics import Collector
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.model import Action, Claim, Fairness, History, Model, Property
+from modelcheck.model.model import Action, Claim, History, Model, Property
 from modelcheck.model.proof import Axiom
 from modelcheck.model.types import Nothing, Type
 from modelcheck.model.visit import dependence, walk
@@ -23,6 +23,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve import intervals
 from modelcheck.resolve.binders import bind
 from modelcheck.resolve.calls import function, parameter_types
+from modelcheck.resolve.fairness import fairness_of, share_fairness
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.linearizable import Objects
 from modelcheck.resolve.markers import Markers
@@ -116,6 +117,9 @@ class Protocol:
                 case tree.Action():
                     if self.module.actions.get(each.name.name) is each:
                         self.actions.append(self._action(each))
+        for each in self.declarations:
+            if isinstance(each, tree.FairGroup):
+                share_fairness(each, self.actions, self.collector)
         self._elaborate_properties()
 
     def restrict(self, lines: Iterable[tree.Restriction]) -> None:
@@ -202,7 +206,7 @@ class Protocol:
             declared.fault,
             binders,
             body,
-            self._fairness(declared, binders),
+            fairness_of(declared, binders, self.collector),
             self._bound(declared),
             None,
             *self._process(binders, body),
@@ -224,50 +228,6 @@ class Protocol:
             if is_number(binder.type) and (group := _indexed(binder.name, (binders, body), set())):
                 return position, group
         return None, None
-
-    def _fairness(self, declared: tree.Action, binders: tuple[core.Binder, ...]) -> Fairness | None:
-        fairness = declared.fairness
-        if fairness is None:
-            return None
-        names = [binder.name for binder in binders]
-        if fairness.per is None:
-            self._warn_of_wide_fairness(declared, binders)
-            return Fairness(fairness.strong, tuple(range(len(binders))))
-        positions: list[int] = []
-        for each in fairness.per:
-            if each.name not in names:
-                self.collector.error(
-                    "unknown-per",
-                    f"`{declared.name.name}` has no argument `{each.name}`",
-                    each.span,
-                    help=("`per` names arguments of the action's own header",),
-                )
-                continue
-            positions.append(names.index(each.name))
-        return Fairness(fairness.strong, tuple(positions))
-
-    def _warn_of_wide_fairness(
-        self, declared: tree.Action, binders: tuple[core.Binder, ...]
-    ) -> None:
-        for written, binder in zip(declared.binders, binders, strict=True):
-            if isinstance(binder.domain, core.Subsets | core.Interval):
-                what = "a subset" if isinstance(binder.domain, core.Subsets) else "a position"
-                others = [b.name for b in binders if b is not binder]
-                self.collector.error(
-                    "fairness-per-choice",
-                    f"fairness is asked for each choice of {what}, `{binder.name}`",
-                    written.span,
-                    notes=(
-                        "that each single choice is taken again and again is more than a "
-                        "scheduler can promise",
-                    ),
-                    help=(
-                        f"name the arguments that matter: `fair per {', '.join(others)} action`"
-                        if others
-                        else "drop `fair`, or give the action an argument to be fair to",
-                    ),
-                    severity=Severity.WARNING,
-                )
 
     def _bound(self, declared: tree.Action) -> int | None:
         own: int | None = None

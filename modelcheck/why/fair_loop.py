@@ -95,7 +95,7 @@ def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
     """The instances that could take a step that changes the state."""
     numbers = {action.name: number for number, action in enumerate(semantics.model.actions)}
     return frozenset(
-        (numbers[each.action.name], _asked(each.action, each.arguments))
+        (numbers[each.action.fair_with[0]], _asked(each.action, each.arguments))
         for each in semantics.successors(state)
         if each.action.fairness is not None and each.after not in (None, state)
     )
@@ -110,7 +110,7 @@ def _taken(model: Model, trace: Trace) -> dict[_Key, int]:
         step = trace.steps[number]
         changes = trace.states[number] != trace.states[number + 1]
         if step.action.fairness is not None and changes:
-            key = (numbers[step.action.name], _asked(step.action, step.arguments))
+            key = (numbers[step.action.fair_with[0]], _asked(step.action, step.arguments))
             taken.setdefault(key, number + 1)
     return taken
 

@@ -7,6 +7,7 @@ from attrs import field
 from modelcheck.classes import define
 from modelcheck.model.graph import Edge
 from modelcheck.model.lasso import FairInstance, Taken
+from modelcheck.model.model import fair_number
 from modelcheck.model.values import Value
 from modelcheck.native import record
 from modelcheck.native.graph.deadline import Deadline
@@ -63,7 +64,9 @@ class StoredGraph:
         if action.fairness is None or seen.code == source:
             return edge, None
         asked: tuple[Value, ...] = tuple(seen.arguments[p] for p in action.fairness.per)
-        instance = FairInstance(seen.number, asked, action.fairness.strong)
+        instance = FairInstance(
+            fair_number(self.run.model.actions, action), asked, action.fairness.strong
+        )
         number = self._numbers.setdefault(instance, len(self._numbers))
         if number == len(self.instances):
             self.instances.append(instance)

@@ -16,7 +16,7 @@ from functools import partial, reduce
 
 from attrs import evolve
 
-from modelcheck.model.model import ERROR_KINDS, Action, Event, StepProperty
+from modelcheck.model.model import ERROR_KINDS, Action, Event, StepProperty, fair_number
 from modelcheck.model.statements import (
     Bind,
     Guard,
@@ -150,9 +150,7 @@ def is_same(c: Context, out: str) -> Flag:
     return f.icmp("eq", differing, 0)
 
 
-def _report_fairness(
-    c: Context, number: int, action: Action, arguments: Sequence[Value], same: Operand
-) -> None:
+def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], same: Operand) -> None:
     """Tell the kernel which fairness instance takes a step that changes the state."""
     fairness, f = action.fairness, c.f
     if not c.fair or fairness is None:
@@ -164,7 +162,7 @@ def _report_fairness(
         for position in fairness.per:
             type_ = action.binders[position].type
             at = put_words(c, key, at, retype(c, arguments[position], type_), type_)
-        strong = int(fairness.strong)
+        number, strong = fair_number(c.model.actions, action), int(fairness.strong)
         f.line(f"call void @fair(ptr %ctx, i64 {number}, i64 {strong}, ptr {key}, i64 {at})")
 
     f.when(f.icmp("eq", same, 0), call)
@@ -387,7 +385,7 @@ class _Writer:
         if c.detailed:
             emit_record(c, record.TAKEN, self.number, -1)
         else:
-            _report_fairness(c, self.number, self.action, arguments, same)
+            _report_fairness(c, self.action, arguments, same)
             f.store_pointer(f.value(f"call ptr @emit(ptr %ctx, ptr {out})", "cur"), "%at")
 
     def _put_result(self, step: Step) -> None:

@@ -215,6 +215,9 @@ class BehaviourMaker(TermMaker):
     def fairness(self, span: Span, strongly: Token | None, per: Names | None) -> t.Fairness:
         return t.Fairness(strongly is not None, per, span=span)
 
+    def fair_group(self, span: Span, fairness: t.Fairness, *names: t.Identifier) -> t.FairGroup:
+        return t.FairGroup(fairness, names, doc=self._doc(span), span=span)
+
     def choices(self, span: Span, binders: tuple[t.Binder, ...]) -> tuple[t.Binder, ...]:
         return binders
 
