@@ -364,6 +364,7 @@ def check(
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
     from modelcheck.model.conclude import broken_off
     from modelcheck.model.progress import LatestProgress
+    from modelcheck.why.edge import with_edge
     from modelcheck.why.empty_check import nothing_to_judge
     from modelcheck.why.fair_loop import with_treatment
 
@@ -389,7 +390,7 @@ def check(
     nothing = nothing_to_judge(outcome)
     if nothing is not None:
         raise Refused([nothing])
-    return with_treatment(outcome)
+    return with_edge(with_treatment(outcome))
 
 
 @_refusing_long_chains()

@@ -254,7 +254,7 @@ class Model:
                 bounded fault, then one for the history, if there is one
     initial     for each variable how it begins; a variable of an `each` group for every member
     init        predicates that filter the initial combinations
-    stops       where it may stop: not a deadlock; None if the file does not say
+    stops       where it may stop: not a deadlock; also where a limit holds an action back
     constraint  states where it is false are judged, not counted and not expanded
     history     what its calls and returns are compared with; None if it claims nothing of them
     shown       terms of the user's that traces show beside the state, each with its text
@@ -282,6 +282,19 @@ class Model:
     def counters(self) -> tuple[Action, ...]:
         """The bounded faults, in the order of their counters in a State."""
         return tuple(a for a in self.actions if a.counter is not None)
+
+    @property
+    def limits(self) -> tuple[str, ...]:
+        """The texts of the `limit` lines, each once."""
+        guards = (
+            each for action in self.actions for each in action.body if isinstance(each, Guard)
+        )
+        return tuple(dict.fromkeys(each.limit for each in guards if each.limit))
+
+    @property
+    def limit_counts(self) -> int:
+        """The length of `Stats.at_limits`."""
+        return len(self.limits) + bool(self.limits)
 
     def lane(self, action: Action) -> str:
         """The group that the acting process belongs to, or where a step without one is shown."""

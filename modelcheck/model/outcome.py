@@ -267,6 +267,8 @@ class Stats:
     seconds: float = field(default=0.0, eq=False)
     measured: Measured | None = field(default=None, eq=False)
     """None if the engine does not measure."""
+    at_limits: tuple[int, ...] = ()
+    """In how many expanded states a `limit` holds a step back: any, then each of the model's."""
 
     def per_second(self, count: int) -> int:
         """In whole numbers: a count may be too large for a float."""

@@ -41,9 +41,13 @@ class Place(Typed):
 
 @frozen
 class Guard(Spanned):
-    """`when P`; in an action, never in a block"""
+    """`when P`; in an action, never in a block
+
+    limit  of `limit P`, which only keeps the model finite, the text of P
+    """
 
     condition: Term
+    limit: str | None = None
 
 
 @frozen

@@ -193,6 +193,7 @@ _CLASSES: Final = {
     "BASIC": ("int", "bool"),
     "MODIFIER": ("volatile", "durable", "ghost"),
     "ONLY": ("only",),
+    "LIMIT": ("limit",),
     "BLANK": ("_",),
     "PLUS": ("+",),
     "MINUS": ("-",),

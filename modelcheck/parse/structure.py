@@ -23,15 +23,16 @@ class Structure:
     collector: Collector
 
     def guards(self, body: Iterable[t.Statement]) -> None:
-        """Guards come before updates."""
+        """Guards come before limits, and both before updates."""
         first: t.Statement | None = None
+        limit: t.When | None = None
         for statement in body:
             match statement:
                 case t.When() if first is not None:
                     self.collector.error(
                         "guard-after-update",
                         "a guard after an update",
-                        _word(statement, "when"),
+                        _word(statement),
                         labels=[Label(first.span, "first update")],
                         notes=[
                             "an action is its `when` lines, then its updates:\n\n"
@@ -40,6 +41,17 @@ class Structure:
                             "    server.holder := none"
                         ],
                         help=["move the guard above the first update"],
+                    )
+                case t.When(limit=True):
+                    limit = statement
+                case t.When() if limit is not None:
+                    self.collector.error(
+                        "guard-after-limit",
+                        "a `when` after a `limit`",
+                        _word(statement),
+                        labels=[Label(limit.span, "the limit")],
+                        notes=["a limit holds back a step that all `when` lines allow"],
+                        help=["move the limit below the last `when`"],
                     )
                 case t.When() | t.LocalLet():
                     pass
@@ -53,7 +65,7 @@ class Structure:
                 self.collector.error(
                     "guard-in-block",
                     f"a guard inside {where}",
-                    _word(statement, "when"),
+                    _word(statement),
                     notes=["a guard decides whether the whole action may happen"],
                     help=["use `if` for updates that happen only sometimes"],
                 )
@@ -125,6 +137,6 @@ class Structure:
         return 0
 
 
-def _word(statement: t.Statement, word: str) -> Span:
+def _word(statement: t.When) -> Span:
     start = statement.span.start
-    return Span(statement.span.source, start, start + len(word))
+    return Span(statement.span.source, start, start + len("limit" if statement.limit else "when"))

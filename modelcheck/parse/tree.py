@@ -466,9 +466,10 @@ Term: TypeAlias = (
 
 @frozen
 class When(MayBeRule):
-    """`when P`"""
+    """`when P`, `limit P`"""
 
     condition: Term
+    limit: bool = False
 
 
 @frozen

@@ -42,6 +42,7 @@ class Exploration:
     outside: int = 0
     no_initial: list[tuple[State, Failure]] = Factory(list)
     enabled: list[int] = Factory(list)
+    at_limits: list[int] = Factory(list)
     complete: bool = False
     limits: tuple[str, ...] = ()
     started: float = Factory(time.monotonic)
@@ -60,6 +61,7 @@ class Exploration:
             self.depth,
             tuple(zip(names, self.enabled, strict=True)),
             time.monotonic() - self.started,
+            at_limits=tuple(self.at_limits),
         )
 
 
@@ -75,6 +77,7 @@ def explore(
     """
     safety = Safety(semantics)
     found = Exploration(semantics, Graph(), safety, enabled=[0] * len(semantics.model.actions))
+    found.at_limits = [0] * semantics.model.limit_counts
     _Search(found, limits, decided, progress).run()
     return found
 
@@ -180,6 +183,10 @@ class _Search:
         """All steps from a state."""
         found, graph = self.found, self.found.graph
         state, edges = graph.states[number], graph.edges[number]
+        if found.at_limits and (reached := found.semantics.limits_at(state)):
+            found.at_limits[0] += 1
+            for limit in reached:
+                found.at_limits[1 + found.semantics.model.limits.index(limit)] += 1
         rests = True
         for instance in found.semantics.successors(state):
             action = self.positions[instance.action.name]

@@ -29,6 +29,7 @@ from modelcheck.model.collective import is_collective
 from modelcheck.model.events import Event
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
+from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Process, Step
 from modelcheck.model.values import State, Value, cardinality, key_positions
@@ -146,6 +147,10 @@ class Semantics:
         for steps in self._actions:
             yield from steps.at(state)
 
+    def limits_at(self, state: State) -> set[str]:
+        """The limits that hold back a step which every `when` allows."""
+        return {limit for steps in self._actions for limit in steps.limits_at(state)}
+
     def events(self, state: State, step: Step) -> list[Event]:
         """The calls and returns of a step of a run, in their order."""
         for steps in self._actions:
@@ -210,11 +215,8 @@ class _Steps:
 
     def at(self, state: State) -> Iterator[Instance]:
         """The action's instances at a state."""
-        action = self.action
-        if action.at_most is not None:
-            assert action.counter is not None
-            if state[action.counter] >= action.at_most:  # type: ignore[operator]
-                return
+        if self._is_spent(state):
+            return
         frame = Frame(state, {})
         for bound, failure in self._choose(frame, 0):
             if failure is None:
@@ -228,6 +230,22 @@ class _Steps:
                 yield self._step(frame, arguments)
             else:
                 yield self._failed(arguments, failure)
+
+    def limits_at(self, state: State) -> Iterator[str]:
+        """Of each choice the first guard that is false, if it is a limit."""
+        limits = [each.limit if isinstance(each, Guard) else None for each in self.action.guards]
+        if not any(limits) or self._is_spent(state):
+            return
+        for _, failure in self._choose(frame := Frame(state, {}), 0):
+            false = (
+                text for text, guard in zip(limits, self.guards, strict=True) if not guard(frame)
+            )
+            with contextlib.suppress(Failed):
+                if failure is None and (limit := next(false, None)):
+                    yield limit
+
+    def _is_spent(self, state: Any) -> bool:
+        return self.action.at_most is not None and state[self.action.counter] >= self.action.at_most
 
     def events(self, state: State, arguments: tuple[Value, ...]) -> list[Event]:
         """What happens to operations in the enabled instance with these arguments."""

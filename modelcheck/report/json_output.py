@@ -94,6 +94,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "seconds": round(stats.seconds, 3),
         "stats": _stats(outcome),
         "limits": list(outcome.limits),
+        "at_limits": dict(zip(model.limits, stats.at_limits[1:], strict=False)),
         "warnings": list(outcome.warnings),
         "actions": [{"name": name, "enabled": enabled} for name, enabled in stats.enabled],
         "properties": [

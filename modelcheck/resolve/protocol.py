@@ -37,7 +37,7 @@ from modelcheck.resolve.names import (
     TypeEntity,
 )
 from modelcheck.resolve.properties import Properties
-from modelcheck.resolve.scope import Scope, Site
+from modelcheck.resolve.scope import Scope, Site, wrap
 from modelcheck.resolve.state import StateBlock
 from modelcheck.resolve.statements import BodyWrites, Statements
 from modelcheck.resolve.terms import Elaborator
@@ -263,6 +263,10 @@ class Protocol:
 
     # --- the model ------------------------------------------------------------------
 
+    def _may_stop(self) -> core.Term | None:
+        held = [term for each in self.actions if self.only is None and (term := _held_back(each))]
+        return core.Or((*held, *filter(None, [self.stops]))) if held else self.stops
+
     def model(self, settings: tuple[tuple[str, str], ...]) -> Model:
         """The model, its bounded faults counted after the variables."""
         position = len(self.module.variables)
@@ -282,10 +286,25 @@ class Protocol:
             tuple(self.init),
             tuple(actions),
             tuple(self.properties),
-            self.stops,
+            self._may_stop(),
             self.constraint,
             History(claims) if claims else None,
         )
+
+
+def _held_back(action: Action) -> core.Term | None:
+    """That only a limit keeps the action from a step; None for a fault, and without a limit."""
+    term: core.Term | None = None
+    for each in reversed(action.guards):
+        if isinstance(each, stmt.Guard) and each.limit:
+            term = core.Or((core.Not(each.condition), term or core.Truth(False)))
+        elif term and isinstance(each, stmt.Guard):
+            term = core.And((each.condition, term))
+        elif term and isinstance(each, stmt.Bind):
+            term = wrap(((each.name, each.value),), term)
+    if term is None or action.fault:
+        return None
+    return core.Exists(action.binders, term) if action.binders else term
 
 
 def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:

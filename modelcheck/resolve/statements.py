@@ -92,7 +92,8 @@ class Statements:
                 condition = terms.condition(tested, scope.at(_site(scope, "a guard")))
                 inner = terms.after(condition, scope, tested.span)
                 binds = [stmt.Bind(name, value, span=span) for name, value in condition.lets]
-                return [stmt.Guard(condition.term, span=span), *binds], inner
+                limit = " ".join(tested.span.text.split()) if statement.limit else None
+                return [stmt.Guard(condition.term, limit, span=span), *binds], inner
             case tree.LocalLet(name, value):
                 with terms.watch() as reads:
                     bound = terms.term(value, scope.at(_site(scope, "a `let`", ghosts=True)))

@@ -77,6 +77,7 @@ class Shape:
     bits        of a state that may be 1, counted from the lowest of the first word
     hits        how many events the model's functions report
     actions     how many counts `step` keeps
+    limits      how many of these, the last ones, count states at a limit and not steps
     constraint  whether states may lie outside
     arrives     the model's `@arrive` completes a state before anybody looks at it
     dictionaries  if states are compressed, the words of a value in each
@@ -91,6 +92,7 @@ class Shape:
     tuning: Tuning = field(factory=Tuning)
     symmetry: Symmetry = NO_SYMMETRY
     dictionaries: tuple[int, ...] | None = None
+    limits: int = 0
 
     @property
     def compressed(self) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
 from attrs import Factory, evolve
@@ -55,6 +55,8 @@ class Context:
     sites: list[Site] = Factory(list)
     result_types: dict[int, Type] = Factory(dict)
     may_meet: set[ErrorKind] = Factory(set)
+    at_limits: Sequence[str] = ()
+    """Cells of `@step`, which become 1 where a limit is reached: see `Stats.at_limits`."""
     argument_words: int = 0
     result_words: int = 0
     payload_words: int = 0

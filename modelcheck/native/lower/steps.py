@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial, reduce
+from itertools import takewhile
 
 from attrs import evolve
 
@@ -68,8 +69,13 @@ def step_function(c: Context) -> None:
     f.store_pointer("%cur", "%at")
     rests = f.alloca(hint="rests")
     f.store(1, rests)
+    c.at_limits = [f.alloca(hint="limit") for _ in range(c.model.limit_counts)]
+    for cell in c.at_limits:
+        f.store(0, cell)
     for number, action in enumerate(c.model.actions):
         _action(c, number, action, rests)
+    for number, cell in enumerate(c.at_limits, len(c.model.actions)):
+        f.store(f.add(f.fetch("%counts", number), f.load(cell)), f.word("%counts", number))
     _rest(c, rests)
     f.ret(f"ptr {f.load_pointer('%at', 'cur')}")
     c.module.add(f)
@@ -174,8 +180,9 @@ class _Writer:
     def __init__(self, c: Context, number: int, action: Action, rests: str, enabled: str) -> None:
         self.c, self.number, self.action = c, number, action
         self.rests, self.enabled = rests, enabled
-        self.early = hoist_guards(action, action.guards)
-        self.guards = self.early.rest
+        whens = tuple(takewhile(lambda g: not (isinstance(g, Guard) and g.limit), action.guards))
+        self.early = hoist_guards(action, whens)
+        self.guards = (*self.early.rest, *action.guards[len(whens) :])
         self.updates = action.updates
         self.plan = plan_of(self.updates)
         weights = c.weights
@@ -223,7 +230,7 @@ class _Writer:
         """Of members that may be exchanged in the state, one takes the steps for all."""
         c, f, self.times = self.c, self.c.f, 1
         if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
-            first = len(c.model.actions) + c.symmetry.numbers(value.type).start
+            first = len(c.model.actions) + len(c.at_limits) + c.symmetry.numbers(value.type).start
             self.times = f.fetch("%counts", f.add(code_of(c, value), first))
             f.when(f.icmp("eq", self.times, 0), lambda: f.jump(skip))
 
@@ -260,6 +267,14 @@ class _Writer:
         scope = evolve(scope, fail=self._guard_fails(arguments, skip))
         for statement in self.guards:
             match statement:
+                case Guard(condition, str(limit)):
+                    holds, reached = f.label("guard"), f.label("limit")
+                    branch_on(c, condition, scope, holds, reached)
+                    f.begin(reached)
+                    for number in (0, 1 + c.model.limits.index(limit)):
+                        f.store(1, c.at_limits[number])
+                    f.jump(skip)
+                    f.begin(holds)
                 case Guard(condition):
                     holds = f.label("guard")
                     branch_on(c, condition, scope, holds, skip)

@@ -50,7 +50,7 @@ class Counts:
     distinct   states within the constraint
     outside    states that violate it
     generated  initial states and enabled instances, with repetitions
-    enabled    of each action, its enabled instances
+    enabled    of each action, its enabled instances; then the states at limits
     depth      how many levels have states within the constraint
     """
 
@@ -377,7 +377,8 @@ class _Search:
         *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
         if not symmetry:
             outside, distinct = stored - inside, inside
-        return Counts(distinct, outside, first.c.generated + sum(enabled), tuple(enabled), depth)
+        steps = sum(enabled[: len(enabled) - self.program.shape.limits])
+        return Counts(distinct, outside, first.c.generated + steps, tuple(enabled), depth)
 
     def _note_hits(self, expansion: int) -> bool:
         """Whether there are events that no expansion before has seen."""

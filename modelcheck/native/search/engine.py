@@ -206,6 +206,7 @@ class Run:
             enabled,
             self.explored.seconds,
             self._measured(),
+            counts.enabled[len(names) :][: self.model.limit_counts],
         )
 
     def _measured(self) -> Measured:

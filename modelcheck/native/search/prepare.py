@@ -58,11 +58,12 @@ def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = 
         layout.words,
         layout.bits if layout.words == 1 else layout.words * WORD,
         lowered.events.count,
-        max(1, len(model.actions)),
+        max(1, len(model.actions) + model.limit_counts),
         model.constraint is not None,
         arrives,
         tuning or Tuning(),
         lowered.symmetry,
+        limits=model.limit_counts,
     )
 
 

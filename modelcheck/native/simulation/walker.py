@@ -87,7 +87,7 @@ class Tally:
 
 
 def nothing(shape: Shape) -> Tally:
-    return Tally(0, 0, 0, 0, (0,) * shape.actions, bytes(shape.hits))
+    return Tally(0, 0, 0, 0, (0,) * (shape.actions - shape.limits), bytes(shape.hits))
 
 
 class Walker:
@@ -160,7 +160,7 @@ class Walker:
             c.steps,
             max(c.longest, c.step),
             c.lost,
-            tuple(self._counts[: self.shape.actions]),
+            tuple(self._counts[: self.shape.actions - self.shape.limits]),
             bytes(self.hits)[: self.shape.hits],
         )
 

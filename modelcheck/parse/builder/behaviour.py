@@ -234,6 +234,9 @@ class BehaviourMaker(TermMaker):
     def when(self, span: Span, condition: t.Term) -> t.When:
         return t.When(condition, span=span)
 
+    def limit(self, span: Span, word: Token, condition: t.Term) -> t.When:
+        return t.When(condition, limit=True, span=span)
+
     def local_let(self, span: Span, name: t.Identifier, value: t.Term) -> t.LocalLet:
         return t.LocalLet(name, value, span=span)
 
