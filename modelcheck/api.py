@@ -29,7 +29,7 @@ from modelcheck.diagnostics import Diagnostic, Refused, hint
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.outcome import Outcome
-from modelcheck.model.settings import LINES, option_words, setting_text
+from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
 from modelcheck.source import Source
 
 if TYPE_CHECKING:

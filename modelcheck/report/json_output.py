@@ -17,12 +17,12 @@ from modelcheck.model.expectations import matters
 from modelcheck.model.fairness_instances import judges_liveness, promises
 from modelcheck.model.model import Model, Refinement
 from modelcheck.model.outcome import Found, Needs, Outcome
+from modelcheck.model.settings import left_out
 from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
 from modelcheck.report import timeline
 from modelcheck.report.cells import member_name
 from modelcheck.report.itf import encode, encode_state
-from modelcheck.report.lanes import left_out
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.violation import timeline_of
 from modelcheck.report.words import expectation, mismatch

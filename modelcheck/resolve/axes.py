@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 from modelcheck.diagnostics import Collector
 from modelcheck.model.matrix import Axis
+from modelcheck.model.settings import WITH, WITHOUT
 from modelcheck.model.types import Type
 from modelcheck.model.values import cardinality, is_finite, show, values_of
 from modelcheck.parse import tree

@@ -12,7 +12,7 @@ from attrs import field
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.model import model as core
-from modelcheck.model.settings import is_rule
+from modelcheck.model.settings import WITH, is_rule
 from modelcheck.parse import tree
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity, TemplateEntity
 from modelcheck.resolve.rules import judge_rule_name, judge_rules, rules_of

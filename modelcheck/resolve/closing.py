@@ -10,14 +10,13 @@ from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
-from modelcheck.model.settings import setting_text
+from modelcheck.model.settings import left_out, setting_text
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Set, Sort, Type
 from modelcheck.model.values import Value, misfit
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.model.visit import dependence
 from modelcheck.parse import tree
-from modelcheck.report.lanes import left_out
 from modelcheck.resolve.binders import subsets_of
 from modelcheck.resolve.constructors import universe
 from modelcheck.resolve.elaborating import bare

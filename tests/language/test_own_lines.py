@@ -1,0 +1,104 @@
+"""What one check may say for itself, and fairness that actions share."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck import api
+from modelcheck.combine.fairness_needed import with_needs
+
+from .written import comes_out, load, refusal
+
+OWN = """
+state
+  s
+    x: 0..3 in 0..2
+fair action up
+  when s.x < 3
+  s.x += 1
+fault back
+  s.x := 0
+fault jump
+  s.x := 3
+stops when s.x == 3
+liveness Ends
+  eventually s.x == 3
+check all
+  expect Ends fails
+check late
+  init s.x == 2
+  faults only jump = any
+  expect holds, distinct 2
+check earlier like late
+  init s.x >= 1
+  expect holds, distinct 3
+check cut like earlier
+  constraint s.x < 3
+  expect Ends fails
+"""
+
+
+def test_a_check_has_its_own_beginning_faults_and_constraint() -> None:
+    comes_out(OWN.partition("check cut")[0])
+    file = load(OWN)
+    cut = api.check(file["cut"])
+    assert (cut.stats.distinct, cut.as_expected) == (2, None)
+    assert dict(cut.check.model.settings)["init"] == "s.x >= 1"
+    assert api.check(file.instance("all", faults="only jump = 1")).verdict == "holds"
+
+
+TURNS = """
+sort Node
+state
+  s
+    even: bool = true
+    turn: Node in Node
+  each Node
+    done: bool = false
+fair action tick
+  s.even := not s.even
+action give(n in Node)
+  s.turn := n
+action left(b in bool, n in Node)
+  when s.even and b {guard}
+  n.done := true
+action right(n in Node)
+  when not s.even {guard}
+  n.done := true
+{fairness}
+liveness Some
+  eventually exists n in Node: n.done
+liveness All
+  forall n in Node: eventually n.done
+check c
+  Node = 3
+  expect {expected}
+"""
+OWN_TURN = "and s.turn == n"
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("fairness", "guard", "expected"),
+    [
+        ("fair one of left\nfair one of right", "", "Some livelocks"),
+        ("fair one of right, left", "", "holds"),
+        ("fair per n one of left, right", "", "holds"),
+        ("fair one of left, right", OWN_TURN, "Some holds, All livelocks"),
+        ("fair per n one of left, right", OWN_TURN, "Some livelocks"),
+        ("strongly fair per n one of left, right", OWN_TURN, "Some holds, All livelocks"),
+    ],
+)
+def test_one_of_several_actions_happens(fairness: str, guard: str, expected: str) -> None:
+    comes_out(TURNS.format(fairness=fairness, guard=guard, expected=expected), solver=False)
+
+
+def test_shared_fairness_is_needed_as_a_whole() -> None:
+    file = load(TURNS.format(fairness="fair one of left, right", guard="", expected="holds"))
+    needs = with_needs(api.check(file["c"]), api.check).needs
+    assert needs and [m.action for m in needs[0].marks if m.needed] == ["left or right"]
+
+
+def test_shared_arguments_have_one_type() -> None:
+    other = "action other(n in bool)\n  s.even := n\nfair per n one of left, other"
+    assert "other types" in refusal(TURNS.format(fairness=other, guard="", expected="holds"))

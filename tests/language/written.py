@@ -1,0 +1,35 @@
+"""Small files, and what all engines say of them."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck import api
+from modelcheck.diagnostics import Refused
+from modelcheck.model.agreement import Agreement
+from modelcheck.parse.formatter import format_text
+from modelcheck.source import Source
+from tests.outcomes import NEVER, compare
+
+
+def load(text: str) -> api.File:
+    """After the formatter has been over it."""
+    return api.load_source(Source("t.model", format_text(Source("t.model", f"protocol T\n{text}"))))
+
+
+def comes_out(text: str, *, solver: bool = True) -> None:
+    """Every check is as the file expects; native engine, referee and solver agree."""
+    for check in map((file := load(text)).instance, file):
+        outcome = api.check(check)
+        assert outcome.as_expected, (check.name, outcome.unmet)
+        compare(check, NEVER, threads=(2,))
+        assert not solver or isinstance(api.cross_check(outcome, ()), Agreement), check.name
+
+
+def refusal(text: str) -> str:
+    """The id and the help of the first error."""
+    with pytest.raises(Refused) as refused:
+        for name in (file := load(text)):
+            api.check(file[name])
+    first = next(each for each in refused.value.diagnostics if each.severity.value == "error")
+    return ": ".join([first.id, first.headline, *first.help])
