@@ -52,7 +52,7 @@ class Walks:
 def compile_walks(model: Model, level: int = 2) -> Walks:
     """Raises Unsupported, OutOfMemory."""
     program = lower(model, level)
-    shape = evolve(shape_of(program), actions=len(model.actions))
+    shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
     native = with_kernel("walk", program.module, shape, level)
     first = combinations(program, native)
     empty = any(not choice.values for choice in first.choices)
