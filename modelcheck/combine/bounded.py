@@ -164,7 +164,7 @@ class _Walk:
 
     def _begins(self, state: State, name: str) -> bool:
         """Whether `init` has a value for a first state, which is then known."""
-        if all(each != state for each in self.semantics.combinations()):
+        if self.semantics.solved(state) not in self.semantics.combinations():
             raise NotARun(name, self.met[name].states, "does not begin as the variables do")
         try:
             initial = self.semantics.is_initial(state)

@@ -28,6 +28,15 @@ class Initial:
 
 
 @frozen
+class Equation:
+    """What `init` says a variable is; in an `each` group `member` is bound in the value."""
+
+    variable: Variable
+    member: str | None
+    value: Term
+
+
+@frozen
 class Fairness:
     """Weak, or strong; asked for each choice of the arguments at the positions `per`.
 
@@ -258,6 +267,8 @@ class Model:
     constraint  states where it is false are judged, not counted and not expanded
     history     what its calls and returns are compared with; None if it claims nothing of them
     shown       terms of the user's that traces show beside the state, each with its text
+    equations   follow from `init`: these variables are computed, in this order, and not chosen. One
+                whose value is undefined or does not fit has the least value of its type
     """
 
     name: str
@@ -272,6 +283,7 @@ class Model:
     constraint: Term | None = field(default=None, repr=False)
     history: History | None = field(default=None, repr=False)
     shown: tuple[tuple[str, Term], ...] = field(default=(), repr=False)
+    equations: tuple[Equation, ...] = field(default=(), repr=False)
 
     @property
     def history_position(self) -> int:

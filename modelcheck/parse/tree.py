@@ -710,11 +710,12 @@ class Variable(Declaration, MayBeRule):
 
 @frozen
 class Group(Declaration):
-    """The variables of one owner: `store`, `each Node`, `channel network`"""
+    """The variables of one owner: `store`, `each n in Node`, `channel network`"""
 
     kind: Literal["single", "each", "channel"]
     name: Identifier
     variables: tuple[Variable, ...]
+    member: Identifier | None = None
 
 
 @frozen

@@ -26,13 +26,14 @@ from modelcheck.interpreter.next_state import Written, reset, write_all
 from modelcheck.interpreter.statements import Statements, guard_meaning
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.collective import is_collective
+from modelcheck.model.equations import least_value
 from modelcheck.model.events import Event
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Process, Step
-from modelcheck.model.values import State, Value, cardinality, key_positions
+from modelcheck.model.values import State, Value, cardinality, key_positions, misfit
 from modelcheck.model.variables import Owner, Variable
 
 
@@ -95,7 +96,19 @@ class Semantics:
         for chosen in product(*slots):
             rest = iter(chosen)
             entries = (next(rest) if n is None else tuple(islice(rest, n)) for n in copies)
-            yield (*entries, *counters, *history)
+            yield self.solved((*entries, *counters, *history))
+
+    def solved(self, state: State) -> State:
+        """With the variables that the model's equations give."""
+        for each in self.model.equations:
+            variable, key = each.variable, each.variable.owner.key
+            for member in [None] if key is None else key_positions(key):
+                value = least_value(variable.type)
+                with contextlib.suppress(Failed):
+                    computed = self.evaluate(each.value, state, {each.member or "": member or 0})
+                    value = value if misfit(variable.type, computed) else computed
+                state = reset(state, variable.position, _slots(variable.owner, member), value)
+        return state
 
     def choices(self) -> list[tuple[Variable, int | None, list[Value]]]:
         """What may begin with several values: the variable, its member's position, the values."""
@@ -125,6 +138,7 @@ class Semantics:
             state = reset(
                 state, variable.position, None if member is None else [member], values[at]
             )
+        state = self.solved(state)
         with contextlib.suppress(Failed):
             return state if self.is_initial(state) else None
         return None
@@ -135,6 +149,8 @@ class Semantics:
 
     def _first_values(self, variable: Variable, first: Initial) -> list[Value]:
         """Every value that the variable, or one member's, can have at first, ascending."""
+        if any(each.variable == variable for each in self.model.equations):
+            return [least_value(variable.type)]
         if first.value is not None:
             return [self.meanings.of(first.value)(Frame((), {}))]
         assert first.choice is not None, f"{variable.full_name} has no initial value"

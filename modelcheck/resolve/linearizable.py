@@ -121,9 +121,9 @@ class Objects:
     def _body(self, entity: ObjectEntity, instance: Module) -> SequentialObject:
         owner = Owner(entity.name, "single", span=entity.span)
         instance.owners.append(owner)
-        StateBlock(self.terms, self.collector, instance).variables(
-            entity.declaration.variables, owner
-        )
+        state = StateBlock(self.terms, self.collector, instance)
+        state.variables(entity.declaration.variables, owner)
+        state.begin()
         instance.object_variables.update({each.name: each for each in instance.variables})
         operations = [self._operation(each, instance) for each in entity.declaration.operations]
         return SequentialObject(

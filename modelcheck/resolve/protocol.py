@@ -15,6 +15,7 @@ from modelcheck.classes import define
 from modelcheck.diagnostics import Collector
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
+from modelcheck.model.equations import with_equations
 from modelcheck.model.model import Action, Claim, History, Model, Property
 from modelcheck.model.proof import Axiom
 from modelcheck.model.types import Nothing, Type
@@ -103,6 +104,7 @@ class Protocol:
         for each in self.declarations:
             if isinstance(each, tree.State):
                 state.groups(each)
+        state.begin(self.init)
         for each in self.declarations:
             match each:
                 case tree.Init():
@@ -277,7 +279,7 @@ class Protocol:
                 position += 1
             actions.append(action)
         claims = tuple(each for each in self.properties if isinstance(each, Claim))
-        return Model(
+        model = Model(
             self.module.protocol or "",
             settings,
             tuple(self.module.owners),
@@ -290,6 +292,7 @@ class Protocol:
             self.constraint,
             History(claims) if claims else None,
         )
+        return with_equations(model) if self.terms.closed else model
 
 
 def _held_back(action: Action) -> core.Term | None:

@@ -12,10 +12,12 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Label, did_you_mean, hint, listing
 from modelcheck.model import terms as core
+from modelcheck.model.equations import any_value
 from modelcheck.model.model import Property, Refinement
 from modelcheck.model.types import NOTHING, Nothing, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
+from modelcheck.resolve.constructors import universe
 from modelcheck.resolve.elaborating import CLOSED
 from modelcheck.resolve.names import (
     BoundValue,
@@ -66,12 +68,15 @@ def refine(
     before = len(collector.errors)
     abstract = _abstract(concrete, declared, entity.module, constant_value)
     mapping = _variables(concrete, declared, abstract)
+    for variable, first in zip(entity.module.variables, entity.module.initial, strict=True):
+        if first.choice == any_value(variable.type):  # its values are listed: are they few enough?
+            universe(abstract.terms, variable.type, variable.span or declared.span)
     if len(collector.errors) > before:
         return None
     return Refinement(
         name,
         # What abstract callers do is not mapped.
-        evolve(abstract.model(()), history=None),
+        evolve(abstract.model(()), history=None, equations=()),
         mapping,
         declared.liveness,
         doc=declared.doc,

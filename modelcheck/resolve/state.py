@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from typing import Any, assert_never
 
+from attrs import Factory
+
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model import terms as core
+from modelcheck.model.equations import any_value, of_all, read_of, variables_read
 from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
@@ -28,13 +31,13 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import Value, cardinality, is_finite, misfit, show
 from modelcheck.model.variables import Owner, Variable
-from modelcheck.model.visit import read_in
+from modelcheck.model.visit import read_in, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import domain_of
 from modelcheck.resolve.builtins import number_of_values
 from modelcheck.resolve.constructors import big
 from modelcheck.resolve.names import Module
-from modelcheck.resolve.scope import Scope, Site
+from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.types import describe, has_int
 from modelcheck.source import Span
@@ -55,6 +58,7 @@ class StateBlock:
     terms: Elaborator
     collector: Collector
     module: Module
+    _waiting: list[tuple[tree.Variable, Variable, tree.Identifier | None]] = Factory(list)
 
     def groups(self, state: tree.State) -> None:
         """All groups of a `state` block."""
@@ -75,7 +79,7 @@ class StateBlock:
                 continue
             seen[name.name] = name.span
             owner = self._owner(group)
-            self.variables(group.variables, owner)
+            self.variables(group.variables, owner, group.member)
 
     def _owner(self, group: tree.Group) -> Owner:
         name = group.name
@@ -100,8 +104,13 @@ class StateBlock:
         self.module.owners.append(owner)
         return owner
 
-    def variables(self, variables: tuple[tree.Variable, ...], owner: Owner) -> None:
-        """The variables of one owner, in order."""
+    def variables(
+        self,
+        variables: tuple[tree.Variable, ...],
+        owner: Owner,
+        member: tree.Identifier | None = None,
+    ) -> None:
+        """The variables of one owner, in order; `begin` gives them their initial values."""
         seen: dict[str, Span] = {}
         for each in variables:
             name = each.name
@@ -116,13 +125,71 @@ class StateBlock:
                 )
                 continue
             seen[name.name] = name.span
-            variable, initial = self._variable(each, owner)
+            type_ = self.terms.types.of(each.type, self.module)
+            self._judge_type(type_, each, owner)
+            variable = Variable(
+                name.name,
+                owner,
+                type_,
+                len(self.module.variables),
+                self._is_volatile(each),
+                each.modifier == "ghost",
+                doc=each.doc,
+                span=name.span,
+            )
             self.module.variables.append(variable)
-            self.module.initial.append(initial)
+            self.module.initial.append(Initial())
+            self._waiting.append((each, variable, member))
 
-    def _variable(self, declared: tree.Variable, owner: Owner) -> tuple[Variable, Initial]:
-        type_ = self.terms.types.of(declared.type, self.module)
-        self._judge_type(type_, declared, owner)
+    def begin(self, init: list[core.Term] | None = None) -> None:
+        """The initial values, when all variables are known.
+
+        init  gets an equation for each value that reads the member or the state; None: none may
+        """
+        for declared, variable, member in self._waiting:
+            first = Initial(choice=any_value(variable.type))
+            if init is not None and (equation := self._equation(declared, variable, member)):
+                init.append(equation)
+            else:
+                first = self._constant_start(declared, variable.type)
+            self.module.initial[variable.position] = first
+
+    def _equation(
+        self, declared: tree.Variable, variable: Variable, member: tree.Identifier | None
+    ) -> core.Term | None:
+        """That the variable has its initial value; None if that is a constant."""
+        written, type_ = declared.initial, variable.type
+        words = (each for each in tree.nodes((written,)) if isinstance(each, tree.Name | tree.Call))
+        if written is None or not any(words):
+            return None
+        scope = Scope(self.module, Site(INITIAL.word, ghosts=variable.ghost))
+        if member and variable.owner.key:
+            self.terms.refuse_shadowing(member.name, member.span, scope)
+            scope = scope.bind(member.name, Bound(variable.owner.key, member.span))
+        with self.terms.watch(aside=True) as reads:
+            value = self.initial(written, type_, scope)
+        name = member.name if member else "<member>"
+        if reads.state is None and core.Name(name) not in walk(value, called=False):
+            return None
+        later = [each for each in variables_read(value) if each.position >= variable.position]
+        if later or variable.volatile:
+            self.collector.error(
+                "dependent-initial",
+                f"the initial value of `{variable.name}` "
+                + ("reads a variable that is not above it" if later else "is not a constant"),
+                written.span,
+                notes=() if later else ("`lose` resets a volatile variable to a constant",),
+                help=("declare first what it reads" if later else "set it back by an update",),
+            )
+        # As the argument of a function it is checked against the type.
+        argument = core.Name(variable.name, type=type_)
+        checked = core.Function(variable.owner.name, ((variable.name, type_),), type_, argument)
+        value = core.Call(checked, (value,), type=type_, span=written.span)
+        return of_all(
+            variable, name, core.Equal(read_of(variable, name), value, span=declared.span)
+        )
+
+    def _constant_start(self, declared: tree.Variable, type_: Type) -> Initial:
         initial: core.Term | None = None
         choice: core.Domain | None = None
         scope = Scope(self.module, INITIAL)
@@ -147,17 +214,7 @@ class StateBlock:
                 help=("end the line with `= t`, or with `in S` for any member of `S`",),
             )
         self._refuse_open(choice or initial, declared)
-        variable = Variable(
-            declared.name.name,
-            owner,
-            type_,
-            len(self.module.variables),
-            self._is_volatile(declared),
-            declared.modifier == "ghost",
-            doc=declared.doc,
-            span=declared.name.span,
-        )
-        return variable, Initial(initial, choice)
+        return Initial(initial, choice)
 
     def _is_volatile(self, declared: tree.Variable) -> bool:
         """While no check is chosen: whether it is in any."""

@@ -34,4 +34,4 @@ u64 leads(Abstract *a, const u64 *source, const u64 *target) {
   return a->found;
 }
 
-u64 accepts(Abstract *a, const u64 *state) { return accept(state, a->hits); }
+u64 accepts(Abstract *a, u64 *state) { return accept(state, a->hits); }

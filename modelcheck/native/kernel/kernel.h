@@ -35,7 +35,7 @@ extern const u64 WORDS, HIT_WORDS, ACTIONS, HAS_CONSTRAINT, ARRIVES;
 bool inside(const u64 *state); /* whether it satisfies the constraint */
 void arrive(u64 *state);       /* if ARRIVES: completes a state before anybody looks at it */
 #ifndef DETAILED
-bool accept(const u64 *state, u8 *hits); /* whether `init` holds */
+bool accept(u64 *state, u8 *hits);       /* solves the equations of `init`; whether it holds */
 void judge(const u64 *state, u8 *hits);  /* evaluates the invariants */
 /* Builds each successor at `out` and calls `out = emit(context, out)`.  Returns the last `out`.
    Adds the number of enabled instances of each action to `counts`.  In a reduced search the

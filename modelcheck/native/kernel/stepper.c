@@ -11,7 +11,7 @@ extern const u64 RECORD_WORDS, ENTRY_WORDS, PROPERTIES, PROCESSES;
 enum { TAKEN, NOT_TAKEN, STEP_PROPERTY }; /* the kinds of records that are steps: see record.py */
 struct record { i64 what, action, kind, site, process, bound, result, property; u64 arguments[]; };
 
-bool accept(const u64 *state, u8 *hits, struct record *, void *context);
+bool accept(u64 *state, u8 *hits, struct record *, void *context);
 void judge(const u64 *state, u8 *hits, struct record *, void *context);
 u64 *step(const u64 *state, void *context, u64 *out, u8 *hits, u64 *counts, struct record *);
 

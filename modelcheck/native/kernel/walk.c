@@ -82,6 +82,7 @@ static u64 draw_initial_state(Walk *w) {
   }
   if (w->starts_count <= 0) return NEED_STARTS;
   combine(w, w->starts[random_below(w, w->starts_count)]);
+  accept(w->source, w->hits);
   return DONE;
 }
 

@@ -2,7 +2,7 @@
 
     void @judge(ptr s, ptr hits)       a new state: its properties
     i1   @inside(ptr s)                whether it satisfies the constraint
-    i1   @accept(ptr s, ptr hits)      whether `init` lets a first state pass
+    i1   @accept(ptr s, ptr hits)      solves the equations; whether `init` lets the state pass
     ptr  @step(...)                    see `steps`
     void @first(ptr out)               the variables that begin with one value
     i64  @choice.N(ptr out)            all values with which variable N may begin, and how many
@@ -14,13 +14,16 @@ Detailed code has an operand more, `ptr rec`, and hands over records.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import TypeAlias
 
 from modelcheck.classes import frozen
+from modelcheck.model.equations import least_value
 from modelcheck.model.model import (
     ERROR_KINDS,
     Action,
     Claim,
+    Equation,
     ErrorKind,
     Invariant,
     Linearizable,
@@ -31,17 +34,19 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.terms import And, Term
 from modelcheck.model.types import Type
+from modelcheck.model.values import cardinality
 from modelcheck.native import record
 from modelcheck.native.histories import histories_of
-from modelcheck.native.ir import Function, Module
+from modelcheck.native.ir import Function, Module, Operand
 from modelcheck.native.layout import Layout, Unsupported, layout_of, placed
-from modelcheck.native.lower.bits import read_bits, write_value
+from modelcheck.native.lower.bits import constant_value, offset_of, read_bits, write_value
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.member_keys import symmetry_functions
 from modelcheck.native.lower.properties import report_antecedents, report_unless
+from modelcheck.native.lower.renaming import at_rank
 from modelcheck.native.lower.reporting import (
     emit_record,
     hits_operand,
@@ -257,9 +262,7 @@ def _inside_function(c: Context) -> None:
 
 def _accept_function(c: Context) -> None:
     extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
-    f = c.f = Function(
-        c.module, f"zeroext i1 @accept(ptr noalias readonly %s, {hits_operand(c)}{extra})"
-    )
+    f = c.f = Function(c.module, f"zeroext i1 @accept(ptr noalias %s, {hits_operand(c)}{extra})")
     if c.detailed:
         f.line("%at = alloca ptr, align 8")
         f.store_pointer("null", "%at")
@@ -271,6 +274,9 @@ def _accept_function(c: Context) -> None:
         emit_record(c, record.INIT, 0, kind)
         f.ret("i1 false")
 
+    for each in c.model.equations:
+        key = each.variable.owner.key
+        f.loop(0, 1 if key is None else cardinality(key), partial(_solve, c, each))
     yes, no = f.label("yes"), f.label("no")
     # The predicates are separate: each is a meaning of its own, asked in order.
     branch_on(c, And(c.model.init), Scope("%s", {}, fail), yes, no)
@@ -279,6 +285,16 @@ def _accept_function(c: Context) -> None:
     f.begin(no)
     f.ret("i1 false")
     c.module.add(f)
+
+
+def _solve(c: Context, equation: Equation, copy: Operand) -> None:
+    entry, key = c.layout.entries[equation.variable.position], equation.variable.owner.key
+    at, end = offset_of(c, entry.offset, entry.stride, copy), c.f.label("solved")
+    write_value(c, "%s", at, constant_value(c, entry.type, least_value(entry.type)))
+    names = {equation.member: at_rank(c, key, copy)} if key and equation.member else {}
+    value = evaluate(c, equation.value, Scope("%s", names, lambda *_: c.f.jump(end)))
+    write_value(c, "%s", at, coerce(c, value, entry.type, lambda *_: c.f.jump(end)))
+    c.f.begin(end)
 
 
 # --- first values ---
@@ -290,7 +306,8 @@ def _first(c: Context) -> tuple[int, ...]:
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):
         entry = c.layout.entries[variable.position]
         if first.value is None:
-            choices.append(variable.position)
+            if all(each.variable != variable for each in c.model.equations):
+                choices.append(variable.position)
             continue
         with placed(variable.span):
             value = _first_value(c, first.value, entry.type)

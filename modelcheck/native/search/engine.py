@@ -484,7 +484,7 @@ class Run:
             _, seen = self.stepper.accept(code)
             for each in seen:
                 if each.failure is not None and each.failure.kind == kind:
-                    return lowered.layout.unpack(code), each.failure
+                    return self.unpack(self.stepper.code), each.failure
         raise AssertionError("some combination has the failure that was seen")
 
 

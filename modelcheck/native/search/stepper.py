@@ -132,6 +132,11 @@ class Stepper:
         """The failures of judging a state; `hits` has what holds and what does not."""
         return self._collect("list_judged", state)[1]
 
+    @property
+    def code(self) -> int:
+        """The state that was last asked about; after `accept` with its equations solved."""
+        return int.from_bytes(self._state, "little")
+
     def accept(self, state: State | int) -> tuple[bool, list[Record]]:
         """Whether `init` lets the state pass, and its failure."""
         return self._collect("list_init", state)

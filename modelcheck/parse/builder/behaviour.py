@@ -126,9 +126,13 @@ class BehaviourMaker(TermMaker):
         return t.State(groups, doc=self._doc(span), span=span)
 
     def each_group(
-        self, span: Span, name: t.Identifier, variables: tuple[t.Variable, ...]
+        self,
+        span: Span,
+        member: t.Identifier | None,
+        name: t.Identifier,
+        variables: tuple[t.Variable, ...],
     ) -> t.Group:
-        return t.Group("each", name, variables, doc=self._doc(span), span=span)
+        return t.Group("each", name, variables, member, doc=self._doc(span), span=span)
 
     def single_group(
         self, span: Span, name: t.Identifier, variables: tuple[t.Variable, ...]
