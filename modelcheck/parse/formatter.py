@@ -198,7 +198,8 @@ def _blank(line: Line, index: int, before: RawToken) -> bool:
     if before.text == "-" and _is_sign(line, index - 1):
         return False
     if token.text in ("(", "["):
-        return before.kind != "name" and before.text not in (")", "]", "'", "some")
+        is_name = before.kind == "name" or (index > 1 and line.tokens[index - 2].text == ".")
+        return not is_name and before.text not in (")", "]", "'", "some")
     return True
 
 

@@ -956,6 +956,8 @@ class Template(Declaration):
     name: Identifier
     parameters: tuple[HeadParameter, ...]
     properties: tuple[Property, ...]
+    members: tuple[AnyDeclaration, ...] = ()
+    """All but the properties. With any, it is a part of a protocol."""
 
 
 @frozen

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.diagnostics import Label, did_you_mean
+from modelcheck.diagnostics import Label, did_you_mean, hint
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
     NOTHING,
@@ -97,11 +97,34 @@ def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
         f"no function `{name}`",
         term.function.span,
         help=(
-            did_you_mean(name, [*functions, *BUILTINS])
+            instead_of_method(name, term.arguments, scope.module)
+            or did_you_mean(name, [*functions, *BUILTINS])
             or f"declare it with `let {name}(...) = ...`",
         ),
     )
     return e.wrong(term.span)
+
+
+_METHODS = {
+    "add append insert push": "{0} += {1}",
+    "remove discard delete": "{0} -= {1}",
+    "contains has": "{1} in {0}",
+    "size len length": "size({0})",
+    "head first": "first({0})",
+    "tail rest": "rest({0})",
+    "get": "{0}[{1}]",
+}
+
+
+def instead_of_method(name: str, arguments: Sequence[tree.Term], module: Module) -> str | None:
+    """What to write for `s.add(x)`; None if the name has no dot."""
+    subject, _, method = name.rpartition(".")
+    if offered := [each for each in module.lower_names() if each.startswith(f"{subject}.")]:
+        return hint(name, offered)
+    argument = shortened(arguments[0].span) if arguments else "x"
+    ours = (text for names, text in _METHODS.items() if method in names.split())
+    text = next(ours, method + "({0}, ...)").format(subject, argument)
+    return f"values have no methods: write `{text}`" if subject else None
 
 
 def _some_as_function(e: Elaborating, term: tree.Call) -> None:

@@ -40,6 +40,7 @@ from modelcheck.resolve.names import (
     declare,
     declare_single_forms,
 )
+from modelcheck.resolve.parts import declare_parts
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
@@ -233,13 +234,22 @@ def _judge_shape(file: tree.File, collector: Collector) -> None:
                     labels=(Label(_first_line(first.span), "the first"),),
                     help=("join the two into one",),
                 )
-    if file.protocol is not None and not any(isinstance(d, tree.State) for d in file.declarations):
+    if file.protocol is not None and not any(
+        isinstance(d, tree.State) or _names_part(d) for d in file.declarations
+    ):
         collector.error(
             "no-state",
             f"the protocol `{file.protocol.name}` has no state",
             file.protocol.span,
             help=("declare its variables in a `state` block, under the groups that hold them",),
         )
+
+
+def _names_part(declared: tree.AnyDeclaration) -> bool:
+    return (
+        isinstance(declared, tree.Use)
+        and not (declared.alias or declared.template).name[0].isupper()
+    )
 
 
 def _judge_library(file: tree.File, collector: Collector) -> None:
@@ -290,6 +300,7 @@ class _Loader:
         self.open.pop()
         if source.path not in self.broken:  # else a name may be missing that is a type
             declare_single_forms(module)
+            declare_parts(module, self.collector)
         self.done[source.path] = module
         return module
 

@@ -222,14 +222,16 @@ class Module:
 def declare(file: tree.File, source: Source, collector: Collector) -> Module:
     """The module of a file: all its own declarations, each name once; imports come later."""
     module = Module(source, file)
-    declarer = _Declarer(module, collector)
+    declarer = Declarer(module, collector)
     for declaration in file.declarations:
         declarer.declare(declaration)
     return module
 
 
 @frozen
-class _Declarer:
+class Declarer:
+    """Puts names into a module, each once."""
+
     module: Module
     collector: Collector
 

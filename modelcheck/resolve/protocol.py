@@ -6,7 +6,8 @@ sets, and with everything set, to make a check's model.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from itertools import repeat
 from typing import TypeAlias
 
 from attrs import Factory, evolve, field
@@ -37,6 +38,7 @@ from modelcheck.resolve.names import (
     TemplateEntity,
     TypeEntity,
 )
+from modelcheck.resolve.parts import Part, part_of
 from modelcheck.resolve.properties import Properties
 from modelcheck.resolve.scope import Scope, Site, wrap
 from modelcheck.resolve.state import StateBlock
@@ -51,6 +53,8 @@ BOUND = Site("a fault bound", state=False)
 AXIOM = Site("an axiom", state=False)
 
 Refine: TypeAlias = Callable[["Protocol", tree.Refines], Property | None]
+Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
+"""A declaration, and the names that it sees."""
 Budgets: TypeAlias = Mapping[str, int | None]
 """Faults whose bound a check replaces; None is any number of steps."""
 
@@ -95,17 +99,27 @@ class Protocol:
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
         """The file's declarations."""
-        assert self.module.file is not None
-        return self.module.file.declarations
+        return self.module.file.declarations if self.module.file else ()
 
     def elaborate(self) -> None:
         """Everything that a model needs."""
-        state = StateBlock(self.terms, self.collector, self.module)
+        placed = list[Placed]()
         for each in self.declarations:
+            if (part := part_of(each, self.module)) is None:
+                placed.append((each, self.module))
+            else:
+                placed += zip(part.declarations(), repeat(part.instance(self.module, self.terms)))
+        self._elaborate(placed)
+
+    def _elaborate(self, placed: Sequence[Placed]) -> None:
+        blocks = list[StateBlock]()
+        for each, module in placed:
             if isinstance(each, tree.State):
-                state.groups(each)
-        state.begin(self.init)
-        for each in self.declarations:
+                blocks.append(StateBlock(self.terms, self.collector, module))
+                blocks[-1].groups(each)
+        for block in blocks:
+            block.begin(self.init)
+        for each, module in placed:
             match each:
                 case tree.Init():
                     parts, _ = self.terms.conjunction(each.body, Scope(self.module, INIT))
@@ -117,12 +131,11 @@ class Protocol:
                     scope = Scope(self.module, CONSTRAINT)
                     self.constraint = self.terms.condition(condition, scope).term
                 case tree.Action():
-                    if self.module.actions.get(each.name.name) is each:
-                        self.actions.append(self._action(each))
-        for each in self.declarations:
+                    self.actions.append(self._action(each, module))
+        for each, _ in placed:
             if isinstance(each, tree.FairGroup):
                 share_fairness(each, self.actions, self.collector)
-        self._elaborate_properties()
+        self._elaborate_properties(placed)
 
     def restrict(self, lines: Iterable[tree.Restriction]) -> None:
         """Add what a check says to the file's `init` and `constraint`."""
@@ -134,12 +147,12 @@ class Protocol:
             else:
                 self.constraint = core.And((old, term), span=term.span) if old else term
 
-    def _elaborate_properties(self) -> None:
+    def _elaborate_properties(self, placed: Sequence[Placed]) -> None:
         arguments = {
             action.name: tuple((b.name, b.type) for b in action.binders) for action in self.actions
         }
         properties = Properties(self.terms, self.collector, arguments, self.returns)
-        for each in self.declarations:
+        for each, module in placed:
             match each:
                 case (
                     tree.Invariant()
@@ -148,7 +161,7 @@ class Protocol:
                     | tree.AlwaysPossible()
                     | tree.Liveness()
                 ) if self._wants(each.name.name):
-                    self.properties.append(properties.property(each, self.module))
+                    self.properties.append(properties.property(each, module))
                 case tree.Use():
                     self.properties += properties.use(each, self.module, self._wants)
                 case tree.Axiom():
@@ -184,6 +197,10 @@ class Protocol:
                     self.alone += [] if made is None else made[:1]
                 case EffectEntity() if entity.module is self.module:
                     self.alone += self.statements.effect_alone(entity)
+                case TemplateEntity() if (
+                    entity.module is self.module and entity.declaration.members
+                ):
+                    self._part_alone(entity)
                 case TemplateEntity() if entity.module is self.module:
                     properties.template_alone(entity)
                 case ObjectEntity() if entity.module is self.module:
@@ -191,10 +208,18 @@ class Protocol:
                 case _:
                     pass
 
+    def _part_alone(self, entity: TemplateEntity) -> None:
+        """As all that there is in a protocol."""
+        part = Part(tree.Use(entity.declaration.name, (), None, span=entity.span), entity)
+        module = part.instance(Module(self.module.source), self.terms, alone=True)
+        protocol = Protocol(module, self.terms, self.collector)
+        protocol._elaborate([(each, module) for each in part.declarations()])
+        protocol.unused()
+
     # --- actions --------------------------------------------------------------------
 
-    def _action(self, declared: tree.Action) -> Action:
-        scope = Scope(self.module, GUARD)
+    def _action(self, declared: tree.Action, module: Module) -> Action:
+        scope = Scope(module, GUARD)
         name = declared.name.name
         binders, inner = bind(self.terms, declared.binders, scope)
         written = BodyWrites()
@@ -209,7 +234,7 @@ class Protocol:
             binders,
             body,
             fairness_of(declared, binders, self.collector),
-            self._bound(declared),
+            self._bound(declared, module),
             None,
             *self._process(binders, body),
             doc=declared.doc,
@@ -231,10 +256,10 @@ class Protocol:
                 return position, group
         return None, None
 
-    def _bound(self, declared: tree.Action) -> int | None:
+    def _bound(self, declared: tree.Action, module: Module) -> int | None:
         own: int | None = None
         if declared.at_most is not None:
-            elaborated = self.terms.number(declared.at_most, Scope(self.module, BOUND))
+            elaborated = self.terms.number(declared.at_most, Scope(module, BOUND))
             own = intervals.constant(elaborated.type)
             if own is None and self.terms.closed and not isinstance(elaborated.type, Nothing):
                 own = self.terms.constant_value(elaborated)

@@ -8,6 +8,7 @@ from modelcheck.diagnostics import Collector, hint
 from modelcheck.model.settings import LINES
 from modelcheck.parse import tree
 from modelcheck.resolve.names import Module
+from modelcheck.resolve.parts import parts_of
 
 
 def rules_in(part: tree.Node | tuple[object, ...]) -> Iterator[tree.Identifier]:
@@ -18,7 +19,11 @@ def rules_in(part: tree.Node | tuple[object, ...]) -> Iterator[tree.Identifier]:
 def rules_of(module: Module) -> list[str]:
     """Those that a check of the file may leave out."""
     assert module.file is not None
-    return list(dict.fromkeys(each.name for each in rules_in(module.file)))
+    own = (e for e in module.file.declarations if not (isinstance(e, tree.Template) and e.members))
+    names = list(rules_in(tuple(own)))
+    for part in parts_of(module):
+        names += map(part.outside, rules_in(part.template.declaration))
+    return list(dict.fromkeys(each.name for each in names))
 
 
 def judge_rule_name(name: tree.Identifier, rules: Sequence[str], collector: Collector) -> bool:

@@ -36,6 +36,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.binders import domain_of
 from modelcheck.resolve.builtins import number_of_values
 from modelcheck.resolve.constructors import big
+from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import Module
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
@@ -63,7 +64,9 @@ class StateBlock:
     def groups(self, state: tree.State) -> None:
         """All groups of a `state` block."""
         seen: dict[str, Span] = {
-            owner.name: owner.span for owner in self.module.owners if owner.span
+            owner.name: owner.span
+            for owner in self.module.owners
+            if owner.span and owner.key is None
         }
         for group in state.groups:
             name = group.name
@@ -98,7 +101,11 @@ class StateBlock:
                 help=(f"keep it under one owner, in a map: `up: map {name.name} to bool`",),
             )
             key = Range(0, 0)
-        return self._add(Owner(name.name, "each", key, span=name.span))
+        called = name.name
+        if self.module.file is None:  # a part has its own name for the type
+            called = getattr(key.declared if is_number(key) else key, "name", called)
+        known = (each for each in self.module.owners if each.name == called)
+        return next(known, None) or self._add(Owner(called, "each", key, span=name.span))
 
     def _add(self, owner: Owner) -> Owner:
         self.module.owners.append(owner)
@@ -111,7 +118,7 @@ class StateBlock:
         member: tree.Identifier | None = None,
     ) -> None:
         """The variables of one owner, in order; `begin` gives them their initial values."""
-        seen: dict[str, Span] = {}
+        seen = {v.name: v.span for v in self.module.variables if v.owner is owner and v.span}
         for each in variables:
             name = each.name
             if name.name in seen:

@@ -16,7 +16,7 @@ from modelcheck.model.types import Bag, Map, Nothing, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import bind
-from modelcheck.resolve.calls import parameter_types
+from modelcheck.resolve.calls import instead_of_method, parameter_types
 from modelcheck.resolve.constructors import number_of
 from modelcheck.resolve.elaborating import shortened
 from modelcheck.resolve.intervals import changed, fits_64_bits, is_number, narrowed
@@ -348,7 +348,7 @@ class Statements:
         if isinstance(owner, tree.Name) and owner.name not in scope.names:
             group = module.find_lower(owner.name)
             if isinstance(group, GroupEntity):
-                owners = [o for o in module.owners if o.name == owner.name and o.kind != "each"]
+                owners = [o for o in module.owners if o.name == group.name and o.kind != "each"]
                 return self._lose_owners(
                     owners, None, owner.name, owner.span, span, module, written, condition_ghost
                 )
@@ -382,7 +382,8 @@ class Statements:
         condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
         volatile = [v for v in module.variables if v.owner in owners and v.volatile]
-        if not volatile and self.terms.closed:  # rules make all of them durable
+        # Rules may make all of them durable, and a part does not know what its user has.
+        if not volatile and (self.terms.closed or (module.file is None and self.markers)):
             return []
         if not volatile:
             self.collector.error(
@@ -424,7 +425,8 @@ class Statements:
                 f"no effect `{name}`",
                 call.effect.span,
                 help=(
-                    did_you_mean(name, effects)
+                    instead_of_method(name, call.arguments, scope.module)
+                    or did_you_mean(name, effects)
                     or (
                         f"`{name}` is a `let`: use its value inside a term"
                         if isinstance(entity, LetEntity)

@@ -40,7 +40,11 @@ def warn_of_unused(protocol: Protocol) -> None:
         )
     read = _read(protocol)
     for variable in protocol.module.variables:
-        if variable not in read:
+        if (
+            variable not in read
+            and variable.span
+            and variable.span.source is protocol.module.source
+        ):
             protocol.collector.error(
                 "never-read",
                 f"nothing reads `{written(variable)}.{variable.name}`",

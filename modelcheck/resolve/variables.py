@@ -62,7 +62,7 @@ def all_variables(module: Module) -> list[Variable]:
     while each is not None:
         found += each.variables
         each = each.parent
-    return found
+    return list({id(variable): variable for variable in found}.values())  # a part shares its user's
 
 
 def written(variable: Variable) -> str:

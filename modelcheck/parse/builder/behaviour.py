@@ -278,6 +278,10 @@ class BehaviourMaker(TermMaker):
     ) -> t.EffectCall:
         return t.EffectCall(effect, arguments or (), span=span)
 
+    def part_effect(self, span: Span, *parts: Any) -> t.EffectCall:
+        call = self.part_call(span, *parts)
+        return t.EffectCall(call.function, call.arguments, span=span)
+
     def call_marker(
         self,
         span: Span,

@@ -72,9 +72,13 @@ class ClaimMaker(BehaviourMaker):
         span: Span,
         name: t.Identifier,
         parameters: Parameters | None,
-        *properties: t.Property,
+        *body: t.AnyDeclaration,
     ) -> t.Template:
-        return t.Template(name, parameters or (), properties, doc=self._doc(span), span=span)
+        properties = tuple(each for each in body if isinstance(each, t.Property))
+        members = tuple(each for each in body if not isinstance(each, t.Property))
+        return t.Template(
+            name, parameters or (), properties, members, doc=self._doc(span), span=span
+        )
 
     def use(
         self,

@@ -143,6 +143,12 @@ class TermMaker(Maker):
     ) -> t.Call:
         return t.Call(function, arguments or (), span=span)
 
+    def part_call(
+        self, span: Span, part: t.Term, name: t.Identifier, arguments: tuple[t.Term, ...] | None
+    ) -> t.Call:
+        whole = f"{''.join(part.span.text.split())}.{name.name}"
+        return self.call(span, t.Identifier(whole, span=part.span.to(name.span)), arguments)
+
     def int_literal(self, span: Span, digits: Token) -> t.IntLiteral:
         return t.IntLiteral(self._number(digits), span=span)
 
