@@ -194,7 +194,7 @@ def _blank(line: Line, index: int, before: RawToken) -> bool:
     if before.text in OPENERS or token.text in CLOSERS or token.text in (",", ":", "'", "?"):
         return False
     if before.text in _GLUED or token.text in _GLUED:
-        return token.text == ".." and _opens_after_sum(line, index)
+        return token.text == ".." and (before.text == "," or _opens_after_sum(line, index))
     if before.text == "-" and _is_sign(line, index - 1):
         return False
     if token.text in ("(", "["):

@@ -178,6 +178,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
                 open_brackets > 0
                 or parts[-1].code[-1].text in LINE_GOES_ON_AFTER
                 or first.text in LINE_GOES_ON_BEFORE
+                or (first.text == "else" and _lacks_else(parts))
             )
         )
         if not goes_on:
@@ -191,6 +192,11 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
                 open_brackets = max(0, open_brackets - 1)
     finish()
     return lines
+
+
+def _lacks_else(parts: Sequence[PhysicalLine]) -> bool:
+    words = [token.text for part in parts for token in part.code]
+    return words.count("then") > words.count("else")
 
 
 def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> str:

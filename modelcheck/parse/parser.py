@@ -194,6 +194,8 @@ _CLASSES: Final = {
     "MODIFIER": ("volatile", "durable", "ghost"),
     "ONLY": ("only",),
     "LIMIT": ("limit",),
+    "EXTREME": ("max", "min"),
+    "MAPS": ("map",),
     "BLANK": ("_",),
     "PLUS": ("+",),
     "MINUS": ("-",),

@@ -135,7 +135,14 @@ class InInt(Node):
     """`int`, which is parsed so that it can be refused with a reason."""
 
 
-Domain: TypeAlias = InTerm | InRange | InSubsets | InBool | InInt
+@frozen
+class InMaps(Node):
+    """`map K to V`"""
+
+    type: MapType
+
+
+Domain: TypeAlias = InMaps | InTerm | InRange | InSubsets | InBool | InInt
 
 
 @frozen
@@ -194,8 +201,16 @@ class BoolPattern(Node):
     value: bool
 
 
+@frozen
+class SeqPattern(Node):
+    """`[a, b]`; `[a, ..]` if there may be more"""
+
+    items: tuple[Pattern, ...]
+    more: bool
+
+
 Pattern: TypeAlias = (
-    FormPattern | SomePattern | NonePattern | BindPattern | IntPattern | BoolPattern
+    SeqPattern | FormPattern | SomePattern | NonePattern | BindPattern | IntPattern | BoolPattern
 )
 
 
@@ -427,8 +442,27 @@ class Each(Node):
     body: Term
 
 
+@frozen
+class Extreme(Node):
+    """`max v in S by v.ballot`"""
+
+    which: str
+    binder: Binder
+    key: Term
+
+
+@frozen
+class SeqComprehension(Node):
+    """`[head | x in s where P]`"""
+
+    head: Term
+    binder: Binder
+
+
 Term: TypeAlias = (
     Name
+    | Extreme
+    | SeqComprehension
     | Upper
     | Call
     | Make

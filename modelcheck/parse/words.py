@@ -36,7 +36,7 @@ INFIX_SYMBOLS: Final = words("== != < <= > >= + - * ++ ~> .. := += -= |")
 LINE_GOES_ON_AFTER: Final = INFIX_WORDS | INFIX_SYMBOLS | {":", ",", "=", "then"}
 """A line that ends in one of these goes on in the next."""
 
-LINE_GOES_ON_BEFORE: Final = frozenset(["|", "and", "or", "implies", "then"])
+LINE_GOES_ON_BEFORE: Final = words("| and or implies then ~> == !=")
 """A line goes on before a line that begins with one of these."""
 
 DECLARATIONS: Final = words(

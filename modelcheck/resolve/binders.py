@@ -28,6 +28,7 @@ from modelcheck.resolve.constructors import (
     LARGEST_DOMAIN,
     big,
     too_wide,
+    universe,
 )
 from modelcheck.resolve.elaborating import Elaborating
 from modelcheck.resolve.scope import (
@@ -90,9 +91,11 @@ def domain_of(e: Elaborating, domain: tree.Domain, scope: Scope) -> tuple[core.D
             )
         case tree.InSubsets():
             return _subsets(e, domain, scope)
+        case tree.InMaps(written):
+            maps = universe(e, e.types.of(written, scope.module), domain.span)
+            return core.Values(maps, span=domain.span), element_type(maps.type)
         case tree.InBool():
-            universe = core.Universe(BOOL, type=Set(BOOL), span=domain.span)
-            return core.Values(universe, span=domain.span), BOOL
+            return core.Values(universe(e, BOOL, domain.span), span=domain.span), BOOL
         case tree.InInt():
             e.collector.error(
                 "integers-as-domain",

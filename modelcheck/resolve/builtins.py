@@ -51,6 +51,11 @@ def counted_against(element: Type) -> Type | None:
     return None
 
 
+def literal(number: int) -> core.Number:
+    """A number that stands in no file."""
+    return core.Number(number, type=Range(number, number))
+
+
 def element_type(type_: Type) -> Type:
     """What a set, bag or sequence holds."""
     return type_.element if isinstance(type_, Set | Bag | Seq) else NOTHING
@@ -140,7 +145,7 @@ def _rest(span: Span, of: core.Term) -> core.Term:
 
 
 def _prefix(span: Span, of: core.Term, length: core.Term) -> core.Term:
-    return core.Slice(of, core.Number(1, type=Range(1, 1)), length, type=of.type, span=span)
+    return core.Slice(of, literal(1), length, type=of.type, span=span)
 
 
 def _majority(span: Span, of: core.Term) -> core.Term:

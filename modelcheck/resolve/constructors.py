@@ -10,8 +10,11 @@ from modelcheck.diagnostics import Label, did_you_mean, listing, near
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
+    Bag,
     Form,
     Nothing,
+    Option,
+    Seq,
     Set,
     Type,
     Union,
@@ -40,7 +43,7 @@ LARGEST_DOMAIN = 1 << 20
 """More values than this are not gone through."""
 
 
-def upper_word(e: Elaborating, term: tree.Upper, scope: Scope) -> core.Term:
+def upper_word(e: Elaborating, term: tree.Upper, scope: Scope, hint: Type | None) -> core.Term:
     name, span = term.name, term.span
     entity = scope.module.find_upper(name)
     match entity:
@@ -49,7 +52,7 @@ def upper_word(e: Elaborating, term: tree.Upper, scope: Scope) -> core.Term:
         case BoundValue():
             return evolve(entity.term, span=span)
         case FormEntity():
-            return _make_form(e, entity.type, name, (), span, scope)
+            return _make_form(e, _union_meant(e, entity, hint, span), name, (), span, scope)
         case SortEntity() | BoundType():
             return universe(e, e.types.named(name, span, scope.module), span)
         case TypeEntity():
@@ -120,11 +123,13 @@ def too_wide(e: Elaborating, span: Span, headline: str) -> None:
     )
 
 
-def make(e: Elaborating, term: tree.Make, scope: Scope) -> core.Term:
+def make(e: Elaborating, term: tree.Make, scope: Scope, hint: Type | None) -> core.Term:
     name = term.form.name
     entity = scope.module.find_upper(name)
     if isinstance(entity, FormEntity):
-        return _make_form(e, entity.type, name, term.arguments, term.span, scope)
+        return _make_form(
+            e, _union_meant(e, entity, hint, term.span), name, term.arguments, term.span, scope
+        )
     if isinstance(entity, TypeEntity):
         type_ = e.types.declared(entity, term.form.span)
         if isinstance(type_, Union) and type_.form_index(name) is not None:
@@ -145,6 +150,24 @@ def make(e: Elaborating, term: tree.Make, scope: Scope) -> core.Term:
             ),
         )
     return e.wrong(term.span)
+
+
+def _union_meant(e: Elaborating, form: FormEntity, hint: Type | None, span: Span) -> TypeEntity:
+    """Of several unions with this form, the one that is wanted here."""
+    if not form.others:
+        return form.type
+    while isinstance(hint, Option | Set | Bag | Seq):
+        hint = hint.item if isinstance(hint, Option) else hint.element
+    for each in form.types:
+        if hint is not None and agree(hint, e.types.declared(each, span)):
+            return each
+    e.collector.error(
+        "ambiguous-form",
+        f"`{form.name}` is a form of {listing([each.name for each in form.types])}",
+        span,
+        help=(f"say which is meant: `let ...: {form.type.name} = {shortened(span)}`",),
+    )
+    return form.type
 
 
 def _make_form(

@@ -23,7 +23,7 @@ from modelcheck.resolve.builtins import (
     element_type,
     size_interval,
 )
-from modelcheck.resolve.elaborating import Elaborating, between
+from modelcheck.resolve.elaborating import Elaborating, bare, between, is_shared_form
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import (
     Scope,
@@ -154,7 +154,10 @@ def index_of(e: Elaborating, term: tree.Index, scope: Scope) -> core.Term:
 
 
 def membership(e: Elaborating, term: tree.In, scope: Scope) -> core.Term:
-    collection = e.term(term.collection, scope)
+    items = getattr(bare(term.collection), "items", ())
+    shared = any(is_shared_form(each, scope.module) for each in items)
+    hint = Set(e.term(term.element, scope).type) if shared else None
+    collection = e.term(term.collection, scope, hint)
     if not isinstance(collection.type, Set | Bag | Seq | Nothing):
         e.collector.error(
             "not-a-collection",

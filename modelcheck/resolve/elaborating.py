@@ -22,6 +22,7 @@ from attrs import Factory, evolve, field
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model import terms as core
+from modelcheck.model.equations import variables_read
 from modelcheck.model.subtypes import agree, covers, join
 from modelcheck.model.types import (
     NOTHING,
@@ -192,6 +193,8 @@ class Elaborating(ABC):
                 return self._is_ghost(subject)
             case core.Read(variable):
                 return variable.ghost
+            case core.If():
+                return any(variable.ghost for variable in variables_read(term))
             case _:
                 return False
 
@@ -248,7 +251,7 @@ class Elaborating(ABC):
         self, left: tree.Term, right: tree.Term, scope: Scope
     ) -> tuple[core.Term, core.Term]:
         """Both sides of an operator; the one tells what a literal on the other holds."""
-        if is_literal(left) and not is_literal(right):
+        if (is_literal(left) or is_shared_form(left, scope.module)) and not is_literal(right):
             second = self.term(right, scope)
             return self.term(left, scope, second.type), second
         first = self.term(left, scope)
@@ -389,6 +392,14 @@ def is_literal(term: tree.Term) -> bool:
             return True
         case _:
             return False
+
+
+def is_shared_form(term: tree.Term, module: Module) -> bool:
+    """Whether it is a constructor that several unions have."""
+    match bare(term):
+        case tree.Upper(name) | tree.Make(tree.Identifier(name)):
+            return bool(getattr(module.find_upper(name), "others", ()))
+    return False
 
 
 def bare(term: tree.Term) -> tree.Term:

@@ -354,7 +354,7 @@ class _Loader:
             self._put_upper(module, upper, name)
             if isinstance(upper, TypeEntity):
                 for each in imported.upper.values():
-                    if isinstance(each, FormEntity) and each.type is upper:
+                    if isinstance(each, FormEntity) and upper in each.types:
                         self._put_upper(module, each, name)
             return
         lower = imported.lower.get(name.name)

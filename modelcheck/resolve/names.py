@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from attrs import Factory, field
+from attrs import Factory, evolve, field
 
 from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Label
@@ -63,6 +63,12 @@ class FormEntity:
     type: TypeEntity
     form: tree.Form | None
     span: Span = field(repr=False)
+    others: tuple[TypeEntity, ...] = ()
+    """Further unions of the file that have a form of this name."""
+
+    @property
+    def types(self) -> tuple[TypeEntity, ...]:
+        return self.type, *self.others
 
 
 @frozen(eq=False)
@@ -296,6 +302,10 @@ class Declarer:
 
     def upper(self, entity: UpperEntity) -> None:
         old = self.module.upper.get(entity.name)
+        match old, entity:
+            case FormEntity() as first, FormEntity(_, union) if union not in first.types:
+                self.module.upper[entity.name] = evolve(first, others=(*first.others, union))
+                return
         if old is not None:
             self.twice("duplicate-name", "name", entity.name, entity.span, old.span)
             return

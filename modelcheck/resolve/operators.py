@@ -9,7 +9,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Label
 from modelcheck.model import terms as core
-from modelcheck.model.subtypes import join
+from modelcheck.model.subtypes import agree, join
 from modelcheck.model.types import (
     Bag,
     Nothing,
@@ -18,6 +18,7 @@ from modelcheck.model.types import (
     Seq,
     Set,
     Sort,
+    Union,
 )
 from modelcheck.parse import tree
 from modelcheck.resolve import intervals
@@ -199,16 +200,28 @@ def compare(e: Elaborating, term: tree.Compare, scope: Scope) -> core.Term:
         equal = core.Equal(*pair, span=term.span)
         return core.Not(equal, span=term.span) if operator == "!=" else equal
     first, second = e.term(term.left, scope), e.term(term.right, scope)
-    if not _is_ordered(e, first, term.left.span, operator):
+    if isinstance(first.type, Union) and agree(first.type, second.type) and numbers_of(first):
+        return core.Compare(operator, numbers_of(first), numbers_of(second), span=term.span)
+    if not is_ordered(e, first, term.left.span, operator):
         return e.wrong(term.span)
-    if not _is_ordered(e, second, term.right.span, operator):
+    if not is_ordered(e, second, term.right.span, operator):
         return e.wrong(term.span)
     if isinstance(first.type, Nothing) or isinstance(second.type, Nothing):
         return e.wrong(term.span)
     return core.Compare(operator, (first,), (second,), span=term.span)
 
 
-def _is_ordered(e: Elaborating, term: core.Term, span: Span, operator: str) -> bool:
+def numbers_of(term: core.Term) -> tuple[core.Term, ...]:
+    """What a value is ordered by: a number, or the fields of a record of such. Else nothing."""
+    match term.type:
+        case Union(_, (form,)):
+            fields = (core.Get(term, f.name, type=f.type, span=term.span) for f in form.fields)
+            parts = list(map(numbers_of, fields))
+            return sum(parts, ()) if all(parts) else ()
+    return (term,) if is_number(term.type) else ()
+
+
+def is_ordered(e: Elaborating, term: core.Term, span: Span, operator: str) -> bool:
     """Whether `<` and its like apply; if not, that is reported."""
     type_ = term.type
     if is_number(type_) or isinstance(type_, Nothing):
@@ -240,7 +253,7 @@ def _is_ordered(e: Elaborating, term: core.Term, span: Span, operator: str) -> b
             "not-ordered",
             f"`{operator}` on {describe(type_)}",
             span,
-            help=("compare numbers: a field, a `len`, a position",),
+            help=("compare numbers, or records of one type whose fields are numbers",),
         )
     return False
 
@@ -273,9 +286,9 @@ def _compare_tuples(
     firsts = tuple(e.term(each, scope) for each in left.items)
     seconds = tuple(e.term(each, scope) for each in right.items)
     for a, b, first, second in zip(left.items, right.items, firsts, seconds, strict=True):
-        if not _is_ordered(e, first, a.span, operator):
+        if not is_ordered(e, first, a.span, operator):
             return e.wrong(term.span)
-        if not _is_ordered(e, second, b.span, operator):
+        if not is_ordered(e, second, b.span, operator):
             return e.wrong(term.span)
     if any(isinstance(each.type, Nothing) for each in firsts + seconds):
         return e.wrong(term.span)

@@ -9,14 +9,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import assert_never
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean, listing
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
-from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Type, Union
+from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Seq, Type, Union
 from modelcheck.parse import tree
+from modelcheck.resolve.builtins import literal, size_interval
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import Condition
 from modelcheck.resolve.types import describe
@@ -90,6 +91,8 @@ class _Matcher:
                 if self.option(subject, pattern.span) is not None:
                     present = core.IsPresent(subject, span=pattern.span)
                     self.test(core.Not(present, span=pattern.span))
+            case tree.SeqPattern():
+                self.sequence(pattern, subject)
             case tree.IntPattern(value):
                 number = core.Number(value, type=Range(value, value), span=pattern.span)
                 self.literal(subject, number, pattern.span)
@@ -129,10 +132,28 @@ class _Matcher:
                     self.lost(argument)
             case tree.SomePattern(item):
                 self.lost(item)
+            case tree.SeqPattern(items):
+                for item in items:
+                    self.lost(item)
             case tree.NonePattern() | tree.IntPattern() | tree.BoolPattern():
                 pass
             case _:
                 assert_never(pattern)
+
+    def sequence(self, pattern: tree.SeqPattern, subject: core.Term) -> None:
+        if not isinstance(subject.type, Seq):
+            if not isinstance(subject.type, Nothing):
+                self.mismatch(subject.type, Seq(subject.type), pattern.span)
+            self.lost(pattern)
+            return
+        length, count = core.Size(subject, type=size_interval(subject)), literal(len(pattern.items))
+        test = (
+            core.Compare(">=", (length,), (count,)) if pattern.more else core.Equal(length, count)
+        )
+        self.test(evolve(test, span=pattern.span))
+        for position, item in enumerate(pattern.items, 1):
+            element = core.At(subject, literal(position), type=subject.type.element, span=item.span)
+            self.match(item, element)
 
     def option(self, subject: core.Term, span: Span) -> Option | None:
         type_ = subject.type

@@ -14,7 +14,7 @@ from modelcheck.diagnostics import Label, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.equations import any_value
 from modelcheck.model.model import Property, Refinement
-from modelcheck.model.types import NOTHING, Nothing, Range, Sort, Type, Union
+from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.constructors import universe
@@ -145,7 +145,7 @@ def _sort(
     value = mapping.value
     if isinstance(value, tree.Upper):
         type_ = terms.types.named(value.name, value.span, module)
-        if isinstance(type_, Sort | Range | Nothing) or (
+        if isinstance(type_, Sort | Range | Int | Nothing) or (
             isinstance(type_, Union) and type_.is_enum
         ):
             return type_

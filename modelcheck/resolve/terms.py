@@ -38,6 +38,7 @@ from modelcheck.resolve.containers import (
     slice_of,
     subset,
 )
+from modelcheck.resolve.derived import bound_by_both, extreme, seq_comprehension
 from modelcheck.resolve.elaborating import Elaborating, bare, is_literal
 from modelcheck.resolve.intervals import narrowed
 from modelcheck.resolve.names import (
@@ -108,7 +109,7 @@ class Elaborator(Elaborating):
             case tree.Name():
                 return lower_word(self, term, scope)
             case tree.Upper():
-                return upper_word(self, term, scope)
+                return upper_word(self, term, scope, hint)
             case tree.IntLiteral(value):
                 number = core.Number(value, type=Range(value, value), span=term.span)
                 return self.within_64_bits(number, term.span)
@@ -127,17 +128,23 @@ class Elaborator(Elaborating):
                     "a tuple that is not compared",
                     term.span,
                     notes=("tuples exist for lexicographic comparison only: `(a, b) >= (c, d)`",),
-                    help=("declare a record, `type Pair(a: A, b: B)`, and write `Pair(a, b)`",),
+                    help=(
+                        "declare a record, `type Pair(a: A, b: B)`, and write `Pair(a, b)`: they compare alike",
+                    ),
                 )
                 return self.wrong(term.span)
             case tree.Comprehension():
                 binders, heads = bind(self, term.binders, scope)
                 head = self.term(term.head, heads)
                 return core.Collect(head, binders, type=Set(head.type), span=term.span)
+            case tree.SeqComprehension():
+                return seq_comprehension(self, term, scope)
+            case tree.Extreme():
+                return extreme(self, term, scope)
             case tree.Call():
                 return call(self, term, scope)
             case tree.Make():
-                return make(self, term, scope)
+                return make(self, term, scope, hint)
             case tree.Get():
                 return get(self, term, scope)
             case tree.Next():
@@ -188,7 +195,7 @@ class Elaborator(Elaborating):
         disjunction = core.Or((*first, right.term), span=term.span)
         return Condition(
             disjunction,
-            (),
+            bound_by_both(left, right),
             either(left.when_true, right.when_true),
             both(left.when_false, right.when_false),
         )

@@ -102,7 +102,7 @@ def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
 def _forms(module: Module, name: str) -> list[str]:
     """The forms of a type: who uses one of them uses the type."""
     type_ = module.upper.get(name)
-    return [n for n, e in module.upper.items() if isinstance(e, FormEntity) and e.type is type_]
+    return [n for n, e in module.upper.items() if isinstance(e, FormEntity) and type_ in e.types]
 
 
 def _used(module: Module, declarations: tuple[tree.AnyDeclaration, ...]) -> Iterator[str]:

@@ -7,7 +7,7 @@ from typing import Any
 from lark import Token
 
 from modelcheck.parse import tree as t
-from modelcheck.parse.builder.base import Maker
+from modelcheck.parse.builder.base import Maker, present
 from modelcheck.source import Span
 
 
@@ -56,6 +56,9 @@ class TermMaker(Maker):
     def in_subsets(self, span: Span, of: t.Domain) -> t.InSubsets:
         return t.InSubsets(of, span=span)
 
+    def in_maps(self, span: Span, word: Token, key: t.ElementType, value: t.TypeRef) -> t.InMaps:
+        return t.InMaps(t.MapType(key, value, span=span), span=span)
+
     def in_basic(self, span: Span, name: Token) -> t.InBool | t.InInt:
         return t.InInt(span=span) if name == "int" else t.InBool(span=span)
 
@@ -81,6 +84,12 @@ class TermMaker(Maker):
 
     def if_term(self, span: Span, condition: t.Term, then: t.Term, otherwise: t.Term) -> t.If:
         return t.If(condition, then, otherwise, span=span)
+
+    def extreme(self, span: Span, word: Token, binder: t.Binder, key: t.Term) -> t.Extreme:
+        return t.Extreme(str(word), binder, key, span=span)
+
+    def seq_comprehension(self, span: Span, head: t.Term, binder: t.Binder) -> t.SeqComprehension:
+        return t.SeqComprehension(head, binder, span=span)
 
     def each(self, span: Span, binder: t.Binder, body: t.Term) -> t.Each:
         return t.Each(binder, body, span=span)
@@ -193,6 +202,12 @@ class TermMaker(Maker):
 
     def some_pattern(self, span: Span, item: t.Pattern) -> t.SomePattern:
         return t.SomePattern(item, span=span)
+
+    def seq_pattern(self, span: Span, *items: t.Pattern | None) -> t.SeqPattern:
+        return t.SeqPattern(present(items), False, span=span)
+
+    def head_pattern(self, span: Span, *items: t.Pattern) -> t.SeqPattern:
+        return t.SeqPattern(items, True, span=span)
 
     def none_pattern(self, span: Span) -> t.NonePattern:
         return t.NonePattern(span=span)

@@ -46,16 +46,7 @@ def unexpected_indent(s: Situation) -> Diagnostic | None:
 
 
 def lone_else(s: Situation) -> Diagnostic | None:
-    below = s.next_line
     if s.where == "line end" and "else" in s.accepted:
-        if below is not None and below.first.text == "else":
-            return s.report(
-                "else-of-term-on-own-line",
-                "the `else` of a term begins a line",
-                at=below.first,
-                note="a line that begins with `else` belongs to an `if` statement",
-                help="put it at the end of the line above, together with its term",
-            )
         return s.report(
             "if-without-else",
             "a term `if ... then ...` without `else`",
