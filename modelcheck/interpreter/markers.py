@@ -86,7 +86,7 @@ def _return(
         answer: Answer = () if value is None else (value(frame),)
         caller = None if who is None else Caller(caller_kind, who(frame))
         written.returned.append((answer, statement.span))
-        if len(written.returned) > 1:
+        if len(written.returned) > 1 and not statement.one_of_many:
             first = written.returned[0][1]
             raise Failed(Failure("two-writes", RETURNS_TWICE, first, statement.span))
         if tracker is not None and caller is not None:

@@ -138,10 +138,13 @@ class ReturnOperation(Spanned):
     """`return v by c`; `value` is None where nothing is returned.
 
     In an operation of an object, `returns v`: then `caller` is None.
+
+    one_of_many  it may follow another one in the step: no property reads `result`
     """
 
     value: Term | None
     caller: Term | None
+    one_of_many: bool = False
 
 
 @frozen

@@ -38,6 +38,7 @@ class Markers:
     collector: Collector
     objects: dict[str, tree.Claim] = Factory(dict)
     operations: Callable[[tree.Claim, Module], dict[str, Signature]] = lambda *_: {}
+    reads_result: bool = False
 
     def marker(
         self, statement: tree.CallMarker | tree.ReturnMarker | tree.Abandon, scope: Scope, at: Scope
@@ -53,7 +54,7 @@ class Markers:
             case tree.ReturnMarker(value, caller):
                 who = self._caller(caller, scope)
                 result = None if value is None else self._result(value, at)
-                return stmt.ReturnOperation(result, who, span=span)
+                return stmt.ReturnOperation(result, who, not self.reads_result, span=span)
             case tree.Abandon(caller):
                 return stmt.AbandonOperation(self._caller(caller, scope), span=span)
 

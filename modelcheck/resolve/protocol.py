@@ -7,7 +7,7 @@ sets, and with everything set, to make a check's model.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from itertools import repeat
+from itertools import chain, repeat
 from typing import TypeAlias
 
 from attrs import Factory, evolve, field
@@ -93,13 +93,24 @@ class Protocol:
             each.name.name: each for each in self.declarations if isinstance(each, tree.Claim)
         }
         self.objects = Objects(self.terms, self.collector)
-        markers = Markers(self.terms, self.collector, claims, self.objects.operations)
+        markers = Markers(
+            self.terms, self.collector, claims, self.objects.operations, self._reads_result()
+        )
         self.statements = Statements(self.terms, self.collector, markers)
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
         """The file's declarations."""
         return self.module.file.declarations if self.module.file else ()
+
+    def _reads_result(self) -> bool:
+        """Whether a `step` property may read `result`, its own or that of a template."""
+        templates = (
+            e.declaration for e in self.module.upper.values() if isinstance(e, TemplateEntity)
+        )
+        properties = chain(self.declarations, *(each.properties for each in templates))
+        steps = tuple(each for each in properties if isinstance(each, tree.Step))
+        return any(isinstance(e, tree.Name) and e.name == "result" for e in tree.nodes(steps))
 
     def elaborate(self) -> None:
         """Everything that a model needs."""

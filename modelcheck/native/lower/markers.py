@@ -54,7 +54,7 @@ def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step:
     if histories is not None:
         assert statement.caller is not None, "only an object returns to nobody"
         caller = _caller(c, statement.caller, scope)
-    _keep_result(c, value, statement.span, scope, step)
+    _keep_result(c, value, statement, scope, step)
     if histories is None or caller is None or not f.reachable:
         return
     values, result = [caller], None
@@ -84,22 +84,25 @@ def _caller(c: Context, term: Term, scope: Scope) -> Value:
 
 
 def _keep_result(
-    c: Context, value: Value | None, span: Span | None, scope: Scope, step: Step
+    c: Context, value: Value | None, statement: ReturnOperation, scope: Scope, step: Step
 ) -> None:
     f = c.f
     assert step.result is not None
     kept, times = step.result
     number = f.load(times)
     first = f.label("first")
-    again = f.label("again")
+    again, end = f.label("again"), f.label("kept")
     f.branch(f.icmp("eq", number, 0), first, again)
     f.begin(again)
-    if f.reachable:
-        scope.fail(Site("two-writes", lambda _: RETURNS_TWICE, None, span, ()), ())
+    if statement.one_of_many:
+        f.jump(end)
+    elif f.reachable:
+        scope.fail(Site("two-writes", lambda _: RETURNS_TWICE, None, statement.span, ()), ())
     f.begin(first)
     f.store(1 if value is None else 2, times)
     if value is not None:
         kept.put(retype(c, value, kept.type))
+    f.begin(end)
 
 
 # --- events ---
