@@ -22,6 +22,7 @@ from modelcheck.resolve.elaborating import shortened
 from modelcheck.resolve.intervals import changed, fits_64_bits, is_number, narrowed
 from modelcheck.resolve.markers import Markers
 from modelcheck.resolve.names import EffectEntity, GroupEntity, LetEntity, Module
+from modelcheck.resolve.old_values import warn_of_old_values
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.types import describe
@@ -75,6 +76,8 @@ class Statements:
                 more = more[:1] if isinstance(statement, tree.When) else more
             done += more
         self._refuse_certain_double_writes(done)
+        if not self.terms.closed:
+            warn_of_old_values(done, self.collector)
         return tuple(done)
 
     def statement(
