@@ -14,6 +14,7 @@ from attrs import Factory, evolve, field
 
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.model.members import types_in
 from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import Term
 from modelcheck.model.types import (
@@ -96,15 +97,15 @@ class TypeTable:
             case tree.RangeType(low, high):
                 return self.range(low, high, module)
             case tree.SetType(element, bound):
-                inner = self.element(element, module, in_bounded=bound is not None)
+                inner = self.of(element, module)
                 return Set(inner, None if bound is None else self.bound(bound, module))
             case tree.BagType(element, bound):
-                inner = self.element(element, module, in_bounded=True)
+                inner = self.of(element, module)
                 return Bag(inner, self.bound(bound, module))
             case tree.SeqType(element, bound):
                 return Seq(self.of(element, module), self.bound(bound, module))
             case tree.MapType(key, value):
-                return Map(self.element(key, module, in_bounded=False), self.of(value, module))
+                return Map(self.key(key, module), self.of(value, module))
             case _:
                 assert_never(ref)
 
@@ -150,23 +151,17 @@ class TypeTable:
             return None
         return value
 
-    def element(self, ref: tree.ElementType, module: Module, *, in_bounded: bool) -> Type:
-        """The type of a set's or bag's element or a map's key, which holds no collections.
-
-        A sequence may stand inside a bag's or a bounded set's element.
-        """
+    def key(self, ref: tree.ElementType, module: Module) -> Type:
+        """The type of a map's keys, which hold no collections."""
         found = self.of(ref, module)
-        inner = collection_inside(found, sequences=not in_bounded)
+        inner = next((e for e in types_in(found) if isinstance(e, Set | Bag | Seq | Map)), None)
         if inner is not None:
             self.collector.error(
                 "collection-inside",
-                f"{describe(inner)} inside an element or key",
+                f"{describe(inner)} inside the key of a map",
                 ref.span,
-                notes=(
-                    "elements of sets and bags, and keys of maps, hold no sets, bags or maps; "
-                    "a sequence may stand in a bag's or in a bounded set's element",
-                ),
-                help=("keep the collection in a variable of its own, under the element's name",),
+                notes=("a map has an entry for every key, and these would be very many",),
+                help=("use a set of records, each with a key and its value",),
             )
             return NOTHING
         return found
@@ -311,28 +306,6 @@ def _near_types(name: str, module: Module) -> tuple[str, ...]:
     if candidates:
         return (f"declared are {listing(candidates[:6])}",)
     return ("declare it: `type T = 0..3` or `sort T`",)
-
-
-def collection_inside(type_: Type, *, sequences: bool) -> Type | None:
-    """The first set, bag or map inside the type (and sequence, if `sequences`), or None."""
-    match type_:
-        case Set() | Bag() | Map():
-            return type_
-        case Seq(element):
-            return type_ if sequences else collection_inside(element, sequences=False)
-        case Option(item):
-            return collection_inside(item, sequences=sequences)
-        case Union(_, forms):
-            for form in forms:
-                for each in form.fields:
-                    found = collection_inside(each.type, sequences=sequences)
-                    if found is not None:
-                        return found
-            return None
-        case Bool() | Int() | Range() | Sort() | Nothing():
-            return None
-        case _:
-            assert_never(type_)
 
 
 def has_int(type_: Type) -> bool:
