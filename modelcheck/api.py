@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import os
 import sys
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from math import prod
@@ -362,27 +363,32 @@ def check(
     """
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
+    from modelcheck.combine.capacities import with_enough_room
     from modelcheck.model.conclude import broken_off
     from modelcheck.model.progress import LatestProgress
     from modelcheck.why.edge import with_edge
     from modelcheck.why.empty_check import nothing_to_judge
     from modelcheck.why.fair_loop import with_treatment
 
-    wanted = limits or Limits()
+    wanted, tries = limits or Limits(), list[float]()
     told = None if progress is None else LatestProgress(progress)
-    try:
+
+    def search(sized: Check) -> Outcome:
         if engine == "referee":
             from modelcheck.referee import engine as referee
 
-            outcome = referee.check(check, wanted, keep_going, told, until)
-        else:
-            from modelcheck.combine import search
-            from modelcheck.native.search.engine import SearchSettings
+            return referee.check(sized, wanted, keep_going, told, until)
+        from modelcheck.combine.search import native
+        from modelcheck.native.search.engine import SearchSettings
 
-            how = SearchSettings(
-                threads or processors(), keep_going, tuple(until), least, surprises, symmetry
-            )
-            outcome = search.native(check, wanted, how, told)
+        tries.append(time.monotonic())
+        how = SearchSettings(
+            threads or processors(), keep_going, tuple(until), least, surprises, symmetry
+        )
+        return native(sized, wanted, evolve(how, spent=tries[-1] - tries[0]), told)
+
+    try:
+        outcome = with_enough_room(check, search)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise
@@ -407,11 +413,19 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
     ('fails', 50)
     """
+    from modelcheck.combine.capacities import with_enough_room
     from modelcheck.combine.search import refusing_uncompiled
     from modelcheck.native.simulation import simulate as engine
 
+    tries = []
+
+    def walk(sized: Check) -> Outcome:
+        tries.append(engine.simulate(sized, settings, progress))
+        return tries[-1].outcome
+
     with refusing_uncompiled():
-        return engine.simulate(check, settings, progress)
+        outcome = with_enough_room(check, walk)
+    return evolve(tries[-1], outcome=outcome)
 
 
 @_refusing_long_chains()

@@ -68,7 +68,7 @@ def native(
         if not (settings.symmetry and symmetry_of(check.model)):
             raise
     gc.collect()
-    plain = evolve(settings, symmetry=False, spent=time.monotonic() - began)
+    plain = evolve(settings, symmetry=False, spent=settings.spent + time.monotonic() - began)
     return _freed(_search(check, limits, plain, progress))
 
 

@@ -5,12 +5,13 @@ Data only; its meaning is in `semantics`.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Literal, TypeAlias
 
 from attrs import field
 
 from modelcheck.classes import frozen
+from modelcheck.model.capacities import Inferred
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term
 from modelcheck.model.types import Type
@@ -269,6 +270,7 @@ class Model:
     shown       terms of the user's that traces show beside the state, each with its text
     equations   follow from `init`: these variables are computed, in this order, and not chosen. One
                 whose value is undefined or does not fit has the least value of its type
+    inferred    the capacities that are only a guess: a search ends when one may be too small
     """
 
     name: str
@@ -284,6 +286,7 @@ class Model:
     history: History | None = field(default=None, repr=False)
     shown: tuple[tuple[str, Term], ...] = field(default=(), repr=False)
     equations: tuple[Equation, ...] = field(default=(), repr=False)
+    inferred: tuple[Inferred, ...] = field(default=(), repr=False)
 
     @property
     def history_position(self) -> int:
@@ -356,8 +359,16 @@ Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCoun
 
 @frozen
 class Check(Documented):
-    """A model and what is expected of it."""
+    """A model and what is expected of it.
+
+    resized  the model with other sizes for what it has `inferred`. Raises Refused
+    sizes    the sorts, parameters and budgets that make a larger instance, with their values
+    """
 
     name: str
     model: Model = field(repr=False)
     expectations: tuple[Expectation, ...]
+    resized: Callable[[Mapping[Inferred, int]], Model] | None = field(
+        default=None, eq=False, repr=False
+    )
+    sizes: tuple[tuple[str, int], ...] = field(default=(), eq=False, repr=False)

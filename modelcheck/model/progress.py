@@ -140,6 +140,8 @@ class Watch:
 
         steps  how far away something was seen that decides a property, `deadlock` or an error
         """
+        if any(steps(each.kind) is not None for each in self._check.model.inferred):
+            return True
         self._violated = tuple(
             Found(name, kind, Verdict.FAILS, away)
             for name, kind in self._kinds.items()

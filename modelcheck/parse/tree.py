@@ -77,7 +77,7 @@ class BagType(Node):
     """`bag of T up to k`"""
 
     element: ElementType
-    bound: Term
+    bound: Term | None
 
 
 @frozen
@@ -85,7 +85,7 @@ class SeqType(Node):
     """`seq of T up to k`"""
 
     element: ElementType
-    bound: Term
+    bound: Term | None
 
 
 @frozen

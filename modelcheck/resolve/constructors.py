@@ -36,7 +36,7 @@ from modelcheck.resolve.names import (
 from modelcheck.resolve.scope import (
     Scope,
 )
-from modelcheck.resolve.types import describe, has_int
+from modelcheck.resolve.types import describe
 from modelcheck.source import Span
 
 LARGEST_DOMAIN = 1 << 20
@@ -98,7 +98,7 @@ def universe(e: Elaborating, type_: Type, span: Span) -> core.Term:
     if isinstance(type_, Nothing):
         return e.wrong(span)
     if e.closed:
-        if has_int(type_):
+        if e.types.is_endless(type_):
             e.collector.error(
                 "infinite-domain",
                 f"`{shortened(span)}` has infinitely many values",

@@ -41,7 +41,7 @@ def _apart(part: Any, names: Collection[str]) -> Any:
 
 
 def bound_by_both(left: Condition, right: Condition) -> Lets:
-    """The names that both sides of an `or` bind, with one type. The left side counts if it holds."""
+    """The names that both sides of an `or` bind, with one type. The left counts if it holds."""
     ours, theirs = dict(left.lets), dict(right.lets)
     common = [n for n in ours if n in theirs and agree(ours[n].type, theirs[n].type)]
 

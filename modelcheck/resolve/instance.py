@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from attrs import evolve, field
 
 from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Refused
+from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Nothing, Sort
@@ -37,7 +38,12 @@ class Overrides:
     shown: tuple[tuple[str, tree.Term], ...] = ()
 
 
-def instantiate(file: ResolvedFile, name: str, overrides: Overrides | None = None) -> Check:
+def instantiate(
+    file: ResolvedFile,
+    name: str,
+    overrides: Overrides | None = None,
+    capacities: Mapping[Inferred, int] | None = None,
+) -> Check:
     """The check `name`, closed. Raises Refused with all that its settings make wrong.
 
     Raises KeyError if the file has no check of this name.
@@ -48,12 +54,17 @@ def instantiate(file: ResolvedFile, name: str, overrides: Overrides | None = Non
     known = [e for e in overrides.settings if file.table.judge_setting_name(e.name, collector)]
     settings = changed(file.table.settings(declared), known)
     closing = Closing(file.module, declared, settings, collector)
+    used = closing.terms.types.capacities = dict(capacities or {})
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
     except Refused as refused:
         raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
-    return made
+    return evolve(
+        made,
+        model=evolve(made.model, inferred=tuple(used)),
+        resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
+    )
 
 
 @define(eq=False)

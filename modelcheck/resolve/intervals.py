@@ -116,7 +116,8 @@ def narrowed(declared: Type, given: Type) -> Type:
             return Map(key, _narrowed_part(value, known))
         case Set() | Bag() | Seq(), Set() | Bag() | Seq():
             element = _narrowed_part(declared.element, given.element)
-            unbounded = declared.bound is None and element != declared.element
+            is_list = not isinstance(declared, Set) or given.bound is not None
+            unbounded = declared.bound is None and (is_list or element != declared.element)
             return type(declared)(element, given.bound if unbounded else declared.bound)
         case _:
             return declared

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, assert_never
+from typing import Any
 
 from attrs import Factory
 
@@ -16,6 +16,7 @@ from modelcheck.model.equations import any_value, of_all, read_of, variables_rea
 from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
+    INT,
     Bag,
     Form,
     Int,
@@ -40,11 +41,8 @@ from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import Module
 from modelcheck.resolve.scope import Bound, Scope, Site
 from modelcheck.resolve.terms import Elaborator
-from modelcheck.resolve.types import describe, has_int
+from modelcheck.resolve.types import WIDEST_BIT_SET, describe
 from modelcheck.source import Span
-
-WIDEST_BIT_SET = 256
-"""A set takes a bit for each value of its element's type up to here; above, it needs `up to`."""
 
 LARGEST_KEY = 1 << 17
 """A map or `each` group has at most this many keys."""
@@ -92,7 +90,7 @@ class StateBlock:
         indexable = isinstance(key, Sort | Range | Int | Nothing) or (
             isinstance(key, Union) and key.is_enum
         )
-        if not indexable:
+        if not indexable or (self.terms.closed and key == INT):
             self.collector.error(
                 "each-key",
                 f"`each` over {describe(key)}",
@@ -133,6 +131,7 @@ class StateBlock:
                 continue
             seen[name.name] = name.span
             type_ = self.terms.types.of(each.type, self.module)
+            type_ = self.terms.types.sized(type_, owner.name, name.name)
             self._judge_type(type_, each, owner)
             variable = Variable(
                 name.name,
@@ -286,20 +285,16 @@ class StateBlock:
     # --- judgements that need everything set ------------------------------------------
 
     def _judge_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
-        if has_int(type_):
-            written = declared.type.span
-            if self.terms.closed or _writes_int(declared.type):
-                self.collector.error(
-                    "not-finite",
-                    f"`{owner.name}.{declared.name.name}` has infinitely many values",
-                    written,
-                    notes=("exhaustive search needs finitely many states",),
-                    help=(
-                        "give it a range, such as `0..MAX`, and guard the action that raises it",
-                    ),
-                )
-            return
         if not self.terms.closed:
+            return
+        if self.terms.types.capacities is None and self.terms.types.is_endless(type_):
+            self.collector.error(
+                "not-finite",
+                f"`{owner.name}.{declared.name.name}` has infinitely many values",
+                declared.type.span,
+                notes=("a proof, and a protocol that is refined, have no run to take bounds from",),
+                help=("give a number a range, such as `0..MAX`, and a collection its `up to`",),
+            )
             return
         copies = 1 if owner.key is None else number_of_values(owner.key) or 0
         if copies > LARGEST_KEY:
@@ -435,18 +430,3 @@ def _evaluated(meaning: Meaning, collector: Collector, span: Span) -> Any:
             help=("make the term defined for the values that this check sets",),
         )
         return None
-
-
-def _writes_int(ref: tree.TypeRef) -> bool:
-    """Whether `int` itself is written, rather than a bound that no check has set yet."""
-    match ref:
-        case tree.BasicType(name):
-            return name == "int"
-        case tree.SetType(element) | tree.BagType(element) | tree.SeqType(element):
-            return _writes_int(element)
-        case tree.MapType(key, value):
-            return _writes_int(key) or _writes_int(value)
-        case tree.NamedType() | tree.RangeType():
-            return False
-        case _:
-            assert_never(ref)

@@ -129,7 +129,7 @@ class Elaborator(Elaborating):
                     term.span,
                     notes=("tuples exist for lexicographic comparison only: `(a, b) >= (c, d)`",),
                     help=(
-                        "declare a record, `type Pair(a: A, b: B)`, and write `Pair(a, b)`: they compare alike",
+                        "declare a record, `type Pair(a: A, b: B)`: `Pair(a, b)` compares alike",
                     ),
                 )
                 return self.wrong(term.span)

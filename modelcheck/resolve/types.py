@@ -14,6 +14,7 @@ from attrs import Factory, evolve, field
 
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.members import types_in
 from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import Term
@@ -37,6 +38,7 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
+from modelcheck.model.values import cardinality, is_finite
 from modelcheck.parse import tree
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.names import (
@@ -61,6 +63,9 @@ BoundTerm: TypeAlias = Callable[[tree.Term, Module], Term]
 
 SortOf: TypeAlias = Callable[[SortEntity], Type]
 
+WIDEST_BIT_SET = 256
+"""A set takes a bit for each value of its element's type up to here; above, it is a list."""
+
 MOST_PARTS = 20_000
 """Types share their parts, so a few lines can make one that nobody could look through."""
 
@@ -82,6 +87,8 @@ class TypeTable:
     _done: dict[TypeEntity, Type] = Factory(dict)
     _open: list[TypeEntity] = field(factory=list)
     _sizes: dict[int, int] = Factory(dict)
+    capacities: dict[Inferred, int] | None = None
+    """The sizes of what the file leaves to the run; the missing are added. None: no run."""
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
         """The type that `ref` denotes; after an error `NOTHING`."""
@@ -98,7 +105,7 @@ class TypeTable:
                 return self.range(low, high, module)
             case tree.SetType(element, bound):
                 inner = self.of(element, module)
-                return Set(inner, None if bound is None else self.bound(bound, module))
+                return Set(inner, self.bound(bound, module))
             case tree.BagType(element, bound):
                 inner = self.of(element, module)
                 return Bag(inner, self.bound(bound, module))
@@ -108,6 +115,41 @@ class TypeTable:
                 return Map(self.key(key, module), self.of(value, module))
             case _:
                 assert_never(ref)
+
+    def sized(self, type_: Type, owner: str, name: str) -> Type:
+        """The type of a variable or field, with bounds for what has none."""
+        if (capacities := self.capacities) is None:
+            return type_
+
+        def size(kind: str) -> int:
+            return capacities.setdefault(Inferred(kind, owner, name), AMPLE[kind])
+
+        match type_:
+            case Int():
+                return Range(-size("range"), size("range") - 1)
+            case Option(item):
+                return Option(self.sized(item, owner, name))
+            case Map(key, value):
+                return Map(key, self.sized(value, owner, name))
+            case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
+                inner = self.sized(element, owner, name)
+                few = is_finite(inner) and cardinality(inner) <= WIDEST_BIT_SET
+                if bound is None and not (isinstance(type_, Set) and few):
+                    bound = size("capacity")
+                return type(type_)(inner, bound)
+        return type_
+
+    def is_endless(self, type_: Type) -> bool:
+        """Of a closed type: whether the file sets no end to its values."""
+        sized = {(each.owner, each.name) for each in self.capacities or ()}
+        parts = list(types_in(type_))
+        forms = (form for each in parts if isinstance(each, Union) for form in each.forms)
+        unbounded = any(isinstance(each, Bag | Seq) and each.bound is None for each in parts)
+        return (
+            INT in parts
+            or (unbounded and not self.general)
+            or any((form.name, each.name) in sized for form in forms for each in form.fields)
+        )
 
     def option(self, item: Type, span: Span) -> Type:
         """`T?`, which `T` itself may not be."""
@@ -137,8 +179,10 @@ class TypeTable:
             return NOTHING
         return Int(low, high)
 
-    def bound(self, term: tree.Term, module: Module) -> int | None:
+    def bound(self, term: tree.Term | None, module: Module) -> int | None:
         """What stands after `up to`."""
+        if term is None:
+            return None
         value = self.constant(term, module)
         if value is not None and value < 0:
             self.collector.error(
@@ -162,6 +206,14 @@ class TypeTable:
                 ref.span,
                 notes=("a map has an entry for every key, and these would be very many",),
                 help=("use a set of records, each with a key and its value",),
+            )
+            return NOTHING
+        if self.closed and self.is_endless(found):
+            self.collector.error(
+                "not-finite",
+                "a map with infinitely many keys",
+                ref.span,
+                help=("give the numbers in the key a range, such as `0..MAX`",),
             )
             return NOTHING
         return found
@@ -290,7 +342,9 @@ class TypeTable:
                 )
                 continue
             seen[name] = each.name.span
-            fields.append(Field(name, self.of(each.type, entity.module)))
+            fields.append(
+                Field(name, self.sized(self.of(each.type, entity.module), form.name.name, name))
+            )
         return Form(form.name.name, tuple(fields))
 
 
@@ -306,25 +360,6 @@ def _near_types(name: str, module: Module) -> tuple[str, ...]:
     if candidates:
         return (f"declared are {listing(candidates[:6])}",)
     return ("declare it: `type T = 0..3` or `sort T`",)
-
-
-def has_int(type_: Type) -> bool:
-    """Whether numbers without any bounds are part of it."""
-    match type_:
-        case Int():
-            return type_ == INT
-        case Option(item):
-            return has_int(item)
-        case Set(element) | Bag(element) | Seq(element):
-            return has_int(element)
-        case Map(key, value):
-            return has_int(key) or has_int(value)
-        case Union(_, forms):
-            return any(has_int(f.type) for form in forms for f in form.fields)
-        case Bool() | Range() | Sort() | Nothing():
-            return False
-        case _:
-            assert_never(type_)
 
 
 def fits(type_: Type, wanted: Type) -> bool:

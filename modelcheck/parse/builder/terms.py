@@ -19,10 +19,10 @@ class TermMaker(Maker):
     def set_type(self, span: Span, element: t.ElementType, bound: t.Term | None) -> t.SetType:
         return t.SetType(element, bound, span=span)
 
-    def bag_type(self, span: Span, element: t.ElementType, bound: t.Term) -> t.BagType:
+    def bag_type(self, span: Span, element: t.ElementType, bound: t.Term | None) -> t.BagType:
         return t.BagType(element, bound, span=span)
 
-    def seq_type(self, span: Span, element: t.ElementType, bound: t.Term) -> t.SeqType:
+    def seq_type(self, span: Span, element: t.ElementType, bound: t.Term | None) -> t.SeqType:
         return t.SeqType(element, bound, span=span)
 
     def map_type(self, span: Span, key: t.ElementType, value: t.TypeRef) -> t.MapType:

@@ -221,13 +221,4 @@ def element_types(s: Situation) -> Diagnostic | None:
             note="an element is a name, an option such as `T?`, or a range",
             help="name the inner type with `type`, and use the name",
         )
-    if "up" in s.accepted and "to" not in s.accepted and UPPER not in s.accepted:
-        kind = next((t.text for t in s.line.tokens if t.text in ("bag", "seq")), None)
-        if kind is not None:
-            return s.report(
-                "missing-bound",
-                f"a `{kind}` without a bound",
-                note="exhaustive search needs to know how large it can become",
-                help=f"end the type with `up to` and a number: `{kind} of T up to 3`",
-            )
     return None

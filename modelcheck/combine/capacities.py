@@ -1,0 +1,105 @@
+"""Finds the capacities that a file leaves to the run: a search begins small, and again with more.
+
+An outcome counts only if nothing has outgrown its capacity, so it is that of the unbounded model.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Mapping, Sequence
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.model.capacities import AMPLE, SIZES, Inferred
+from modelcheck.model.conclude import why_open
+from modelcheck.model.expectations import judge
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+
+_HIDDEN = "an error may hide that a collection or a number needs more room; write its bound"
+
+
+def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcome:
+    """What the search finds with capacities that suffice. Raises Refused if the largest do not."""
+    if check.resized is None or not check.model.inferred:
+        return search(check)
+    sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
+    real, grown = set[str](), list[str]()
+    """The kinds of error that the protocol itself has; what has last grown."""
+    while True:
+        try:
+            model = check.resized(sizes)
+        except Refused:  # an initial value may need more
+            ample = {each: max(size, AMPLE[each.kind]) for each, size in sizes.items()}
+            model = check.resized(sizes := ample)
+        guessed = tuple(each for each in model.inferred if each.kind not in real)
+        outcome = search(evolve(check, model=evolve(model, inferred=guessed)))
+        met = (outcome[each.kind] for each in guessed)
+        found = next((each for each in met if each.verdict in VIOLATED), None)
+        if found is None:
+            return _settled(outcome, real, grown)
+        if found.failure is None or (outcome.limits and _too_small(found, sizes)):
+            return _settled(outcome, real, grown, doubtful={each.kind for each in guessed})
+        if small := _too_small(found, sizes):
+            sizes |= {each: _larger(each, sizes[each], found) for each in small}
+            grown = [f"`{small[0].owner}.{small[0].name}` was still growing{_by(found)}"]
+        else:
+            real.add(found.kind)
+
+
+def _too_small(found: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
+    """Those that have the bound which the error names; if some have its name too, these."""
+    assert found.failure is not None
+    reason = found.failure.reason
+    bound = re.findall(r"-?\d+(?:\.\.-?\d+)?", reason)[-1:]
+    texts = {e: f"{-n}..{n - 1}" if e.kind == "range" else str(n) for e, n in sizes.items()}
+    alike = [each for each in sizes if each.kind == found.kind and [texts[each]] == bound]
+    return [each for each in alike if each.name in re.findall(r"\w+", reason)] or alike
+
+
+def _by(found: Found) -> str:
+    return (
+        f", by `{found.trace.steps[-1].action.name}`" if found.trace and found.trace.steps else ""
+    )
+
+
+def _larger(each: Inferred, size: int, found: Found) -> int:
+    for larger in SIZES[each.kind]:
+        if larger > size:
+            return larger
+    assert found.failure is not None
+    diagnostic = Diagnostic(
+        "keeps-growing",
+        f"`{each.owner}.{each.name}` keeps growing{_by(found)}",
+        found.failure.span and Label(found.failure.span),
+        notes=(f"after {found.steps:,} steps {found.failure.reason}",),
+        help=(
+            "hold the action back with a `limit`; if it does end, write the bound into the type",
+        ),
+    )
+    raise Refused([diagnostic])
+
+
+def _settled(
+    outcome: Outcome, real: Collection[str], grown: Sequence[str], doubtful: Collection[str] = ()
+) -> Outcome:
+    """Only the first error of a kind is known. Behind it there may be states that had no room."""
+
+    def stands(found: Found) -> bool:
+        witness = Verdict.HOLDS if found.kind == "reachable" else Verdict.FAILS
+        is_shown = found.verdict is witness and found.kind not in ("always possible", *doubtful)
+        return is_shown or found.verdict is Verdict.UNDECIDED
+
+    check = evolve(outcome.check, model=evolve(outcome.check.model, inferred=()))
+    warnings = (*outcome.warnings, *(grown if outcome.limits else ()))
+    outcome = evolve(outcome, check=check, warnings=warnings)
+    if not (real or doubtful):
+        return outcome
+    reason = _HIDDEN if real else why_open(False, outcome.limits)
+    found = tuple(
+        each if stands(each) else Found(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
+        for each in outcome.found
+    )
+    as_expected, unmet = judge(check, found, outcome.stats, complete=False)
+    return evolve(outcome, found=found, complete=False, as_expected=as_expected, unmet=unmet)
