@@ -140,6 +140,11 @@ def _only(checks: Iterable[str]) -> str:
     "proofs. A disagreement is a bug in modelcheck: it saves a reproducer in a directory and "
     "exits with 70.",
 )  # fmt: skip
+@click.option(
+    "--grow", type=Seconds(min=0), metavar="SECONDS",
+    help="After each check that holds, search larger instances for so long: more members, higher "
+    "limits, more faults. Shows the smallest that fails.",
+)  # fmt: skip
 @shared()
 def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str | None) -> None:
     """Run all checks in the files, or only the named ones.

@@ -6,6 +6,7 @@ Whatever goes wrong with one file or check is told, and the others still run.
 from __future__ import annotations
 
 import shlex
+import sys
 from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
@@ -16,6 +17,7 @@ from attrs import Factory, evolve
 from modelcheck import api, shipped
 from modelcheck.classes import define
 from modelcheck.combine.fairness_needed import with_needs
+from modelcheck.combine.grow import grow
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -32,9 +34,11 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnostics import Severity
 from modelcheck.model.agreement import Agreement
 from modelcheck.model.conclude import without_fairness
-from modelcheck.model.model import ERROR_KINDS, Check
+from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
 from modelcheck.model.outcome import Outcome
+from modelcheck.model.progress import ANY_VIOLATION
 from modelcheck.report import cross_check, fairness, summary
+from modelcheck.report.grown import grown_lines
 from modelcheck.report.refusals import no_checks
 from modelcheck.report.words import surprises
 from modelcheck.why import vacuity
@@ -87,6 +91,29 @@ class Checking:
             self._show_line(file, outcome, columns)
             if self.options.cross_check:
                 outcomes[-1] = self._cross_check(file, outcome)
+            if self.options.grow is not None and outcome.verdict == "holds":
+                with self.out.guarded(f"larger instances of {name} of {file.path}"):
+                    outcomes[-1] = self._grow(file, outcomes[-1], self.options.grow)
+
+    def _grow(self, file: api.File, first: Outcome, seconds: float) -> Outcome:
+        """Search larger instances, and show what becomes of them."""
+        name, options = first.check.name, self.options
+
+        def larger(sizes: dict[str, int], seconds: float) -> Outcome:
+            nonlocal options
+            options = self.options.with_sizes(sizes, seconds)
+            check = file.instance(name, options.settings, options.faults)
+            check = evolve(check, expectations=(ExpectHolds(),))
+            label = f"{name} {' '.join(options.words)}"
+            return search(options, check, label, surprises=True, until=(ANY_VIOLATION,))
+
+        grown = grow(first, seconds, larger)
+        self.out.say("\n".join(grown_lines(grown)))
+        if grown.failed is not None:
+            self.out.count(outcome := grown.failed[1])
+            command = partial(options.command, shipped.called(file.path), name)
+            self.out.show_findings(outcome, surprises(outcome), command)
+        return evolve(first, grown=grown)
 
     def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
         """Say what came of the file's checks, of which so many were to run."""
@@ -99,6 +126,10 @@ class Checking:
         if self.options.stats:
             self.out.say(f"{shipped.called(file.path)}: {summary.spent(outcomes)}")
         closing = summary.closing(shipped.called(file.path), total, results, vacuous, interrupted)
+        if any(each.grown and each.grown.failed for each in outcomes):
+            closing += "; a larger instance fails"
+        elif self.options.grow is None and sys.stdout.isatty() and any(map(_may_grow, outcomes)):
+            closing += "; `--grow 30s` tries larger instances"
         self.out.say(closing, blank_after=True)
 
     def _look_over(self, file: api.File, outcomes: Sequence[Outcome]) -> int:
@@ -208,6 +239,10 @@ def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
     }
     with progress(label) as advance:
         return api.check(check, options.limits, options.engine, progress=advance, **how)
+
+
+def _may_grow(outcome: Outcome) -> bool:
+    return outcome.verdict == "holds" and bool(outcome.check.sizes())
 
 
 def _are_known(check: Check, names: Sequence[str]) -> bool:

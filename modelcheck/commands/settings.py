@@ -5,9 +5,10 @@ from __future__ import annotations
 import shlex
 import sys
 import threading
+from collections.abc import Mapping
 from typing import Any, Literal, TypeAlias
 
-from attrs import fields_dict
+from attrs import evolve, fields_dict
 
 from modelcheck.classes import frozen
 from modelcheck.model.limits import Limits
@@ -25,6 +26,7 @@ class Options:
     vacuity   what to do about what never came up in the checks that ran; None: warn, if these are
               all checks of the file as it is written
     shown     terms that traces show beside the state
+    grow      seconds for larger instances of each check that holds
     """
 
     limits: Limits
@@ -39,6 +41,7 @@ class Options:
     vacuity: Vacuity | None = None
     explain_fairness: bool = False
     cross_check: bool = False
+    grow: float | None = None
     shown: tuple[str, ...] = ()
 
     @property
@@ -49,7 +52,7 @@ class Options:
     @property
     def allows_workers(self) -> bool:
         """Whether this process can fork, and nothing is asked that workers would disturb."""
-        limited = self.limits.seconds is not None or self.limits.memory is not None
+        limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
         special = self.stats or self.explain_fairness or self.cross_check or self.engine != "native"
         return (
             sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)
@@ -60,6 +63,17 @@ class Options:
         """The settings and faults, as on a command line."""
         words = [word for each in self.settings for word in option_words(*each)]
         return words if self.faults is None else [*words, "--faults", self.faults]
+
+    def with_sizes(self, sizes: Mapping[str, int], seconds: float) -> Options:
+        """For an instance with other numbers for some sorts, parameters and faults."""
+        settings = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
+        budgets = [f"{name}={size}" for name, size in sizes.items() if name not in settings]
+        return evolve(
+            self,
+            limits=evolve(self.limits, seconds=seconds),
+            settings=tuple((dict(self.settings) | settings).items()),
+            faults=",".join(filter(None, [self.faults, *budgets])) or None,
+        )
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """The command that shows a trace again."""

@@ -362,7 +362,7 @@ class Check(Documented):
     """A model and what is expected of it.
 
     resized  the model with other sizes for what it has `inferred`. Raises Refused
-    sizes    the sorts, parameters and budgets that make a larger instance, with their values
+    sizes    gives the sorts, parameters and budgets that make a larger instance, with their values
     """
 
     name: str
@@ -371,4 +371,4 @@ class Check(Documented):
     resized: Callable[[Mapping[Inferred, int]], Model] | None = field(
         default=None, eq=False, repr=False
     )
-    sizes: tuple[tuple[str, int], ...] = field(default=(), eq=False, repr=False)
+    sizes: Callable[[], dict[str, int]] = field(default=dict, eq=False, repr=False)

@@ -302,6 +302,8 @@ class Outcome:
     """For each liveness property that holds what it needs; None if that was not asked."""
     compared: Agreement | Disagreement | None = None
     """How it goes with a bounded search and the proofs; None if that was not asked."""
+    grown: Grown | None = None
+    """What became of larger instances; None if that was not asked."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "unfinished"]:
@@ -318,3 +320,22 @@ class Outcome:
             if each.name == name:
                 return each
         raise KeyError(name)
+
+
+Sizes: TypeAlias = tuple[int, ...]
+
+
+@frozen
+class Grown:
+    """What became of larger instances.
+
+    names     of the sorts, parameters and faults, in the order of all sizes
+    frontier  the instances that hold and lie below no other such, those with most states first
+    failed    the smallest that fails, with its outcome
+    skipped   those that the file has no room for, each with the reason
+    """
+
+    names: tuple[str, ...]
+    frontier: tuple[Sizes, ...]
+    failed: tuple[Sizes, Outcome] | None
+    skipped: tuple[tuple[Sizes, str], ...]

@@ -96,6 +96,10 @@ class Reports:
         return self.ended
 
 
+ANY_VIOLATION = "*"
+"""In `until`: the search ends with the first violation that the check does not expect."""
+
+
 class Watch:
     """What a search of a check is asked and told between its levels.
 
@@ -147,6 +151,8 @@ class Watch:
             for name, kind in self._kinds.items()
             if (away := steps(name)) is not None and not foresees(self._check, name, away)
         )
+        if ANY_VIOLATION in self._until:
+            return bool(self._violated)
         if self._until:
             return all(steps(name) is not None for name in self._until)
         return not self._keep_going and all_decided(

@@ -16,7 +16,7 @@ from modelcheck.model.antecedent import lines_of
 from modelcheck.model.expectations import matters
 from modelcheck.model.fairness_instances import judges_liveness, promises
 from modelcheck.model.model import Model, Refinement
-from modelcheck.model.outcome import Found, Needs, Outcome
+from modelcheck.model.outcome import Found, Grown, Needs, Outcome
 from modelcheck.model.settings import left_out
 from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
@@ -103,6 +103,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         ],
         "fairness": None if outcome.needs is None else [_needs(each) for each in outcome.needs],
         "cross_check": None if outcome.compared is None else _compared(outcome.compared),
+        "grown": outcome.grown and _grown(outcome.grown),
     }
 
 
@@ -273,3 +274,11 @@ def _process(model: Model, step: Step) -> str:
         if owner.name == process.owner and owner.key is not None:
             return member_name(owner.name, owner.key, process.member)
     return process.owner
+
+
+def _grown(grown: Grown) -> dict[str, Any]:
+    """The whole frontier, and the check that fails."""
+    return {
+        "holds": [dict(zip(grown.names, each, strict=True)) for each in grown.frontier],
+        "fails": grown.failed and check(grown.failed[1]),
+    }

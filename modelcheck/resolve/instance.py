@@ -22,6 +22,7 @@ from modelcheck.resolve.names import Module
 from modelcheck.resolve.protocol import Budgets, Protocol
 from modelcheck.resolve.refinement import refine
 from modelcheck.resolve.scope import Bound, Scope, Site
+from modelcheck.resolve.sizes import sizes_of
 from modelcheck.resolve.terms import Elaborator
 
 
@@ -64,6 +65,7 @@ def instantiate(
         made,
         model=evolve(made.model, inferred=tuple(used)),
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
+        sizes=lambda: dict(sizes_of(made.model, closing)),
     )
 
 

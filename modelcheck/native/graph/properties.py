@@ -28,7 +28,7 @@ from modelcheck.model.obligations import (
     refined_liveness_found,
 )
 from modelcheck.model.outcome import KINDS, VIOLATED, Failure, Found, Verdict
-from modelcheck.model.progress import Reports
+from modelcheck.model.progress import ANY_VIOLATION, Reports
 from modelcheck.model.trace import Trace
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
@@ -164,7 +164,7 @@ class GraphChecker:
     def _is_enough(self) -> bool:
         """Whether all that is wanted was found violated."""
         wanted = self.run.settings.until
-        return bool(wanted) and all(map(self._is_violated, wanted))
+        return bool(wanted) and ANY_VIOLATION not in wanted and all(map(self._is_violated, wanted))
 
     def _is_violated(self, name: str) -> bool:
         if name in self._broken or self.run.is_seen(name):

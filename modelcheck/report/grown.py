@@ -1,0 +1,28 @@
+"""What `--grow` has found, in lines below the check's and as JSON."""
+
+from __future__ import annotations
+
+from modelcheck.model.outcome import Grown, Sizes
+from modelcheck.report import summary
+from modelcheck.report.words import finding, surprises
+
+_MOST_SHOWN = 3
+
+
+def grown_lines(grown: Grown) -> list[str]:
+    """`also holds for Node <= 5, TERM <= 4, crash <= 3`"""
+
+    def shown(sizes: Sizes, sign: str) -> str:
+        return ", ".join(f"{name} {sign} {n}" for name, n in zip(grown.names, sizes, strict=True))
+
+    said = [f"also holds for {shown(each, '<=')}" for each in grown.frontier[:_MOST_SHOWN]]
+    said += (
+        f"not tried from {shown(at, '=')} on: {why}" for at, why in grown.skipped[:_MOST_SHOWN]
+    )
+    if grown.failed is not None:
+        sizes, outcome = grown.failed
+        broken = summary.few([finding(each) for each in surprises(outcome)])
+        said.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
+    if not grown.names:
+        said.append("nothing to enlarge: no sort, no budget, and no parameter in a `limit`")
+    return [" " * 12 + each for each in said or ["no larger instance was finished in time"]]
