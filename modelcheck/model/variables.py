@@ -28,6 +28,7 @@ class Variable(Documented):
     """A variable of a group; `type` is that of one member's value.
 
     position  its index in a State
+    for_proofs  a ghost that only lemmas read; in a check it never changes
     """
 
     name: str
@@ -36,6 +37,7 @@ class Variable(Documented):
     position: int
     volatile: bool = False
     ghost: bool = False
+    for_proofs: bool = False
 
     @property
     def full_name(self) -> str:

@@ -191,7 +191,7 @@ _CLASSES: Final = {
     "COMPARE": tuple(sorted(situation.COMPARISONS)),
     "UPDATE": tuple(sorted(situation.UPDATES)),
     "BASIC": ("int", "bool"),
-    "MODIFIER": ("volatile", "durable", "ghost"),
+    "MODIFIER": ("volatile", "durable", "ghost", "proof"),
     "ONLY": ("only",),
     "LIMIT": ("limit",),
     "EXTREME": ("max", "min"),

@@ -737,7 +737,7 @@ class Variable(Declaration, MayBeRule):
 
     name: Identifier
     type: TypeRef
-    modifier: Literal["volatile", "durable", "ghost"] | None = None
+    modifier: Literal["volatile", "durable", "ghost", "proof"] | None = None
     initial: Term | None = None
     choice: Domain | None = None
 

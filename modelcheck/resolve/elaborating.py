@@ -106,6 +106,11 @@ class Elaborating(ABC):
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
         """The term, where a condition is wanted, with what it binds and establishes."""
 
+    @property
+    def is_for_check(self) -> bool:
+        """Whether it makes the model that a check searches."""
+        return self.types.capacities is not None
+
     def leaves_out(self, part: tree.Node, module: Module | None) -> bool:
         """Whether it is a rule that the check does without."""
         if not isinstance(part, tree.MayBeRule) or part.rule is None:

@@ -41,6 +41,7 @@ from modelcheck.resolve.names import (
     declare_single_forms,
 )
 from modelcheck.resolve.parts import declare_parts
+from modelcheck.resolve.proof_ghosts import judge_proof_ghosts
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
@@ -169,6 +170,10 @@ def elaborate_open(module: Module, collector: Collector) -> Protocol:
     protocol.elaborate()
     checks = (each for each in protocol.declarations if isinstance(each, tree.Check))
     protocol.restrict(line for check in checks for line in check.restrictions)
+    if any(each.for_proofs for each in module.variables):
+        judge_proof_ghosts(
+            [*protocol.actions, *protocol.properties, *protocol.init], module, collector
+        )
     protocol.unused()
     return protocol
 

@@ -39,6 +39,7 @@ from modelcheck.resolve.names import (
     TypeEntity,
 )
 from modelcheck.resolve.parts import Part, part_of
+from modelcheck.resolve.proof_ghosts import is_for_proofs
 from modelcheck.resolve.properties import Properties
 from modelcheck.resolve.scope import Scope, Site, wrap
 from modelcheck.resolve.state import StateBlock
@@ -323,7 +324,7 @@ class Protocol:
             tuple(self.module.initial),
             tuple(self.init),
             tuple(actions),
-            tuple(self.properties),
+            tuple(e for e in self.properties if not (self.terms.is_for_check and is_for_proofs(e))),
             self._may_stop(),
             self.constraint,
             History(claims) if claims else None,

@@ -45,7 +45,7 @@ def judge_rules(file: tree.File, rules: Sequence[str], collector: Collector) -> 
             case tree.RuleAxis(names):
                 for name in names:
                     judge_rule_name(name, rules, collector)
-            case tree.Variable(modifier="ghost", rule=tree.Identifier() as rule):
+            case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
                 _refuse(rule, "a ghost is no rule", "name its updates instead", collector)
             case tree.MayBeRule(rule=tree.Identifier() as rule) if rule.name in LINES:
                 _refuse(rule, "it begins a line of a check", "choose another name", collector)

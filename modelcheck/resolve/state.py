@@ -139,7 +139,8 @@ class StateBlock:
                 type_,
                 len(self.module.variables),
                 self._is_volatile(each),
-                each.modifier == "ghost",
+                each.modifier in ("ghost", "proof"),
+                each.modifier == "proof",
                 doc=each.doc,
                 span=name.span,
             )

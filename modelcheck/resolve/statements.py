@@ -219,6 +219,8 @@ class Statements:
         if place is None:
             terms.term(update.value, scope.at(_site(scope, "an update", ghosts=True)))
             return []
+        if place.variable.for_proofs and terms.is_for_check:
+            return []
         self._note(place.variable, update.place.span, written, condition_ghost)
         # Under a condition that reads a ghost the whole update was reported.
         ghosts = place.variable.ghost or condition_ghost is not None
