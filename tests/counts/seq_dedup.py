@@ -38,6 +38,8 @@ def explore(
         "link.packets": EMPTY,
         "link.answers": EMPTY,
     }
+    if remembers:
+        initial["budget.forget"] = 0
 
     def take(s: Values, number: int, message: int) -> dict[str, Value]:
         last, answers = s["receiver.last"], s["link.answers"]

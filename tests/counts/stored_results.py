@@ -28,7 +28,7 @@ CHECKS: dict[str, dict[str, Value]] = {
     "collects_early": {**_SMALL, "keeps": False},
 }
 
-WEAK = {"compute", "commit", "begin_commit", "end_commit", "send"}
+WEAK = {"compute", "commit", "end_commit", "send"}
 STRONG = {"receive", "collect"}
 FREE = ("Free",)
 NEVER, ONCE, AGAIN = ("Never",), ("Once",), ("Again",)
@@ -93,7 +93,7 @@ def explore(
                 yield "commit", (), {"node.work": FREE} | done | stored
             elif stage == "Computed":
                 first = stored if commit == "ResultFirst" else done
-                yield "begin_commit", (), {"node.work": ("Half", event, to)} | first
+                yield "commit", (), {"node.work": ("Half", event, to)} | first
             else:
                 second = done if commit == "ResultFirst" else stored
                 yield "end_commit", (), {"node.work": FREE} | second
