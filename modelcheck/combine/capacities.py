@@ -72,7 +72,7 @@ def _larger(each: Inferred, size: int, found: Found) -> int:
     diagnostic = Diagnostic(
         "keeps-growing",
         f"`{each.owner}.{each.name}` keeps growing{_by(found)}",
-        found.failure.span and Label(found.failure.span),
+        Label(found.failure.span) if found.failure.span else None,
         notes=(f"after {found.steps:,} steps {found.failure.reason}",),
         help=(
             "hold the action back with a `limit`; if it does end, write the bound into the type",

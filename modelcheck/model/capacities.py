@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-SIZES = {"capacity": (3, 7, 15, 31, 63, 127, 255), "range": tuple(4**n for n in range(1, 9))}
+SIZES: dict[str, tuple[int, ...]] = {
+    "capacity": (3, 7, 15, 31, 63, 127, 255),
+    "range": tuple(4**n for n in range(1, 9)),
+}
 """The sizes that are tried, by the error of too small a one. A range of size n is -n..n - 1."""
 
 AMPLE = {"capacity": 15, "range": 1024}

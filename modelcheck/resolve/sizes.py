@@ -30,7 +30,10 @@ def _size_names(module: Module) -> set[str]:
     assert module.file is not None
     waiting = _bounds(module.file)
     for part in parts_of(module):
-        inner = _names(_bounds(part.template.declaration))
+        asked = (
+            e for e in part.members if isinstance(e, tree.Let) and e.name.name in _names(waiting)
+        )
+        inner = _names([*_bounds(part.template.declaration), *asked])
         waiting += (each.value for each in part.use.bindings if each.name.name in inner)
     found = set[str]()
     while new := _names(waiting) - found:
