@@ -125,6 +125,8 @@ def unknown_name(
             "has succeeded: not in `else`, across `~>`, or outside an `or` or `not`",
         )
         help_ = "bind it again where it is needed"
+    elif name == "any":
+        help_ = "to take any value, choose it in the head: `action a(x in S)`"
     elif name in BUILTINS and not upper:
         help_ = f"it is a function, for example `{BUILTINS[name].example}`"
     elif close := [*upper, *near(name, [*scope.names, *lower])]:

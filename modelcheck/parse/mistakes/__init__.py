@@ -11,12 +11,13 @@ from __future__ import annotations
 from typing import Final
 
 from modelcheck.diagnostics import Diagnostic
-from modelcheck.parse.mistakes import blocks, signs, starts, terms
+from modelcheck.parse.mistakes import blocks, foreign, signs, starts, terms
 from modelcheck.parse.mistakes.situation import DEDENT, LINE_END, Rule, Situation, examples
 
 RULES: Final[tuple[Rule, ...]] = (
     blocks.unexpected_indent,
     blocks.missing_body,
+    foreign.foreign,
     blocks.lone_else,
     blocks.indented_declaration,
     blocks.trailing,

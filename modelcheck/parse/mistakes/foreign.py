@@ -1,0 +1,45 @@
+"""What other languages write, answered with ours."""
+
+from __future__ import annotations
+
+from modelcheck.diagnostics import Diagnostic, near
+from modelcheck.parse.mistakes.situation import UPDATES, Situation
+
+_CHOOSE = "choose in the head, `action a(x in S)`; `the x in S: P` is the only one with P"
+_BINDERS = {
+    "choose": _CHOOSE,
+    "pick": _CHOOSE,
+    "any": "write `exists x in S: P`; to take any one, choose it in the head: `action a(x in S)`",
+    "all": "write `forall x in S: P`",
+}
+
+
+def foreign(s: Situation) -> Diagnostic | None:
+    words = [token.text for token in s.line.tokens]
+    opener = s.line.tokens.index(s.enclosing) if s.enclosing and s.enclosing.text == "(" else 0
+    called = words[opener - 1] if opener else ""
+    if s.before in _BINDERS and s.word() and s.after == "in":
+        return _answer(s, s.index - 1, f"`{s.before}`", _BINDERS[s.before])
+    if called in _BINDERS and s.found == "for":
+        return _answer(s, opener - 1, f"`{called}(...)`", _BINDERS[called])
+    if words[0] == "always" and s.index == 1 and not near(s.found, ["possible", "eventually"]):
+        return _answer(s, 0, "`always P`", "write `invariant Name`, and P alone on the line below")
+    is_field = words[s.index - 2 : s.index - 1] in (["("], [","]) and s.before[:1].islower()
+    if called[:1].isupper() and is_field and s.found in ("=", ":") and "." in s.accepted:
+        way = (
+            f"give the fields of `{called}` in their order; `r with ({s.before} = ...)` changes one"
+        )
+        return _answer(s, s.index - 1, "a named argument", way)
+    if s.found == "|" and s.wants_term and "|" in words[s.index + 2 :] and s.declaration != "type":
+        return _answer(s, s.index, "`|S|`", "write `size(S)`")
+    if s.found == "++" and s.accepted >= UPDATES:
+        return _answer(s, s.index, "`x++`", "write `+= 1`")
+    if (s.before, s.found) == ("else", "if"):
+        return _answer(s, s.index - 1, "`else if`", "write `elif`")
+    return None
+
+
+def _answer(s: Situation, at: int, what: str, ours: str) -> Diagnostic:
+    return s.report(
+        "other-language", f"{what} is written otherwise here", at=s.line.tokens[at], help=ours
+    )
