@@ -11,9 +11,10 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Label, Refused
-from modelcheck.model.capacities import AMPLE, SIZES, Inferred
+from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.conclude import why_open
 from modelcheck.model.expectations import judge
+from modelcheck.model.limits import INTERRUPTION
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 
@@ -28,18 +29,14 @@ def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcom
     real, grown = set[str](), list[str]()
     """The kinds of error that the protocol itself has; what has last grown."""
     while True:
-        try:
-            model = check.resized(sizes)
-        except Refused:  # an initial value may need more
-            ample = {each: max(size, AMPLE[each.kind]) for each, size in sizes.items()}
-            model = check.resized(sizes := ample)
+        model = check.resized(sizes)
         guessed = tuple(each for each in model.inferred if each.kind not in real)
         outcome = search(evolve(check, model=evolve(model, inferred=guessed)))
         met = (outcome[each.kind] for each in guessed)
         found = next((each for each in met if each.verdict in VIOLATED), None)
         if found is None:
             return _settled(outcome, real, grown)
-        if found.failure is None or (outcome.limits and _too_small(found, sizes)):
+        if found.failure is None or INTERRUPTION in outcome.limits:
             return _settled(outcome, real, grown, doubtful={each.kind for each in guessed})
         if small := _too_small(found, sizes):
             sizes |= {each: _larger(each, sizes[each], found) for each in small}
@@ -52,9 +49,7 @@ def _too_small(found: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
     """Those that have the bound which the error names; if some have its name too, these."""
     assert found.failure is not None
     reason = found.failure.reason
-    bound = re.findall(r"-?\d+(?:\.\.-?\d+)?", reason)[-1:]
-    texts = {e: f"{-n}..{n - 1}" if e.kind == "range" else str(n) for e, n in sizes.items()}
-    alike = [each for each in sizes if each.kind == found.kind and [texts[each]] == bound]
+    alike = [each for each, size in sizes.items() if each.is_named(size, reason)]
     return [each for each in alike if each.name in re.findall(r"\w+", reason)] or alike
 
 
@@ -65,9 +60,8 @@ def _by(found: Found) -> str:
 
 
 def _larger(each: Inferred, size: int, found: Found) -> int:
-    for larger in SIZES[each.kind]:
-        if larger > size:
-            return larger
+    if larger := each.after(size):
+        return larger
     assert found.failure is not None
     diagnostic = Diagnostic(
         "keeps-growing",

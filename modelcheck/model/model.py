@@ -5,7 +5,7 @@ Data only; its meaning is in `semantics`.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import Literal, TypeAlias
 
 from attrs import field
@@ -368,7 +368,7 @@ class Check(Documented):
     name: str
     model: Model = field(repr=False)
     expectations: tuple[Expectation, ...]
-    resized: Callable[[Mapping[Inferred, int]], Model] | None = field(
+    resized: Callable[[dict[Inferred, int]], Model] | None = field(
         default=None, eq=False, repr=False
     )
     sizes: Callable[[], dict[str, int]] = field(default=dict, eq=False, repr=False)

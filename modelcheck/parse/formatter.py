@@ -7,7 +7,7 @@ tree: line breaks, comments and parentheses are the user's. What it decides:
    more than that line's first; an alternative of a type stands under the `=`.
 2. One blank around infix signs and after commas, none inside brackets, before
    `:` and around `..`, `.` and `'`.
-3. `:=`, `+=` and `-=` of consecutive updates stand under each other.
+3. `:=`, `+=` and `-=` of consecutive updates stand under each other, rules aside.
 4. Comments after code stand in one column, the one that the file uses most, or,
    where the code is too long for it, four blanks after the longest line of a run.
 5. At most one empty line; one around declarations of several lines. Between
@@ -173,13 +173,12 @@ def _code(line: Line, part: PhysicalLine) -> tuple[str, int | None]:
     first = line.tokens.index(part.code[0])
     text: list[str] = []
     operator: int | None = None
-    depth = 0
+    named = [token.text for token in line.tokens[1:2]] == [":"]
     for number, token in enumerate(part.code):
         before = line.tokens[first + number - 1] if first + number > 0 else None
         if number > 0 and before is not None and _blank(line, first + number, before):
             text.append(" ")
-        depth += (token.text in OPENERS) - (token.text in CLOSERS)
-        if token.text in _UPDATES and part is line.parts[0] and operator is None:
+        if token.text in _UPDATES and part is line.parts[0] and operator is None and not named:
             operator = sum(map(len, text))
         if token.text in STEPS and before is not None and before.kind == "number":
             text.append(steps(before.text))

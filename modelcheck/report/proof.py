@@ -25,6 +25,7 @@ from modelcheck.model.proof import (
     Reach,
     Standing,
 )
+from modelcheck.model.settings import is_rule, setting_text
 from modelcheck.model.trace import Trace
 from modelcheck.report.cells import step_name
 from modelcheck.report.lanes import table
@@ -89,7 +90,9 @@ def title(proof: Proof) -> str:
 def claim(general: Sequence[str], settings: Sequence[tuple[str, str]]) -> str:
     """What a proof is claimed for: `for any Node, MAX, with LIMIT = 3`."""
     parts = [f"for any {', '.join(general)}"] if general else []
-    return ", ".join([*parts, f"with {instance(settings)}"] if settings else parts)
+    values = [each for each in settings if not is_rule(each[0])]
+    parts += [f"with {instance(values)}"] if values else []
+    return ", ".join([*parts, *(setting_text(*each) for each in settings if each not in values)])
 
 
 def instance(sizes: Iterable[tuple[str, str]]) -> str:

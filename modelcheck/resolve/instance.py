@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from attrs import evolve, field
 
 from modelcheck.classes import define, frozen
-from modelcheck.diagnostics import Collector, Refused
+from modelcheck.diagnostics import Collector, Diagnostic, Refused
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
@@ -43,9 +43,11 @@ def instantiate(
     file: ResolvedFile,
     name: str,
     overrides: Overrides | None = None,
-    capacities: Mapping[Inferred, int] | None = None,
+    capacities: dict[Inferred, int] | None = None,
 ) -> Check:
     """The check `name`, closed. Raises Refused with all that its settings make wrong.
+
+    capacities  for what the file leaves to the run; raised here if a constant needs more
 
     Raises KeyError if the file has no check of this name.
     """
@@ -55,11 +57,13 @@ def instantiate(
     known = [e for e in overrides.settings if file.table.judge_setting_name(e.name, collector)]
     settings = changed(file.table.settings(declared), known)
     closing = Closing(file.module, declared, settings, collector)
-    used = closing.terms.types.capacities = dict(capacities or {})
+    used = closing.terms.types.capacities = {} if capacities is None else capacities
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
     except Refused as refused:
+        if _make_room(refused.diagnostics[0], used):
+            return instantiate(file, name, overrides, used)
         raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
     return evolve(
         made,
@@ -67,6 +71,16 @@ def instantiate(
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
         sizes=lambda: dict(sizes_of(made.model, closing)),
     )
+
+
+def _make_room(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
+    """Whether there were capacities to raise, for which a constant may be too large."""
+    if error.id not in ("initial-range", "setting-range", "undefined-constant"):
+        return False
+    small = (each for each, size in capacities.items() if each.is_named(size, error.headline))
+    larger = {each: size for each in small if (size := each.after(capacities[each]))}
+    capacities |= larger
+    return bool(larger)
 
 
 @define(eq=False)

@@ -410,7 +410,7 @@ def shown_misfit(kind: str, type_: Type, value: Value) -> str:
     """A value that does not fit its type, and why: "5, outside 0..2"."""
     if kind == "range" and isinstance(type_, Range):
         return f"{show(type_, value)}, outside {type_.low}..{type_.high}"
-    return f"{show(type_, value)}, more than it can hold"
+    return f"{show(type_, value)}, more than {getattr(type_, 'bound', 0)} elements"
 
 
 def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:

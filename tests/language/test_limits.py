@@ -2,7 +2,14 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
+from click.testing import CliRunner
+
 from modelcheck import api
+from modelcheck.cli import program
+from modelcheck.combine.grow import grow
+from modelcheck.model.outcome import Outcome
 
 from .written import comes_out, load
 
@@ -54,3 +61,47 @@ def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:
 
 def test_a_simulation_ends_at_the_edge() -> None:
     assert api.simulate(load(EPOCHS)["calm"]).outcome["deadlock"].verdict.value != "fails"
+
+
+GROWS = """protocol T
+param MAX, ROOM: int
+sort Node
+state
+  each Node
+    epoch: 0..ROOM = 0
+  s
+    crashes: 0..9 = 0
+let top = MAX
+action raise(n in Node)
+  limit n.epoch < top
+  n.epoch += 1
+fault crash at most 1
+  s.crashes += 1
+invariant Fine
+  s.crashes < 2 or (count n in Node: n.epoch >= 2) < 2
+check c
+  Node = 1, MAX = 1, ROOM = 2
+  expect holds, distinct 4
+"""
+
+
+def test_the_smallest_larger_instance_that_fails_is_shown(tmp_path: Path) -> None:
+    (path := tmp_path / "t.model").write_text(GROWS)
+    call = ["check", str(path), "--grow", "1000s"]
+    done = CliRunner().invoke(program, call, standalone_mode=False)
+    assert done.return_value == 1
+    assert "FAILS for MAX = 2, Node = 2, crash = 2: Fine fails after 6 steps" in done.output
+    assert "not tried from MAX = 3, Node = 1, crash = 1 on" in done.output
+    assert "-D MAX=2 -D Node=2 --faults crash=2" in " ".join(done.output.split())
+
+
+def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:
+    file = api.load_source(api.decode("t.model", GROWS.encode()))
+
+    def search(sizes: dict[str, int], _: float) -> Outcome:
+        settings = [(name, str(size)) for name, size in sizes.items() if name != "crash"]
+        check = file.instance("c", settings, f"crash={sizes.get('crash', 1)}")
+        return api.check(check, api.Limits(states=9), "referee")
+
+    grown = grow(api.check(file["c"]), 1000, search)
+    assert grown.failed is None and set(grown.frontier) == {(2, 1, 1), (1, 2, 1), (1, 1, 3)}

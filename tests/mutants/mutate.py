@@ -14,6 +14,9 @@ from collections.abc import Iterator, Sequence
 from attrs import evolve, frozen
 
 from modelcheck.parse import tree
+from modelcheck.parse.parser import parse
+from modelcheck.resolve.rules import rules_in
+from modelcheck.source import Source
 
 
 @frozen
@@ -30,6 +33,9 @@ class Mutant:
 def mutants(file: tree.File) -> list[Mutant]:
     """In the order of the file; names are unique."""
     found: list[Mutant] = []
+    # Checks name the rules: a mutant is not to be refused for lacking one.
+    names = " and ".join(["true", *(f"({each.name}: true)" for each in rules_in(file))])
+    rules = parse(Source("rules.model", f"let all_rules = {names}")).declarations
     used: Counter[str] = Counter()
     for position, declared in enumerate(file.declarations):
         if not isinstance(declared, tree.Action | tree.Effect):
@@ -40,7 +46,7 @@ def mutants(file: tree.File) -> list[Mutant]:
             if used[name] > 1:
                 name += f" ({used[name]})"
             declarations = _replaced(file.declarations, position, without)
-            found.append(Mutant(name, evolve(file, declarations=tuple(declarations))))
+            found.append(Mutant(name, evolve(file, declarations=(*declarations, *rules))))
     return found
 
 

@@ -6,6 +6,7 @@ from modelcheck.diagnostics import Diagnostic, near
 from modelcheck.parse.mistakes.situation import UPDATES, Situation
 
 _CHOOSE = "choose in the head, `action a(x in S)`; `the x in S: P` is the only one with P"
+_WITH_BINDINGS = ("type", "use", "template", "object", "linearizable", "sequentially")
 _BINDERS = {
     "choose": _CHOOSE,
     "pick": _CHOOSE,
@@ -25,7 +26,12 @@ def foreign(s: Situation) -> Diagnostic | None:
     if words[0] == "always" and s.index == 1 and not near(s.found, ["possible", "eventually"]):
         return _answer(s, 0, "`always P`", "write `invariant Name`, and P alone on the line below")
     is_field = words[s.index - 2 : s.index - 1] in (["("], [","]) and s.before[:1].islower()
-    if called[:1].isupper() and is_field and s.found in ("=", ":") and "." in s.accepted:
+    if (
+        called[:1].isupper()
+        and is_field
+        and s.found in ("=", ":")
+        and s.declaration not in _WITH_BINDINGS
+    ):
         way = (
             f"give the fields of `{called}` in their order; `r with ({s.before} = ...)` changes one"
         )

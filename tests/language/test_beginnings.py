@@ -1,0 +1,60 @@
+"""Initial values that are computed: the same states as if every value were tried."""
+
+from __future__ import annotations
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api
+
+from .written import comes_out, load
+
+RING = """
+type Id = 0..2
+sort Node
+state
+  s
+    boss: Node in Node
+    a: 0..3 in 0..3
+    b: 0..3 in 1..3
+    c: Id? in Id
+    top: {top}
+  each i in Id
+    next: Id = (i + 1) mod 3
+  each n in Node
+    leads: bool = n == s.boss
+init
+  {init}
+action rest
+  s.a := s.a
+stops when true
+invariant Right
+  s.boss.leads and forall j in Id: j.next.next.next == j and j.next != j
+check c
+  Node = 2
+  expect {expected}
+"""
+
+
+@pytest.mark.parametrize(
+    ("init", "count", "solved"),
+    [
+        ("s.b == s.a", 18, "b"),
+        ("s.a == s.b + 2 and s.b == 1", 6, "ab"),
+        ("s.a == s.b and s.b == s.a", 18, "a"),
+        ("s.a == s.a", 72, ""),
+        ("s.a > 0\n  s.b == [1, 1, 2][s.a]", 18, ""),
+        ("s.c == s.a", 18, "c"),
+    ],
+)
+def test_equations_are_solved(init: str, count: int, solved: str) -> None:
+    text = RING.format(init=init, top="bool = s.a > 1", expected=f"holds, distinct {count}")
+    comes_out(text)
+    check = load(text)["c"]
+    assert {e.variable.name for e in check.model.equations} == {"top", "next", "leads", *solved}
+    assert api.check(evolve(check, model=evolve(check.model, equations=()))).as_expected
+    assert api.simulate(check).outcome["Right"].verdict.value != "fails"
+
+
+def test_a_computed_value_outside_its_type_is_an_error() -> None:
+    comes_out(RING.format(init="true", top="0..3 = s.a + 1", expected="range"))

@@ -1,0 +1,76 @@
+"""Capacities that the search finds give what written ones give."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck import api
+
+from .written import comes_out, load, refusal
+
+FILLS = """
+type Message(number: int)
+type Log = seq of bool
+state
+  s
+    n: int = 0
+    below: int = 0
+    log: Log = []
+    bag: bag of bool = {{}}
+    sent: set of Message = {{}}
+    small: {small}
+let longer(log: Log): Log = log ++ [true]
+action fill
+  limit s.n < {end}
+  s.n     += 1
+  s.below -= 2
+  s.log   := longer(s.log)
+  s.bag   += true
+  s.sent  += Message(s.n)
+{more}
+invariant Alike
+  len(s.log) == s.n and size(s.bag) == s.n and size(s.sent) == s.n and s.below == -2 * s.n
+check c
+  expect {expected}
+"""
+
+
+def fills(end: int, expected: str, more: str = "", small: str = "0..3 = 0") -> str:
+    return FILLS.format(end=end, expected=expected, more=more, small=small)
+
+
+@pytest.mark.parametrize("end", [2, 3, 4, 7, 8, 16])
+def test_sizes_on_both_sides_of_each_capacity(end: int) -> None:
+    comes_out(fills(end, f"holds, distinct {end + 1}"), solver=end == 2)
+
+
+def test_a_violation_behind_the_first_capacity_is_found() -> None:
+    text = fills(20, "Few fails in 18 steps", "invariant Few\n  s.n < 18")
+    assert api.check(load(text)["c"]).as_expected
+    assert api.simulate(load(text)["c"]).outcome["Few"].steps == 18
+
+
+@pytest.mark.parametrize(
+    ("small", "kind"), [("0..3 = 3", "range"), ("seq of int up to 3 = [1, 1, 1]", "capacity")]
+)
+def test_a_written_bound_is_a_claim_and_hides_nothing(small: str, kind: str) -> None:
+    more = "action over\n  s.small += 1\ninvariant Few\n  s.n < 9"
+    outcome = api.check(load(fills(10, f"holds, {kind}", more, small))["c"])
+    assert outcome[kind].steps == 1 and outcome["Few"].verdict.value != "holds"
+    assert not outcome.as_expected
+
+
+@pytest.mark.parametrize("value", [3, 4, 1023, 1024, -5000])
+def test_an_initial_value_gets_its_room(value: int) -> None:
+    assert api.check(load(fills(1, "holds", small=f"int = {value}"))["c"]).as_expected
+
+
+def test_what_never_ends_is_refused_with_its_action() -> None:
+    text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ncheck c\n  expect holds\n"
+    assert "`s.n` keeps growing, by `double`" in refusal(text)
+
+
+@pytest.mark.parametrize("domain", ["Message", "Log"])
+def test_nothing_goes_through_a_type_without_an_end(domain: str) -> None:
+    more = f"invariant All\n  forall x in {domain}: x == x"
+    assert refusal(fills(1, "holds", more)).startswith("infinite-domain")
