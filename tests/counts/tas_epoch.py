@@ -55,6 +55,7 @@ def explore(
         "network.writes": EMPTY,
     }
     first |= {f"{w}.stage": IDLE for w in everyone}
+    budgets = {"failover": 0, **budgets}
     first |= {f"budget.{fault}": 0 for fault in budgets}
     initial = [first | {"row.value": v} for v in members("v", values)]
 
