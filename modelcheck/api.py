@@ -31,6 +31,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.outcome import Outcome
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
+from modelcheck.shipped import is_file, is_same_file
 from modelcheck.source import Source
 
 if TYPE_CHECKING:
@@ -582,20 +583,9 @@ def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
 
     directories = (Path(importing).parent, *shipped.specs_directories())
     candidates = [Path(os.path.normpath(directory / path)) for directory in directories]
-    found = [each for each in candidates if _is_file(each)]
-    others = [each for each in found if not _is_same(each, importing)]
+    found = [each for each in candidates if is_file(each)]
+    others = [each for each in found if not is_same_file(each, importing)]
     for candidate in others or found:
         source = read_source(shipped.shown(candidate))
         return source, parse(source)
     return None
-
-
-def _is_same(path: Path, other: str) -> bool:
-    return os.path.abspath(path) == os.path.abspath(other)
-
-
-def _is_file(path: Path) -> bool:
-    try:
-        return path.is_file()
-    except OSError:  # a name that the system cannot hold
-        return False

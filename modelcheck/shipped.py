@@ -179,3 +179,14 @@ def _refused(
     id: str, headline: str, *, notes: tuple[str, ...] = (), help: tuple[str, ...] = ()
 ) -> Refused:
     return Refused([Diagnostic(id, headline, notes=notes, help=help)])
+
+
+def is_same_file(path: Path, other: str) -> bool:
+    return os.path.abspath(path) == os.path.abspath(other)
+
+
+def is_file(path: Path) -> bool:
+    try:
+        return path.is_file()
+    except OSError:  # a name that the system cannot hold
+        return False

@@ -5,7 +5,7 @@ indented lines below it. So every declaration with a syntax error is reported,
 and none hides the next.
 
 Lark's tables are made once in a process. Composing them from grammar.lark takes
-about 0.2 s, and reading them back 0.02 s, so they are cached.
+longer than a small check, so they are cached.
 """
 
 from __future__ import annotations

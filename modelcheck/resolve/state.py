@@ -48,6 +48,7 @@ LARGEST_KEY = 1 << 17
 """A map or `each` group has at most this many keys."""
 
 INITIAL = Site("an initial value", state=False)
+CHOICE = Site("an initial choice", state=False)
 
 
 @define(eq=False)
@@ -201,7 +202,7 @@ class StateBlock:
         choice: core.Domain | None = None
         scope = Scope(self.module, INITIAL)
         if declared.choice is not None:
-            choice = self._choice(declared.choice, type_, declared, scope)
+            choice = self._choice(declared.choice, type_, declared, scope.at(CHOICE))
             if declared.modifier == "volatile":
                 self.collector.error(
                     "volatile-choice",
@@ -410,7 +411,8 @@ def shown_misfit(kind: str, type_: Type, value: Value) -> str:
     """A value that does not fit its type, and why: "5, outside 0..2"."""
     if kind == "range" and isinstance(type_, Range):
         return f"{show(type_, value)}, outside {type_.low}..{type_.high}"
-    return f"{show(type_, value)}, more than {getattr(type_, 'bound', 0)} elements"
+    assert isinstance(type_, Set | Bag | Seq)
+    return f"{show(type_, value)}, but it holds no more than {type_.bound}"
 
 
 def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:

@@ -22,8 +22,8 @@ from modelcheck.resolve.elaborating import shortened
 from modelcheck.resolve.intervals import changed, fits_64_bits, is_number, narrowed
 from modelcheck.resolve.markers import Markers
 from modelcheck.resolve.names import EffectEntity, GroupEntity, LetEntity, Module
-from modelcheck.resolve.old_values import warn_of_old_values
 from modelcheck.resolve.scope import Bound, Scope, Site
+from modelcheck.resolve.simultaneous import refuse_double_writes, warn_of_old_values
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.types import describe
 from modelcheck.resolve.variables import all_of_one_type, ambiguous_member, member_variables
@@ -75,7 +75,7 @@ class Statements:
             else:  # nothing may rely on a rule: it binds no names
                 more = more[:1] if isinstance(statement, tree.When) else more
             done += more
-        self._refuse_certain_double_writes(done)
+        refuse_double_writes(done, self.collector)
         if not self.terms.closed:
             warn_of_old_values(done, self.collector)
         return tuple(done)
@@ -535,46 +535,11 @@ class Statements:
         made = self._effect(entity, types, tuple(False for _ in types), entity.span)
         return () if made is None else made[:1]
 
-    # --- two writes -----------------------------------------------------------------
-
-    def _refuse_certain_double_writes(self, block: Sequence[stmt.Statement]) -> None:
-        """Two updates of one place in one block that cannot both take effect.
-
-        What depends on values (two members that may be equal, a branch) is
-        judged when the step is taken.
-        """
-        seen: dict[stmt.Place, stmt.Assign | stmt.Change] = {}
-        for statement in block:
-            if not isinstance(statement, stmt.Assign | stmt.Change):
-                continue
-            first = seen.setdefault(statement.place, statement)
-            if first is statement or not _conflict(first, statement):
-                continue
-            place, other = statement.place.span, first.place.span
-            assert place is not None and other is not None
-            self.collector.error(
-                "two-writes",
-                f"`{place.text}` is written twice in one step",
-                place,
-                label="and again here",
-                labels=(Label(other, "first written here"),),
-                notes=("all updates of an action happen at once, so neither comes last",),
-                help=("choose one value with `if ... then ... else`, or split the action in two",),
-            )
-
 
 def _operator(update: tree.Update) -> Span:
     source = update.span.source
     start = source.text.index(update.operator, update.place.span.end)
     return Span(source, start, start + len(update.operator))
-
-
-def _conflict(first: stmt.Assign | stmt.Change, second: stmt.Assign | stmt.Change) -> bool:
-    if isinstance(first, stmt.Assign) and isinstance(second, stmt.Assign):
-        return first.value != second.value
-    if isinstance(first, stmt.Change) and isinstance(second, stmt.Change):
-        return isinstance(first.place.type, Seq)
-    return True
 
 
 def _as_place(value: core.Term) -> stmt.Place | None:

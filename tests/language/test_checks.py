@@ -222,7 +222,6 @@ check only
         "check a\n  Node = 1, MAX = 1\n  expect Unknown holds",
         "check a\n  Node = 1, MAX = 1\n  expect Low blocks",
         "check a\n  Node = 1, MAX = 1\n  expect Low livelocks",
-        "check a\n  Node = 1, MAX = 1\n  expect Fills fails",  # it blocks or livelocks
         "check a\n  Node = 1, MAX = 1\n  expect nothing",
         "check a like b\n  expect holds",
         "check a like a\n  expect holds",

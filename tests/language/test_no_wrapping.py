@@ -40,9 +40,6 @@ def test_what_fits_is_computed_and_what_may_not_is_refused(where):
 
 
 @pytest.mark.parametrize("claim", ["P(v.n).x == 2", "P(2) in {P(i) | i in 0..v.n}"])
-def test_a_record_with_any_number_in_it_is_refused_with_its_line(claim):
-    with pytest.raises(Refused) as refused:
-        api.check(check("type P(x: int)", claim))
-    (diagnostic,) = refused.value.diagnostics
-    assert diagnostic.id == "not-native"
-    assert diagnostic.primary is not None
+def test_a_record_with_any_number_in_it_gets_its_range_from_the_search(claim):
+    any_number, ranged = (check(f"type P(x: {each})", claim) for each in ("int", "0..9"))
+    assert api.check(any_number).verdict == api.check(ranged).verdict != "unfinished"

@@ -100,7 +100,7 @@ def test_it_is_true(lines: str) -> None:
         "if box.t is C(x, _) then true else x == 1",
         # nor out of `or` and `not`
         "box.t is C(x, _) or x == 1",
-        "(box.t is C(x, _) or box.t is B(x)) and x == 1",
+        "(box.t is C(x, _) or box.t is B(y)) and x == 1",
         "not (box.t is C(x, _)) or x == 1",
         "not (box.t is C(x, _)) and x == 1",
         "box.t is not C(x, _)",

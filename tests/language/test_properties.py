@@ -264,9 +264,10 @@ def test_an_operation_with_a_result_that_returns_nothing_has_no_place(tmp_path: 
     assert names(outcome, "cell") == ["read", "done"]
 
 
-def test_a_step_returns_at_most_once(tmp_path: Path) -> None:
+def test_a_step_returns_at_most_once_if_its_result_is_read(tmp_path: Path) -> None:
     more = (
         "action both(c in User)\n  when c.job == Idle\n  call cell.read() by c\n"
         "  return box.x by c\n  return by c\n"
+        "step Read on both\n  result == result\n"
     )
     assert api.check(client(tmp_path, more, "two-writes")["only"]).as_expected

@@ -181,7 +181,7 @@ def test_types_come_with_their_constructors(tmp_path: Path) -> None:
         (
             "Colour, Paint, Paint",
             "is_red, fresh, Dry",
-            {"types": TYPES + "\ntype T = Red | Blue\n"},
+            {"types": TYPES + "\ntype T = Paint | Blue\n"},
         ),
     ],
 )

@@ -63,7 +63,8 @@ state
     "variable",
     [
         "volatile x: bool in bool",
-        "x: 0..2 = box.y",
+        "x: 0..2 = box.x",
+        "volatile x: 0..2 = box.y",
         "x: 0..2 in {box.y}",
         "x: 0..2 = 3",
         "x: 0..2 = true",

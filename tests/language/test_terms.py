@@ -238,7 +238,7 @@ def test_an_argument_outside_its_type_is_an_error_wherever_it_is_reached(term: s
         "A < B",
         "box.s < {1}",
         "box.o < 3",
-        "box.r < Item(2, 2)",
+        "box.r < 2",
         "(1, 2) < (1, 2, 3)",
         "(1, 2) < 3",
         "(A, 2) < (B, 3)",

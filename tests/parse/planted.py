@@ -58,7 +58,8 @@ MISTAKES: Final[tuple[tuple[str, str], ...]] = (
     ("then-in-statement", "action a\n  if b.c «then» b.c := false\n"),
     ("same-line-body", "action a «when» b.c\n"),
     ("same-line-body", "invariant P«:» b.c\n"),
-    ("else-of-term-on-own-line", "let a = if b then c\n  «else» d\n"),
+    ("other-language", "let a = «|»b| > 1\n"),
+    ("guard-after-limit", "action a\n  limit b.c\n  «when» b.d\n"),
     ("if-without-else", "action a\n  b.c := if b.d then 1«»\n  b.d := true\n"),
     ("line-ends-in-else", "let a = if b then c «else»\n  d\n"),
     ("else-without-if", "action a\n  b.c := 1\n  «else»\n    b.c := 2\n"),
@@ -108,7 +109,6 @@ MISTAKES: Final[tuple[tuple[str, str], ...]] = (
     ("comma-for-bar", "type T = A(x: X)«,» B\n"),
     ("nested-option", "type T = A?«?»\n"),
     ("nested-type", "type T = set of «set» of A\n"),
-    ("missing-bound", "type T = bag of A«»\n"),
     # terms
     ("doubled-operator", "let a = b and «and» c\n"),
     ("doubled-operator", "let a = b == «or» c\n"),

@@ -33,7 +33,7 @@ def test_a_line_goes_on_before_a_line_that_begins_with_a_connective(word: str) -
     assert logical_lines(f"let a = b\n  {word} c\n") == [f"let a = b {word} c"]
 
 
-@pytest.mark.parametrize("word", ["in", "union", "+", "==", "else"])
+@pytest.mark.parametrize("word", ["in", "union", "+", "<", "else"])
 def test_no_other_word_at_the_beginning_of_a_line_continues_it(word: str) -> None:
     assert len(logical_lines(f"let a = b\n  {word} c\n")) == 2
 

@@ -120,7 +120,7 @@ def test_an_unknown_check_is_refused_with_near_names() -> None:
         ("Falls fails in 2 steps", []),
         ("Falls blocks", ["safety-blocks"]),
         ("Ends blocks", []),
-        ("Ends fails", ["liveness-fails"]),
+        ("Ends fails", []),
         ("Some fails", []),
         ("Some fails in 2 steps", ["unreachable-steps"]),
         ("Somme holds", ["unknown-property"]),

@@ -265,7 +265,11 @@ class _Simulation:
             name = self.name_of(event)
             known.add(name)
             expected = self._is_expected_to_be_met(name)
-            if not expected or all_decided(self.check, known.__contains__):
+            if (
+                not expected
+                or _may_need_room(self.check, name)
+                or all_decided(self.check, known.__contains__)
+            ):
                 return met
         return None
 
@@ -432,7 +436,7 @@ class _Verdicts:
             return Found(name, kind, Verdict.UNDECIDED, reason=reason)
         event = min(met)[1]
         place = self.met[event]
-        if not matters(self.check, name):
+        if not (matters(self.check, name) or _may_need_room(self.check, name)):
             return Found(name, kind, Verdict.FAILS, place.step)
         told, steps = self._tell(event, place)
         self.origins.append((name, Origin(place.run, steps)))
@@ -487,3 +491,7 @@ def _judge(
     if as_expected and listed.expectations != check.expectations:
         as_expected = None
     return as_expected, unmet
+
+
+def _may_need_room(check: Check, error: str) -> bool:
+    return any(each.kind == error for each in check.model.inferred)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.diagnostics import Diagnostic, near
-from modelcheck.parse.mistakes.situation import UPDATES, Situation
+from modelcheck.parse.mistakes.situation import UPDATES, UPPER, Situation
 
 _CHOOSE = "choose in the head, `action a(x in S)`; `the x in S: P` is the only one with P"
 _WITH_BINDINGS = ("type", "use", "template", "object", "linearizable", "sequentially")
@@ -23,7 +23,12 @@ def foreign(s: Situation) -> Diagnostic | None:
         return _answer(s, s.index - 1, f"`{s.before}`", _BINDERS[s.before])
     if called in _BINDERS and s.found == "for":
         return _answer(s, opener - 1, f"`{called}(...)`", _BINDERS[called])
-    if words[0] == "always" and s.index == 1 and not near(s.found, ["possible", "eventually"]):
+    if (
+        words[0] == "always"
+        and s.index == 1
+        and not s.word(UPPER)
+        and not near(s.found, ["possible", "eventually"])
+    ):
         return _answer(s, 0, "`always P`", "write `invariant Name`, and P alone on the line below")
     is_field = words[s.index - 2 : s.index - 1] in (["("], [","]) and s.before[:1].islower()
     if (

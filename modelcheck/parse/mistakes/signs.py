@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from attrs import evolve
+
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.parse.examples import EXAMPLES
 from modelcheck.parse.mistakes.situation import (
@@ -91,8 +93,11 @@ def lower_constructor(s: Situation) -> Diagnostic | None:
 
 def each_basic(s: Situation) -> Diagnostic | None:
     """`each bool`, `each 0..3`"""
-    if s.declaration != "state" or s.before != "each" or s.index != 1 or UPPER not in s.accepted:
+    if s.declaration != "state" or s.head != "each" or len(s.line.tokens) < 2 or s.index > 2:
         return None
+    s = evolve(s, index=1, where="token")  # a word was read as the name of the member
+    if s.word(LOWER) and not s.after and s.found not in ("bool", "int"):
+        return _case_of_name(s, frozenset([UPPER]))
     if s.found not in ("bool", "int", "set", "seq", "bag", "map") and not s.found[:1].isdigit():
         return None
     wanted = {"bool": "type Side = Left | Right", "int": "type Index = 0..3"}

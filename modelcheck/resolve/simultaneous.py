@@ -1,4 +1,4 @@
-"""Warns where a step counts a variable up and then sends it: that is the old value."""
+"""Slips of whoever reads updates in order: two writes of a place, and sending its old value."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from modelcheck.diagnostics import Collector, Label, Severity
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
+from modelcheck.model.types import Seq
 from modelcheck.resolve.intervals import is_number
 
 
@@ -44,3 +45,37 @@ def _carried(value: core.Term) -> Iterator[core.Read]:
             yield from (read for each in parts for read in _carried(each))
         case core.Present(item) | core.Collect(item):
             yield from _carried(item)
+
+
+def refuse_double_writes(block: Sequence[stmt.Statement], collector: Collector) -> None:
+    """Two updates of one place in one block that cannot both take effect.
+
+    What depends on values (two members that may be equal, a branch) is
+    judged when the step is taken.
+    """
+    seen: dict[stmt.Place, stmt.Assign | stmt.Change] = {}
+    for statement in block:
+        if not isinstance(statement, stmt.Assign | stmt.Change):
+            continue
+        first = seen.setdefault(statement.place, statement)
+        if first is statement or not _conflict(first, statement):
+            continue
+        place, other = statement.place.span, first.place.span
+        assert place is not None and other is not None
+        collector.error(
+            "two-writes",
+            f"`{place.text}` is written twice in one step",
+            place,
+            label="and again here",
+            labels=(Label(other, "first written here"),),
+            notes=("all updates of an action happen at once, so neither comes last",),
+            help=("choose one value with `if ... then ... else`, or split the action in two",),
+        )
+
+
+def _conflict(first: stmt.Assign | stmt.Change, second: stmt.Assign | stmt.Change) -> bool:
+    if isinstance(first, stmt.Assign) and isinstance(second, stmt.Assign):
+        return first.value != second.value
+    if isinstance(first, stmt.Change) and isinstance(second, stmt.Change):
+        return isinstance(first.place.type, Seq)
+    return True
