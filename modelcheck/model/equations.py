@@ -18,19 +18,20 @@ from modelcheck.model.visit import walk
 def with_equations(model: Model) -> Model:
     """The same initial states, with fewer combinations to try.
 
-    An evaluation that may fail is not moved before another line, nor are its combinations dropped.
+    Errors stay the same too: all values of a variable are tried if they may decide about one.
     """
-    found, only_equations = dict[Variable, Equation](), True
+    found, read, tried = dict[Variable, Equation](), set[Variable](), set[Variable]()
     for line in (part for term in model.init for part in _conjuncts(term)):
-        chosen = (e for e in _equations(line) if model.initial[e.variable.position].choice)
-        usable = (e for e in chosen if e.variable not in found and _ordered([*found.values(), e]))
-        equation, may_fail = next(usable, None), errors_of(line)
-        if may_fail and not (equation and only_equations):
-            break
-        if equation is None:
-            only_equations = False
-        else:
-            found[equation.variable] = equation
+        if may_fail := errors_of(line):
+            tried |= read
+        for each in _equations(line):
+            is_free = model.initial[each.variable.position].choice and each.variable not in found
+            if is_free and each.variable not in tried and _ordered([*found.values(), each]):
+                found[each.variable] = each
+                break
+        read |= variables_read(line)
+        if may_fail:
+            tried |= read
     within = (_within(each, model.initial[each.position].choice) for each in found)
     init = (*model.init, *filter(None, within))
     return evolve(model, init=init, equations=_ordered(list(found.values())))
@@ -40,7 +41,7 @@ def _conjuncts(term: core.Term) -> Iterator[core.Term]:
     match term:
         case core.And(operands):
             yield from (part for each in operands for part in _conjuncts(each))
-        case core.Forall(_, body):
+        case core.Forall(_, body) if not errors_of(term):
             yield from (evolve(term, body=part) for part in _conjuncts(body))
         case _:
             yield term

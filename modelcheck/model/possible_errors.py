@@ -48,6 +48,11 @@ def errors_of(part: object) -> set[ErrorKind]:
     return {kind for node in walk(part) for kind in _own_errors(node)}
 
 
+def may_fail(write: Assign | Change) -> bool:
+    """Of an update by itself."""
+    return bool(errors_of(write) or _write_errors(write)) or _may_be_missing(write.place)
+
+
 def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
     """The kinds of which one may be reported instead of another, by the order of members.
 

@@ -172,7 +172,9 @@ def elaborate_open(module: Module, collector: Collector) -> Protocol:
     protocol.restrict(line for check in checks for line in check.restrictions)
     if any(each.for_proofs for each in module.variables):
         judge_proof_ghosts(
-            [*protocol.actions, *protocol.properties, *protocol.init], module, collector
+            [*protocol.actions, *protocol.properties, *protocol.init, *protocol.computed],
+            module,
+            collector,
         )
     protocol.unused()
     return protocol

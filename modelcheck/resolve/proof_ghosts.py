@@ -7,7 +7,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from modelcheck.diagnostics import Collector
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.model import Invariant, Refinement
+from modelcheck.model.model import Invariant, Model, Refinement
+from modelcheck.model.possible_errors import may_fail
+from modelcheck.model.variables import Variable
 from modelcheck.model.visit import children, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.names import Module
@@ -50,3 +52,40 @@ def _in_checks(parts: Sequence[object]) -> Iterator[object]:
             seen.add(id(part))
             yield part
             waiting += part.mapping if isinstance(part, Refinement) else children(part)
+
+
+def refuse_failing_updates(model: Model, collector: Collector) -> None:
+    """A step with an error is not taken, and no check would tell: a proof would lack it."""
+    for action in model.actions:
+        for write in walk(action.updates):
+            if not (
+                isinstance(write, stmt.Assign | stmt.Change) and write.place.variable.for_proofs
+            ):
+                continue
+            twice = (
+                isinstance(write, stmt.Assign) and _times(action.updates, write.place.variable) > 1
+            )
+            if twice or may_fail(write):
+                collector.error(
+                    "proof-ghost",
+                    "this update of a `proof` variable may fail, and so hold the protocol back",
+                    write.span,
+                    notes=("by its types it must have a value that fits, and a step has one `:=`",),
+                    help=("add to a set, assign a value of the same type, or declare it `ghost`",),
+                )
+
+
+def _times(part: object, variable: Variable) -> int:
+    """How often a step may write the variable; any number above 1 is many."""
+    match part:
+        case tuple():
+            return sum(_times(each, variable) for each in part)
+        case stmt.Assign(place) | stmt.Change(place):
+            return place.variable == variable
+        case stmt.Choice(_, then, otherwise):
+            return max(_times(then, variable), _times(otherwise, variable))
+        case stmt.Repeat(_, body):
+            return 2 * _times(body, variable)
+        case stmt.Invoke(effect):
+            return _times(effect.body, variable)
+    return 0

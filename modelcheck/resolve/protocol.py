@@ -7,7 +7,7 @@ sets, and with everything set, to make a check's model.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from itertools import chain, repeat
+from itertools import chain, repeat, takewhile
 from typing import TypeAlias
 
 from attrs import Factory, evolve, field
@@ -16,7 +16,7 @@ from modelcheck.classes import define
 from modelcheck.diagnostics import Collector
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.equations import with_equations
+from modelcheck.model.equations import variables_read, with_equations
 from modelcheck.model.model import Action, Claim, History, Model, Property
 from modelcheck.model.proof import Axiom
 from modelcheck.model.types import Nothing, Type
@@ -39,7 +39,7 @@ from modelcheck.resolve.names import (
     TypeEntity,
 )
 from modelcheck.resolve.parts import Part, part_of
-from modelcheck.resolve.proof_ghosts import is_for_proofs
+from modelcheck.resolve.proof_ghosts import is_for_proofs, refuse_failing_updates
 from modelcheck.resolve.properties import Properties
 from modelcheck.resolve.scope import Scope, Site, wrap
 from modelcheck.resolve.state import StateBlock
@@ -67,6 +67,7 @@ class Protocol:
     refine  elaborates a `refines`; None where it is to be left out (in an abstract protocol)
     only    the properties that a proof is about: then nothing is elaborated that it does not need
     alone   `let`s and effects as they are by themselves, whether anything uses them or not
+    computed  an equation for each initial value that is no constant
     """
 
     module: Module
@@ -82,6 +83,7 @@ class Protocol:
     axioms: list[Axiom] = Factory(list)
     returns: dict[str, list[Type]] = Factory(dict)
     init: list[core.Term] = Factory(list)
+    computed: list[core.Term] = Factory(list)
     stops: core.Term | None = None
     constraint: core.Term | None = None
     alone: list[core.Function | stmt.Effect] = Factory(list)
@@ -130,7 +132,7 @@ class Protocol:
                 blocks.append(StateBlock(self.terms, self.collector, module))
                 blocks[-1].groups(each)
         for block in blocks:
-            block.begin(self.init)
+            block.begin(self.computed)
         for each, module in placed:
             match each:
                 case tree.Init():
@@ -302,6 +304,14 @@ class Protocol:
 
     # --- the model ------------------------------------------------------------------
 
+    def _init_lines(self) -> tuple[core.Term, ...]:
+        """A value is computed only for the choices that the lines before its first use let pass."""
+        computed = {
+            next(e.variable for e in walk(t) if isinstance(e, core.Read)) for t in self.computed
+        }
+        early = list(takewhile(lambda line: not computed & variables_read(line), self.init))
+        return (*early, *self.computed, *self.init[len(early) :])
+
     def _may_stop(self) -> core.Term | None:
         held = [term for each in self.actions if self.only is None and (term := _held_back(each))]
         return core.Or((*held, *filter(None, [self.stops]))) if held else self.stops
@@ -322,13 +332,16 @@ class Protocol:
             tuple(self.module.owners),
             tuple(self.module.variables),
             tuple(self.module.initial),
-            tuple(self.init),
+            self._init_lines(),
             tuple(actions),
             tuple(e for e in self.properties if not (self.terms.is_for_check and is_for_proofs(e))),
             self._may_stop(),
             self.constraint,
             History(claims) if claims else None,
         )
+        if self.only is not None:
+            refuse_failing_updates(model, self.collector)
+            self.collector.refuse_if_any()
         return with_equations(model) if self.terms.closed else model
 
 

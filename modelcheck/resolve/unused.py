@@ -148,7 +148,7 @@ def _read(protocol: Protocol) -> set[Variable]:
     seen: set[int] = set()
     everything = (
         *(*protocol.actions, *protocol.properties, *protocol.axioms, *protocol.alone),
-        *(*protocol.init, protocol.stops, protocol.constraint),
+        *(*protocol.init, *protocol.computed, protocol.stops, protocol.constraint),
     )
     stack: list[tuple[object, Variable | None]] = [(everything, None)]
     while stack:

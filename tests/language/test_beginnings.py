@@ -43,7 +43,7 @@ check c
         ("s.a == s.b + 2 and s.b == 1", 6, "ab"),
         ("s.a == s.b and s.b == s.a", 18, "a"),
         ("s.a == s.a", 72, ""),
-        ("s.a > 0\n  s.b == [1, 1, 2][s.a]", 18, ""),
+        ("s.a > 0\n  s.b == [1, 1, 2][s.a]", 18, "b"),
         ("s.c == s.a", 18, "c"),
     ],
 )
@@ -58,3 +58,13 @@ def test_equations_are_solved(init: str, count: int, solved: str) -> None:
 
 def test_a_computed_value_outside_its_type_is_an_error() -> None:
     comes_out(RING.format(init="true", top="0..3 = s.a + 1", expected="range"))
+
+
+@pytest.mark.parametrize(
+    ("init", "expected"),
+    [("s.a < 3", "holds"), ("s.a == 1", "holds"), ("s.top > 0 and s.a == 1", "range")],
+)
+def test_init_keeps_a_value_from_being_computed_until_it_reads_one(
+    init: str, expected: str
+) -> None:
+    comes_out(RING.format(init=init, top="0..3 = s.a + 1", expected=expected))

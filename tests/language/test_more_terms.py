@@ -143,3 +143,8 @@ def test_a_ghost_of_proofs_costs_no_states() -> None:
     assert refusal(GHOST.replace("expect holds", "expect Remembered holds")).startswith(
         "proof-ghost"
     )
+
+
+@pytest.mark.parametrize("update", ["s.was_on := [true][2]", "for b in bool\n    s.was_on := b"])
+def test_a_ghost_of_proofs_cannot_hold_a_step_back(update: str) -> None:
+    assert refusal(GHOST.replace("s.was_on := true", update)).startswith("proof-ghost")
