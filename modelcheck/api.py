@@ -451,6 +451,8 @@ def prove(
     others = _settings(replaced)
     names = [each.name for each in file.proofs]
     if name is not None and name not in names:
+        from modelcheck.report.refusals import unknown_proof
+
         raise Refused([unknown_proof(name, names)])
     if not names:
         raise Refused([no_proofs(file.path)])
@@ -479,8 +481,9 @@ def bounded(
     Every run that the solver finds is taken again by the referee.
     """
     from modelcheck.combine import bounded
+    from modelcheck.combine.capacities import with_enough_room
 
-    return bounded.check(check, steps, settings, progress)
+    return with_enough_room(check, lambda sized: bounded.check(sized, steps, settings, progress))
 
 
 @_refusing_long_chains()
@@ -566,12 +569,6 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
             )
     help = hint(name, names)
     return Diagnostic("unknown-check", f"no check `{name}`", help=(help,) if names else ())
-
-
-def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
-    """That no file has a proof of this name."""
-    help = hint(name, names)
-    return Diagnostic("unknown-proof", f"no proof `{name}`", help=(help,) if names else ())
 
 
 def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:

@@ -39,8 +39,11 @@ def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcom
         if found.failure is None or INTERRUPTION in outcome.limits:
             return _settled(outcome, real, grown, doubtful={each.kind for each in guessed})
         if small := _too_small(found, sizes):
-            sizes |= {each: _larger(each, sizes[each], found) for each in small}
             grown = [f"`{small[0].owner}.{small[0].name}` was still growing{_by(found)}"]
+            so_far = _settled(outcome, real, grown, doubtful={each.kind for each in guessed})
+            if so_far.verdict == "violated" and not all(e.after(sizes[e]) for e in small):
+                return so_far
+            sizes |= {each: _larger(each, sizes[each], found) for each in small}
         else:
             real.add(found.kind)
 
@@ -86,11 +89,11 @@ def _settled(
         return is_shown or found.verdict is Verdict.UNDECIDED
 
     check = evolve(outcome.check, model=evolve(outcome.check.model, inferred=()))
-    warnings = (*outcome.warnings, *(grown if outcome.limits else ()))
+    warnings = (*outcome.warnings, *(grown if outcome.limits or doubtful else ()))
     outcome = evolve(outcome, check=check, warnings=warnings)
     if not (real or doubtful):
         return outcome
-    reason = _HIDDEN if real else why_open(False, outcome.limits)
+    reason = _HIDDEN if real else why_open(False, outcome.limits or ("capacities",))
     found = tuple(
         each if stands(each) else Found(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
         for each in outcome.found

@@ -13,6 +13,7 @@ from modelcheck.classes import define
 from modelcheck.commands.console import Console
 from modelcheck.commands.settings import Options
 from modelcheck.model.model import Check
+from modelcheck.report.refusals import unknown_proof
 
 _CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*")
 
@@ -49,7 +50,7 @@ class Loader:
         known = self._names(*self.files)
         if not self.out.codes:  # else the name may be in a file that cannot be read
             self.out.tell(
-                api.unknown_proof(w, known) if self.proofs else api.unknown_check(w, self.files)
+                unknown_proof(w, known) if self.proofs else api.unknown_check(w, self.files)
                 for w in words
                 if w not in known
             )

@@ -114,7 +114,8 @@ class Replay:
             raise Departure(0, first.headline + where) from None
         if recorded.check not in list(file):
             raise Departure(0, "the file has no such check any more")
-        return file[recorded.check]
+        check = file[recorded.check]
+        return api.check(check, surprises=True).check if check.model.inferred else check
 
 
 def _specification(name: str, record: Path) -> str:

@@ -99,6 +99,14 @@ class WhyNot:
         """Answer for one check of the file."""
         with self.out.guarded(f"why-not of {name} of {file.path}"):
             check = file.instance(name, self.options.settings, self.options.faults)
+            if check.model.inferred:  # only a whole search knows the capacities
+                whole = search(self.options, check, name, keep_going=True, surprises=True)
+                if not whole.complete:
+                    self.out.codes.append(NOT_DECIDED)
+                    self.out.say(summary.line(whole, summary.Columns.of([]), line_width()))
+                    self.out.say("not decided: the capacities are not known; write the bounds")
+                    return
+                check = whole.check
             action = _action(check, question.action)
             wanted = _wanted(action, question.arguments)
             place = self._place(file, check, question)

@@ -17,7 +17,7 @@ def grown_lines(grown: Grown) -> list[str]:
 
     said = [f"also holds for {shown(each, '<=')}" for each in grown.frontier[:_MOST_SHOWN]]
     said += (
-        f"not tried from {shown(at, '=')} on: {why}" for at, why in grown.skipped[:_MOST_SHOWN]
+        f"no verdict from {shown(at, '=')} on: {why}" for at, why in grown.skipped[:_MOST_SHOWN]
     )
     if grown.failed is not None:
         sizes, outcome = grown.failed
@@ -25,4 +25,4 @@ def grown_lines(grown: Grown) -> list[str]:
         said.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
     if not grown.names:
         said.append("nothing to enlarge: no sort, no budget, and no parameter in a `limit`")
-    return [" " * 12 + each for each in said or ["no larger instance was finished in time"]]
+    return [" " * 12 + each for each in said or ["no larger instance was searched to its end"]]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.diagnostics import Diagnostic, listing, near, there_are
+from modelcheck.diagnostics import Diagnostic, hint, listing, near, there_are
 from modelcheck.model.model import Refinement
 from modelcheck.model.outcome import Outcome
 from modelcheck.report.cells import lane_names
@@ -76,3 +76,9 @@ def unknown_lanes(outcome: Outcome, only: Sequence[str]) -> list[Diagnostic]:
         help = (f"did you mean {listing(close, 'or')}?",) if close else (there_are(known),)
         found.append(Diagnostic("unknown-lane", f"no column or variable `{name}`", help=help))
     return found
+
+
+def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
+    """That no file has a proof of this name."""
+    help = hint(name, names)
+    return Diagnostic("unknown-proof", f"no proof `{name}`", help=(help,) if names else ())

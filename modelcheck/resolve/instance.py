@@ -8,7 +8,7 @@ from attrs import evolve, field
 
 from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Diagnostic, Refused
-from modelcheck.model.capacities import Inferred
+from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Nothing, Sort
@@ -64,6 +64,8 @@ def instantiate(
     except Refused as refused:
         if _make_room(refused.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
+        if capacities is None and used:  # the ample ones may be too many to go through
+            return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
         raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
     return evolve(
         made,

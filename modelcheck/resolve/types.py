@@ -144,10 +144,12 @@ class TypeTable:
         sized = {(each.owner, each.name) for each in self.capacities or ()}
         parts = list(types_in(type_))
         forms = (form for each in parts if isinstance(each, Union) for form in each.forms)
-        unbounded = any(isinstance(each, Bag | Seq) and each.bound is None for each in parts)
+        lists = [each for each in parts if isinstance(each, Bag | Seq) and each.bound is None]
+        # A proof knows bags of any size.
+        unbounded = any(isinstance(each, Seq) or not self.general for each in lists)
         return (
             INT in parts
-            or (unbounded and not self.general)
+            or unbounded
             or any((form.name, each.name) in sized for form in forms for each in form.fields)
         )
 

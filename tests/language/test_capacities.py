@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
+from click.testing import CliRunner
 
 from modelcheck import api
+from modelcheck.cli import program
 
 from .written import comes_out, load, refusal
 
@@ -74,3 +78,36 @@ def test_what_never_ends_is_refused_with_its_action() -> None:
 def test_nothing_goes_through_a_type_without_an_end(domain: str) -> None:
     more = f"invariant All\n  forall x in {domain}: x == x"
     assert refusal(fills(1, "holds", more)).startswith("infinite-domain")
+
+
+LEAPS = """protocol T
+state
+  s
+    n: int = 0
+action leap
+  limit s.n < 2000
+  s.n += 600
+action far
+  when s.n > 2000
+  s.n := 0
+invariant Near
+  s.n < 1500
+check c
+  expect Near fails in 3 steps
+"""
+
+
+def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("t.model").write_text(LEAPS)
+    for call in ("record t.model", "replay counterexamples", "why-not t.model c far"):
+        done = CliRunner().invoke(program, call.split(), standalone_mode=False)
+        assert done.return_value == 0, done.output
+    assert "after 4 steps from the start" in done.output
+    assert api.bounded(api.load("t.model")["c"], 4).as_expected
+
+
+def test_a_violation_is_shown_although_a_number_never_ends() -> None:
+    text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ninvariant Low\n  s.n < 3\n"
+    outcome = api.check(load(f"{text}check c\n  expect holds\n")["c"])
+    assert outcome["Low"].steps == 2 and "still growing" in outcome.warnings[-1]

@@ -91,7 +91,7 @@ def test_the_smallest_larger_instance_that_fails_is_shown(tmp_path: Path) -> Non
     done = CliRunner().invoke(program, call, standalone_mode=False)
     assert done.return_value == 1
     assert "FAILS for MAX = 2, Node = 2, crash = 2: Fine fails after 6 steps" in done.output
-    assert "not tried from MAX = 3, Node = 1, crash = 1 on" in done.output
+    assert "no verdict from MAX = 3, Node = 1, crash = 1 on" in done.output
     assert "-D MAX=2 -D Node=2 --faults crash=2" in " ".join(done.output.split())
 
 
