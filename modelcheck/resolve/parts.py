@@ -72,6 +72,7 @@ class Part:
         made.owners, made.variables, made.initial = user.owners, user.variables, user.initial
         for each in self.members:
             Declarer(made, terms.collector).declare(each)
+        self._judge_group(made, terms.collector)
         for name, entity in made.lower.items():
             if isinstance(entity, GroupEntity):
                 made.lower[name] = evolve(entity, name=self.name.name)
@@ -86,6 +87,24 @@ class Part:
         rules = (rule.partition(".") for rule in terms.without.get(user, ()))
         terms.without[made] = tuple(rule for part, _, rule in rules if part == self.name.name)
         return made
+
+    def _judge_group(self, module: Module, collector: Collector) -> None:
+        """All that goes by the part's name must differ."""
+        own = [each for each in self.groups if each.kind != "each"]
+        for group in own[1:]:
+            collector.error(
+                "second-block",
+                "a second group in a part, beside those of `each`",
+                group.name.span,
+                help=("keep its variables in one group, which gets the name after `as`",),
+            )
+        for name in (variable.name for group in own for variable in group.variables):
+            if (other := module.lower.get(name.name)) and not isinstance(other, GroupEntity):
+                Declarer(module, collector).twice(
+                    "duplicate-name", "name", name.name, other.span, name.span
+                )
+        if own[1:]:
+            collector.refuse_if_any()
 
 
 def part_of(declared: tree.AnyDeclaration, module: Module) -> Part | None:

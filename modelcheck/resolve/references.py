@@ -186,7 +186,9 @@ def get(e: Elaborating, term: tree.Get, scope: Scope) -> core.Term:
     subject_tree = bare(term.subject)
     if isinstance(subject_tree, tree.Name) and subject_tree.name not in scope.names:
         entity = scope.module.find_lower(subject_tree.name)
-        if scope.module.find_lower(of_part := f"{subject_tree.name}.{name}"):
+        if isinstance(entity, GroupEntity) and scope.module.find_lower(
+            of_part := f"{entity.name}.{name}"
+        ):
             return lower_word(e, tree.Name(of_part, span=term.span), scope)
         if isinstance(entity, GroupEntity):
             return _group_variable(e, entity, term, scope)

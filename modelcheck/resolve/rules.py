@@ -47,6 +47,10 @@ def judge_rules(file: tree.File, rules: Sequence[str], collector: Collector) -> 
                     judge_rule_name(name, rules, collector)
             case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
                 _refuse(rule, "a ghost is no rule", "name its updates instead", collector)
+            case tree.Not(tree.Parenthesized(rule=tree.Identifier() as rule)):
+                _refuse(
+                    rule, "without it this is `not true`", "put `not` inside the rule", collector
+                )
             case tree.MayBeRule(rule=tree.Identifier() as rule) if rule.name in LINES:
                 _refuse(rule, "it begins a line of a check", "choose another name", collector)
 

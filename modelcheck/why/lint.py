@@ -32,6 +32,8 @@ def always_disabled(
     found = []
     for name, count in enabled.items():
         able = [outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))]
+        if "." in name and not able:  # a part offers more than a protocol needs
+            continue
         certain = all(outcome.complete for outcome in able)
         if count or name in without or not (certain or any(each.complete for each in able)):
             continue

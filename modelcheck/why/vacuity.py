@@ -218,7 +218,11 @@ def _withheld(outcomes: Sequence[Outcome]) -> list[Action]:
     ]  # fmt: skip
     if any(budget != 0 for budget in budgets):
         return []
-    return [action for action in outcomes[0].check.model.actions if action.fault]
+    return [
+        action
+        for action in outcomes[0].check.model.actions
+        if action.fault and "." not in action.name
+    ]
 
 
 def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:

@@ -48,7 +48,8 @@ def test_every_tree_has_a_span_that_begins_and_ends_with_code() -> None:
 def test_a_span_covers_the_spans_inside_it() -> None:
     for node in t.nodes(tree_of(TEXT)):
         for child in t.nodes(tuple(getattr(node, f.name) for f in attrs.fields(type(node)))):
-            assert node.span.start <= child.span.start
+            is_rule = child is getattr(node, "rule", None)
+            assert is_rule or node.span.start <= child.span.start  # a rule's name stands before it
             assert child.span.end <= node.span.end
 
 

@@ -45,7 +45,7 @@ class BehaviourMaker(TermMaker):
         axis = word.type == "AXIS"
         return t.Parameter(names, type, default, axis, doc=self._doc(span), span=span)
 
-    def rule_axis(self, span: Span, word: Token, names: Names) -> t.RuleAxis:
+    def rule_axis(self, span: Span, word: Token, *names: t.Identifier) -> t.RuleAxis:
         return t.RuleAxis(names, doc=self._doc(span), span=span)
 
     def named(self, span: Span, rule: t.Identifier, part: Any) -> Any:

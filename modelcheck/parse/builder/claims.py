@@ -253,7 +253,9 @@ class ClaimMaker(BehaviourMaker):
 
     def rules(self, span: Span, word: Token, *names: t.Identifier) -> Settings:
         value = t.Name(str(word), span=self._span(word))
-        return Settings(tuple(t.Setting(name, value, span=name.span) for name in names))
+        return Settings(
+            tuple(t.Setting(name, value, span=value.span.to(name.span)) for name in names)
+        )
 
     def setting(self, span: Span, name: t.Identifier, value: t.Term) -> t.Setting:
         return t.Setting(name, value, span=span)
