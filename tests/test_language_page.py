@@ -1,4 +1,4 @@
-"""The examples of docs/language.md are files that the tool accepts.
+"""The examples of docs/language.md and docs/histories.md are files that the tool accepts.
 
 The `model` blocks of a chapter, in order, are one file; a block with `file=NAME` is a file of its
 own beside it. A chapter with checks is run, and its verdicts are as it expects.
@@ -18,6 +18,7 @@ from modelcheck.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs" / "language.md"
+HISTORIES = ROOT / "docs" / "histories.md"
 
 
 @frozen
@@ -29,12 +30,12 @@ class Chapter:
     beside: dict[str, str]
 
 
-def read_page() -> Iterator[tuple[str, list[tuple[str, str]]]]:
+def read_page(page: Path = PAGE) -> Iterator[tuple[str, list[tuple[str, str]]]]:
     """For each chapter its title, and its `model` blocks: what stands after `model`, the text."""
     title = ""
     blocks: list[tuple[str, str]] = []
     fence: str | None = None
-    for line in PAGE.read_text("utf-8").splitlines(keepends=True):
+    for line in page.read_text("utf-8").splitlines(keepends=True):
         if line.startswith("```"):
             if fence is not None:
                 fence = None
@@ -54,7 +55,7 @@ def read_page() -> Iterator[tuple[str, list[tuple[str, str]]]]:
 
 def chapters() -> list[Chapter]:
     found = []
-    for title, blocks in read_page():
+    for title, blocks in (*read_page(), *read_page(HISTORIES)):
         text = "\n".join(text for info, text in blocks if not info)
         if re.search(r"^state$", text, re.MULTILINE) and "protocol " not in text:
             text = f"protocol Example\n\n{text}"
@@ -100,6 +101,10 @@ def test_every_keyword_occurs_in_an_example() -> None:
 
 SHOWN_IN_PROSE = {"axiom"}
 """Read and never carried out: an example would promise too much."""
+
+
+def test_the_page_stays_short() -> None:
+    assert len(PAGE.read_text("utf-8").split()) < 8000
 
 
 def test_every_chapter_is_in_the_list_at_the_head_of_the_page() -> None:

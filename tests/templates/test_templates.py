@@ -41,7 +41,7 @@ def loaded(path: Path) -> modelcheck.File:
 
 
 @cache
-def templates() -> dict[str, tree.Template]:
+def shipped() -> dict[str, tree.Template]:
     """Those that are shipped, by name."""
     return {
         each.name.name: each
@@ -49,6 +49,11 @@ def templates() -> dict[str, tree.Template]:
         for each in parse(Source(path.as_posix(), path.read_text("utf-8"))).declarations
         if isinstance(each, tree.Template)
     }
+
+
+def templates() -> dict[str, tree.Template]:
+    """Those that have only properties. The others are in `test_parts.py`."""
+    return {name: each for name, each in shipped().items() if not each.members}
 
 
 def parts(template: str) -> frozenset[str]:
