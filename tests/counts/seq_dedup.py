@@ -35,49 +35,49 @@ def explore(
         "receiver.last": 0,
         "receiver.half": None,
         "outside.effect": ("map", tuple((m, NEVER) for m in range(1, messages + 1))),
-        "link.packets": EMPTY,
-        "link.answers": EMPTY,
+        "packets.sent": EMPTY,
+        "answers.sent": EMPTY,
     }
     if remembers:
         initial["budget.forget"] = 0
 
     def take(s: Values, number: int, message: int) -> dict[str, Value]:
-        last, answers = s["receiver.last"], s["link.answers"]
+        last, answers = s["receiver.last"], s["answers.sent"]
         wanted = {"Next": number == last + 1, "Newer": number > last, "Nothing": True}[test]
         if not wanted:
-            return {"link.answers": answers | {number}} if number <= last else {}
+            return {"answers.sent": answers | {number}} if number <= last else {}
         effect = dict(s["outside.effect"][1])
         effect[message] = ONCE if effect[message] == NEVER else AGAIN
         changes: dict[str, Value] = {"outside.effect": ("map", tuple(sorted(effect.items())))}
         if not atomic:
             return changes | {"receiver.half": number}
-        return changes | {"receiver.last": number, "link.answers": answers | {number}}
+        return changes | {"receiver.last": number, "answers.sent": answers | {number}}
 
     def moves(s: Values) -> Iterator[Move]:
-        packets, answers = s["link.packets"], s["link.answers"]
+        packets, answers = s["packets.sent"], s["answers.sent"]
         answered, before, half = s["sender.answered"], s["sender.before"], s["receiver.half"]
         for i in range(answered + 1, min(answered + window, messages - before) + 1):
-            yield "send", (i,), {"link.packets": packets | {("Packet", i, before + i)}}
+            yield "send", (i,), {"packets.sent": packets | {("Packet", i, before + i)}}
         for packet in packets:
             _, number, message = packet
             if half is None:
                 taken = take(s, number, message)
-                yield "receive", (packet,), {"link.packets": packets - {packet}} | taken
+                yield "receive", (packet,), {"packets.sent": packets - {packet}} | taken
                 yield "repeat", (packet,), taken
-            yield "lose_packet", (packet,), {"link.packets": packets - {packet}}
+            yield "packets.lose", (packet,), {"packets.sent": packets - {packet}}
         for i in answers:
-            rest = {"link.answers": answers - {i}}
+            rest = {"answers.sent": answers - {i}}
             yield "hear", (i,), rest | {"sender.answered": max(answered, i)}
-            yield "lose_answer", (i,), rest
+            yield "answers.lose", (i,), rest
         if half is not None:
             changes = {
                 "receiver.last": half,
                 "receiver.half": None,
-                "link.answers": answers | {half},
+                "answers.sent": answers | {half},
             }
             yield "store", (), changes
             yield "crash", (), {"receiver.half": None}
         if not remembers and before == 0:
             yield "forget", (), {"sender.before": answered, "sender.answered": 0}
 
-    return search([initial], moves, {"lose_packet", "lose_answer", "repeat", "crash", "forget"})
+    return search([initial], moves, {"packets.lose", "answers.lose", "repeat", "crash", "forget"})

@@ -55,8 +55,8 @@ def explore(
         "disk.ids": 0,
         "disk.progress": 0,
         "outside.effect": ("map", tuple((e, NEVER) for e in range(1, events + 1))),
-        "network.results": EMPTY,
-        "network.answers": EMPTY,
+        "results.sent": EMPTY,
+        "answers.sent": EMPTY,
         "budget.crash": 0,
     }
     initial |= {f"{r}.seen": EMPTY for r in everyone}
@@ -73,7 +73,7 @@ def explore(
     def moves(s: Values) -> Iterator[Move]:
         changes: dict[str, Value]
         work, rows, progress = s["node.work"], s["disk.rows"], s["disk.progress"]
-        results, answers = s["network.results"], s["network.answers"]
+        results, answers = s["results.sent"], s["answers.sent"]
         following = (progress if replays else s["source.given"]) + 1
         if work == FREE and following <= events:
             known = dict(s["source.known"][1])
@@ -98,14 +98,14 @@ def explore(
                 second = done if commit == "ResultFirst" else stored
                 yield "end_commit", (), {"node.work": FREE} | second
         for row in rows:
-            changes = {"network.results": results | {row}}
+            changes = {"results.sent": results | {row}}
             if not keeps:
                 changes["disk.rows"] = rows - {row}
             yield "send", (row,), changes
         for row in results:
             _, number, event, to = row
-            rest = {"network.results": results - {row}}
-            changes = rest | {"network.answers": answers | {number}}
+            rest = {"results.sent": results - {row}}
+            changes = rest | {"answers.sent": answers | {number}}
             seen = s[f"{to}.seen"]
             if not {"Ids": number in seen, "Contents": bool(seen), "Nothing": False}[memory]:
                 effect = dict(s["outside.effect"][1])
@@ -113,17 +113,17 @@ def explore(
                 changes["outside.effect"] = ("map", tuple(sorted(effect.items())))
                 changes[f"{to}.seen"] = seen | {number}
             yield "receive", (row,), changes
-            yield "lose_result", (row,), rest
+            yield "results.lose", (row,), rest
         for number in answers:
-            rest = {"network.answers": answers - {number}}
+            rest = {"answers.sent": answers - {number}}
             answered = {row for row in rows if row[1] == number}
             if all(event <= progress for _, _, event, _ in answered):
                 yield "collect", (number,), rest | {"disk.rows": rows - answered}
-            yield "lose_answer", (number,), rest
+            yield "answers.lose", (number,), rest
         if s["budget.crash"] < 1:
             changes = {"node.work": FREE, "budget.crash": s["budget.crash"] + 1}
             if not durable:
                 changes["disk.rows"] = EMPTY
             yield "crash", (), changes
 
-    return search([initial], moves, {"lose_result", "lose_answer", "crash"})
+    return search([initial], moves, {"results.lose", "answers.lose", "crash"})
