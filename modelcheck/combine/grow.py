@@ -27,11 +27,11 @@ def grow(
     start, failed = tuple(given.values()), None
     held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str]]()
     waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
-    while waiting and failed is None and (left := end - time.monotonic()) > 0:
+    while waiting and failed is None and (left := end - time.monotonic()) > 0.1:
         *_, sizes = heapq.heappop(waiting)
         changed = {name: n for name, n in zip(given, sizes, strict=True) if n != given[name]}
         try:
-            outcome = search(changed, left / 2 if waiting else left)
+            outcome = search(changed, round(left / 2 if waiting else left, 1))
         except Refused as refused:
             skipped.append((sizes, refused.diagnostics[0].headline))
             continue
@@ -41,7 +41,10 @@ def grow(
             skipped.append((sizes, reason))
         elif outcome.verdict == "violated":
             failed = sizes, outcome
-        elif outcome.verdict == "holds":
+        elif outcome.verdict != "holds":
+            why = next((e.reason for e in outcome.found if e.verdict is Verdict.UNDECIDED), None)
+            skipped.append((sizes, f"{outcome.stats.distinct:,} states, and {why}"))
+        else:
             held[sizes] = outcome.stats.distinct
             for larger in _neighbours(sizes, 1):
                 below = [each for each in _neighbours(larger, -1) if all(map(ge, each, start))]

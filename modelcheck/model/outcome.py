@@ -332,7 +332,7 @@ class Grown:
     names     of the sorts, parameters and faults, in the order of all sizes
     frontier  the instances that hold and lie below no other such, those with most states first
     failed    the smallest that fails, with its outcome
-    skipped   those that the file has no room for, each with the reason
+    skipped   those without a verdict, each with the reason
     """
 
     names: tuple[str, ...]

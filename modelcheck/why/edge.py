@@ -34,7 +34,7 @@ def with_edge(outcome: Outcome) -> Outcome:
             )
     held = [e.name for e in outcome.found if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
-        notes.append("liveness holds of the runs that stay within the limits")
+        notes.append("liveness holds of the runs that the limits allow")
     return evolve(outcome, warnings=(*outcome.warnings, *notes))
 
 
