@@ -8,6 +8,7 @@ everything when a second signal comes.
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -64,9 +65,18 @@ class Interruption:
             for number, handler in wanted.items()
             if signal.getsignal(number) is not signal.SIG_IGN
         }
+        report = sys.unraisablehook
+
+        def again(lost: sys.UnraisableHookArgs) -> None:
+            """Python drops an exception that meets a destructor, and the solver has many."""
+            if not (lost.exc_type is KeyboardInterrupt and _wake_after(0.01)):
+                report(lost)
+
+        sys.unraisablehook = again
         try:
             yield
         finally:
+            sys.unraisablehook = report
             _wake_after(0.0)
             for number, handler in before.items():
                 signal.signal(number, handler)

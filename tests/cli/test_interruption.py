@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck.commands.interruption import Interruption
 from modelcheck.commands.terminal import progress
 from modelcheck.model.outcome import Found, Verdict
 from modelcheck.model.progress import Snapshot
@@ -285,3 +286,14 @@ def test_a_trace_says_nothing_of_what_it_did_not_look_for(here: Path) -> None:
     out, _ = process.communicate(timeout=120)
     assert process.returncode == 3
     assert "choose(5)" in out
+
+
+def test_an_interruption_that_meets_a_destructor_is_not_lost() -> None:
+    class Slow:
+        def __del__(self) -> None:
+            signal.raise_signal(signal.SIGTERM)
+            time.sleep(60)
+
+    with pytest.raises(KeyboardInterrupt), Interruption().listening():
+        Slow()
+        time.sleep(60)
