@@ -31,6 +31,8 @@ LARGE = frozenset(
         "kafka_txn-correct",
         "epoch_allocator-correct",
         "raft_election-correct",
+        "raft_membership-changes_at_once_small",
+        "raft_membership-changes_at_once",
         "paxos-correct",
         "lazy_fencing-correct",
         "ct_consensus-correct",
