@@ -44,6 +44,11 @@ def test_only_what_a_limit_holds_back_is_no_deadlock() -> None:
     comes_out(EPOCHS)
 
 
+def test_a_limit_may_begin_with_a_minus() -> None:
+    file = load(EPOCHS.replace("next <= MAX", "-next >= -MAX"))
+    assert "-next >= -MAX" in file["calm"].model.limits
+
+
 def test_the_states_at_each_limit_are_counted() -> None:
     calm, crashing = (api.check(load(EPOCHS)[name]) for name in ("calm", "crashing"))
     assert calm.stats.at_limits == (3**5 - 2**5, 3**5 - 2**5, 0)
