@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 from generate import generate
-from generate.loading import load
+from generate.loading import fixed, load
 from generate.size import size_of
 
 import modelcheck
@@ -319,7 +319,7 @@ def judged_late(check: Check) -> bool:
 @pytest.mark.parametrize("block", range(4))
 def test_generated_models_agree(small: None, block: int) -> None:
     seeds = range(1 + 10 * block, 11 + 10 * block)
-    checks = [check for seed in seeds for check in load(generate(seed).files).checks()]
+    checks = [fixed(check) for seed in seeds for check in load(generate(seed).files).checks()]
     chosen = [check for check in checks if judged_late(check)]
     assert chosen
     for check in chosen:

@@ -10,7 +10,7 @@ from .chance import Stuck
 from .draft import Draft
 from .drivers import drive
 from .expressions import Expr, Level, disjunction
-from .kinds import BOOL, INT, BagOf, Kind, Num, SetOf, is_loose, size
+from .kinds import BOOL, INT, BagOf, Kind, Num, SetOf, Sort, is_loose, size
 from .parts import part_kinds
 from .updates import Body
 from .world import GUARD, PROPERTY, ActionHead, EffectHead, Function, Scope
@@ -105,7 +105,7 @@ def declare_action(d: Draft, *, fault: bool) -> None:
     except Stuck:
         if not lines:
             raise
-    guards += [f"when {each}" for each in body.guards]
+    guards += _bounds(d, body.guards)
     _add(d, header, arguments, [*guards, *lines], fault=fault)
 
 
@@ -122,9 +122,15 @@ def declare_driver(d: Draft) -> None:
     if d.chance.roll(0.35):
         with suppress(Stuck):
             lines += body.statements(scope, 1, 1)
-    guards += [f"when {each}" for each in body.guards]
+    guards += _bounds(d, [*made.bounds, *body.guards])
     arguments = tuple(made.arguments)
     _add(d, ", ".join(made.binders), arguments, [*guards, *lines], fault=False)
+
+
+def _bounds(d: Draft, conditions: list[str]) -> list[str]:
+    """The last guards, which keep values within their types."""
+    word = "limit" if d.chance.feature("limit", 0.15) else "when"
+    return [f"{word} {each}" for each in conditions]
 
 
 def _add(d: Draft, header: str, arguments: Arguments, body: list[str], *, fault: bool) -> None:
@@ -207,22 +213,37 @@ def declare_actions(d: Draft) -> None:
     _some(d, d.chance.between(0, 2), lambda: declare_let(d, state=True))
     if d.chance.feature("effect", 0.4):
         _some(d, d.chance.between(1, 2), lambda: declare_effect(d))
-    _some(d, d.chance.between(1, 3), lambda: declare_driver(d))
-    _some(d, d.chance.between(3, 5), lambda: declare_action(d, fault=False))
+    _some(d, d.chance.between(2, 3), lambda: declare_driver(d))
+    _some(d, d.chance.between(3, 4), lambda: declare_action(d, fault=False))
     if d.chance.feature("fault", 0.5):
         _some(d, d.chance.between(1, 2), lambda: declare_action(d, fault=True))
     if not any(not action.fault for action in d.world.actions):
         raise Stuck
+    if d.chance.feature("fair one of", 0.2):
+        _share_fairness(d)
     if d.chance.feature("stops when", 0.6):
         if d.chance.roll(0.35):
             d.add("stops", "", ["stops when true"])
         else:
             d.add("stops", "", [f"stops when {d.terms.test(GUARD, 2).text}"])
     if d.chance.feature("constraint", 0.12):
-        d.add("constraint", "", [f"constraint {_mostly(d).text}"])
+        d.add("constraint", "", [f"constraint {mostly(d).text}"])
 
 
-def _mostly(d: Draft) -> Expr:
+def _share_fairness(d: Draft) -> None:
+    """`fair one of` some actions that are not fair themselves."""
+    unfair = [block.name for block in d.blocks if block.lines[0].startswith("action ")]
+    chosen = d.chance.some([each for each in d.world.actions if each.name in unfair], 2, 3)
+    if not chosen:
+        return
+    how = d.chance.pick(["fair", "strongly fair"])
+    for name, kind in chosen[0].arguments[:1]:
+        if isinstance(kind, Sort) and all((name, kind) in each.arguments for each in chosen):
+            how += f" per {name}"
+    d.add("fair", "", [f"{how} one of {', '.join(each.name for each in chosen)}"])
+
+
+def mostly(d: Draft) -> Expr:
     """A condition that most states satisfy."""
     choices = []
     for read in d.chance.shuffled(d.world.reads(GUARD)):

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from .chance import Stuck
 from .expressions import Expr, Level, call, choice, compare, literal
-from .kinds import BagOf, Kind, MapOf, Num, SeqOf, SetOf, Sort, fits, is_loose
+from .kinds import BagOf, Kind, MapOf, Num, SeqOf, SetOf, Sort, fits, is_loose, is_ordered
 from .world import Read, Scope
 
 if TYPE_CHECKING:
@@ -19,8 +19,9 @@ def of_any_kind(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
         {
             "if": (1.0, lambda: _if(t, kind, scope, depth)),
             "entry": (2.0, lambda: _entry(t, kind, scope, depth)),
-            "element": (2.0, lambda: _element(t, kind, scope, depth)),
+            "element": (3.0, lambda: _element(t, kind, scope, depth)),
             "the": (0.7, lambda: _the(t, kind, scope, depth)),
+            "extreme": (0.7, lambda: _extreme(t, kind, scope, depth)),
             "let applied": (1.5, lambda: _applied(t, kind, scope, depth)),
             "primed term": (1.0, lambda: _primed(t, kind, scope, depth)),
         }
@@ -62,7 +63,7 @@ def _element(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
     )
     assert isinstance(found.kind, SeqOf)
     sequence = t.as_term(found, scope)
-    how = t.chance.weighted({"first": 2.0, "last": 1.3, "position": 1.5})
+    how = t.chance.weighted({"first": 2.0, "last": 2.5, "position": 1.5})
     if how == "position":
         index = t.number(scope, depth - 1)
         made = Expr(f"{sequence.text}[{index.text}]")
@@ -98,6 +99,22 @@ def _the(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
     if isinstance(members, Sort) and members.most == 1:
         raise Stuck
     return choice(once, the, t.value(kind, scope, depth - 1))
+
+
+def _extreme(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
+    """`max v in S by key`, where there is no tie, unless that is dared."""
+    found = t.chance.pick([r for r in t.world.reads(scope) if _members(r, kind)])
+    assert isinstance(found.kind, SetOf | BagOf | SeqOf)
+    domain, members = t.as_term(found, scope), found.kind.element
+    t.room(scope, 9)
+    name = t.world.local(members, scope)
+    key = t.number(scope.bind(name, members).repeated(9), depth - 1).text
+    safe = compare("==", call("size", domain), literal(1))
+    if is_ordered(members):
+        key, safe = f"({key}, {name})", compare(">", call("size", domain), literal(0))
+    text = f"{t.chance.pick(['max', 'min'])} {name} in {domain.text} by {key}"
+    made = _number(Expr(text, Level.OPEN), members)
+    return made if t.chance.dares() else choice(safe, made, t.value(kind, scope, depth - 1))
 
 
 def _members(read: Read, kind: Kind) -> bool:

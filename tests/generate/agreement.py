@@ -22,6 +22,7 @@ from modelcheck.model.outcome import Found, Outcome, Verdict
 from modelcheck.referee import engine
 from modelcheck.referee.replay import replay
 
+from .loading import fixed
 from .plain import Nearest, nearest
 
 # The tests are no package; this one is run as a program, too.
@@ -35,6 +36,7 @@ _ON_THE_GRAPH = (Liveness, AlwaysPossible, Refinement)
 
 def complaints(check: Check) -> Iterator[str]:
     """What is wrong with the referee's outcomes of the check: nothing, it is to be hoped."""
+    check = fixed(check)
     whole, plain = engine.check(check, keep_going=True), nearest(check)
     yield from _counts(whole, plain)
     yield from _properties(whole, plain)

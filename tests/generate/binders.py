@@ -17,6 +17,7 @@ from .kinds import (
     Sort,
     is_element,
     is_loose,
+    map_of,
     number,
     set_of,
     size,
@@ -63,6 +64,7 @@ def domain(t: Terms, scope: Scope, depth: int) -> Domain:
         "domain bag": (2.5, lambda: _collection(t, BagOf, scope)),
         "domain sequence": (2.0, lambda: _collection(t, SeqOf, scope)),
         "domain positions": (1.5, lambda: _positions(t, scope)),
+        "domain maps": (0.12, lambda: _maps(t)),
         "domain subsets": (0.8, lambda: _subsets(t, scope)),
     }
     if depth > 0:
@@ -107,6 +109,12 @@ def _subsets(t: Terms, scope: Scope) -> Domain:
     bases += [(r.text, r.kind.element) for r in t.world.reads(scope) if isinstance(r.kind, SetOf)]
     text, element = t.chance.pick([base for base in bases if size(base[1]) <= 4])
     return f"subset of {text}", set_of(element), int(2 ** size(element))
+
+
+def _maps(t: Terms) -> Domain:
+    maps = [map_of(key, value) for key in t.world.members() for value in [BOOL, *t.world.members()]]
+    found = t.chance.pick([k for k in maps if size(k) <= 4])
+    return found.ref, found, size(found)
 
 
 def _term(t: Terms, scope: Scope, depth: int) -> Domain:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from .actions import mostly
 from .draft import Draft
 from .kinds import Sort
 
@@ -27,7 +28,21 @@ def _count(d: Draft, sort: Sort, base: bool) -> int:
     return sort.most if base and d.chance.roll(0.7) else d.chance.between(sort.least, sort.most)
 
 
-def faults(d: Draft) -> str | None:
+def own_lines(d: Draft) -> list[str]:
+    """What a check says for itself: of faults, of rules, where it begins and how far it goes."""
+    lines = [line] if (line := _faults(d)) else []
+    rules = d.chance.shuffled(d.world.rules)
+    if rules:
+        lines.append(f"without {rules[0]}")
+    if rules[1:] and d.chance.roll(0.3):
+        lines.append(f"with {', '.join(rules[1:])}")
+    for word in ("init", "constraint"):
+        if d.chance.feature(f"own {word}", 0.09):
+            lines.append(f"{word} {mostly(d).text}")
+    return lines
+
+
+def _faults(d: Draft) -> str | None:
     """A `faults` line, if there is one."""
     names = [action.name for action in d.world.actions if action.fault]
     if not d.chance.feature("faults line", 0.45):
@@ -38,18 +53,18 @@ def faults(d: Draft) -> str | None:
         f"{name} = {'any' if d.chance.roll(0.65) else d.chance.between(0, 2)}"
         for name in d.chance.some(names, 1, len(names))
     ]
-    return f"faults {', '.join(budgets)}"
+    only = "only " if d.chance.roll(0.6) else ""
+    return f"faults {only}{', '.join(budgets)}"
 
 
 def check_lines(
-    name: str, like: str | None, chosen: dict[str, str], fault_line: str | None, expected: list[str]
+    name: str, like: str | None, chosen: dict[str, str], own: list[str], expected: list[str]
 ) -> list[str]:
     """The text of a check."""
     lines = [f"check {name}{f' like {like}' if like else ''}"]
     if chosen:
         lines.append("  " + ", ".join(f"{key} = {value}" for key, value in chosen.items()))
-    if fault_line is not None:
-        lines.append(f"  {fault_line}")
+    lines += [f"  {line}" for line in own]
     return [*lines, *(f"  expect {each}" for each in expected)]
 
 

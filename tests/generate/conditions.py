@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from attrs import evolve
+
 from . import values
 from .aggregates import of_any_kind
 from .chance import Stuck
@@ -17,7 +19,20 @@ from .expressions import (
     implication,
     negation,
 )
-from .kinds import BOOL, BagOf, Data, Kind, Num, Opt, SeqOf, SetOf, Sort, agree, is_loose
+from .kinds import (
+    BOOL,
+    BagOf,
+    Data,
+    Kind,
+    Num,
+    Opt,
+    SeqOf,
+    SetOf,
+    Sort,
+    agree,
+    is_loose,
+    is_ordered,
+)
 from .scoped import Condition
 from .world import Read, Scope, telling
 
@@ -48,6 +63,8 @@ def condition(t: Terms, scope: Scope, depth: int) -> Condition:
             "exists": (1.5, lambda: _quantified(t, "exists", scope, depth)),
             "is not": (1.0, lambda: _is_not(t, scope)),
             "tuples": (0.8, lambda: _tuples(t, scope, depth)),
+            "records ordered": (0.8, lambda: _records(t, scope, depth)),
+            "or that binds": (0.3, lambda: _either(t, scope, depth)),
             "subset": (1.0, lambda: _subset(t, scope, depth)),
             "majority": (0.6, lambda: _majority(t, scope, depth)),
             "bool of any kind": (1.2, lambda: _plain(of_any_kind(t, BOOL, scope, depth), scope)),
@@ -98,6 +115,12 @@ def _tuples(t: Terms, scope: Scope, depth: int) -> Condition:
     return _plain(compare(t.chance.pick([*_ORDER, "==", "!="]), *sides), scope)
 
 
+def _records(t: Terms, scope: Scope, depth: int) -> Condition:
+    kind = t.chance.pick([k for k in t.world.kinds if isinstance(k, Data) and is_ordered(k)])
+    left, right = (t.value(kind, scope, depth - 1) for _ in range(2))
+    return _plain(compare(t.chance.pick(_ORDER), left, right), scope)
+
+
 # --- patterns ----------------------------------------------------------------------
 
 
@@ -109,6 +132,20 @@ def _is(t: Terms, scope: Scope, depth: int) -> Condition:
         then = then.bind(name, kind)
     expr = Expr(f"{subject.text} is {made.text}", Level.COMPARE)
     return Condition(expr, then.know(made.known), scope.know(_other_fields(subject, made.text)))
+
+
+def _either(t: Terms, scope: Scope, depth: int) -> Condition:
+    """`(a is A(x) and P or b is B(x)) and Q`, where both sides bind the same names."""
+    sides = [side for _ in range(6) if (side := _is(t, scope, depth)).then.names != scope.names]
+    left = t.chance.pick(sides)
+    right = t.chance.pick_by(
+        lambda side: 0.1 if side.expr == left.expr else 1.0,
+        [side for side in sides if side.then.names == left.then.names],
+    )
+    then = evolve(scope, names=left.then.names)
+    either = disjunction(conjunction(left.expr, t.test(left.then, 0)), right.expr)
+    last = t.condition(then, 0)
+    return Condition(conjunction(either, last.expr), last.then, scope)
 
 
 def _is_not(t: Terms, scope: Scope) -> Condition:
@@ -142,7 +179,7 @@ def _fields(subject: Read, form: str) -> tuple[Read, ...]:
 
 
 def _matchable(t: Terms, scope: Scope) -> Read:
-    subjects = [r for r in t.world.reads(scope) if isinstance(r.kind, Data | Opt)]
+    subjects = [r for r in t.world.reads(scope) if isinstance(r.kind, Data | Opt | SeqOf)]
     return t.chance.pick_by(telling, subjects)
 
 
@@ -204,6 +241,9 @@ def _and(t: Terms, scope: Scope, depth: int) -> Condition:
 def _or(t: Terms, scope: Scope, depth: int) -> Condition:
     left = t.condition(scope, depth - 1)
     right = t.condition(left.otherwise, depth - 1)
+    both = dict(left.then.names).keys() & dict(right.then.names).keys()
+    if len(both) > len(scope.names):
+        raise Stuck  # it might bind them, as `_either` does
     return Condition(disjunction(left.expr, right.expr), scope, right.otherwise)
 
 

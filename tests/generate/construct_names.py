@@ -50,7 +50,12 @@ _WORDS = {
     tree.Implies: "implies",
     tree.If: "if term",
     tree.Each: "each term",
-    tree.When: "when",
+    tree.Extreme: "max or min by",
+    tree.SeqComprehension: "sequence comprehension",
+    tree.SeqPattern: "pattern: sequence",
+    tree.InMaps: "domain: maps",
+    tree.FairGroup: "fair one of",
+    tree.RuleAxis: "axis of rules",
     tree.LocalLet: "let in a body",
     tree.IfStatement: "if statement",
     tree.For: "for",
@@ -66,6 +71,13 @@ _WORDS = {
     tree.UpperParameter: "template parameter: an upper-case value",
 }
 
+_RULES = {
+    tree.When: "rule: guard",
+    tree.Update: "rule: update",
+    tree.Parenthesized: "rule: condition",
+    tree.Action: "rule: action",
+}
+
 _CALLS = tuple(name for name in BUILTINS if name not in ("size", "len"))
 
 
@@ -79,6 +91,17 @@ def of_node(node: Any) -> Iterator[str]:
     yield from _behaviour(node)
     yield from _claim(node)
     yield from _term(node)
+    yield from _rule(node)
+
+
+def _rule(node: Any) -> Iterator[str]:
+    match node:
+        case tree.Variable() if node.rule:
+            yield f"rule: {node.modifier}"
+        case tree.MayBeRule() if node.rule:
+            yield _RULES.get(type(node), "rule: other statement")
+        case tree.Setting(_, tree.Name("with" | "without" as word)):
+            yield f"{word} a rule"
 
 
 def _declaration(node: Any) -> Iterator[str]:
@@ -109,6 +132,10 @@ def _declaration(node: Any) -> Iterator[str]:
             yield "type: option"
         case tree.SetType(_, bound):
             yield "type: set" if bound is None else "type: set up to"
+        case tree.BagType(_, None) | tree.SeqType(_, None):
+            yield "type: up to left out"
+        case tree.Template() if node.members:
+            yield "template as a part"
         case tree.Let():
             yield "let" if node.parameters is None else "let with parameters"
             if node.type is not None:
@@ -117,7 +144,9 @@ def _declaration(node: Any) -> Iterator[str]:
             yield f"group: {node.kind}"
         case tree.Variable():
             if node.modifier is not None:
-                yield node.modifier
+                yield "proof ghost" if node.modifier == "proof" else node.modifier
+            if isinstance(node.type, tree.BasicType) and node.type.name == "int":
+                yield "int variable"
             yield "initial value" if node.choice is None else "initial choice"
 
 
@@ -142,6 +171,8 @@ def _behaviour(node: Any) -> Iterator[str]:
             if isinstance(node.domain, tree.InTerm):
                 upper = isinstance(node.domain.term, tree.Upper)
                 yield "domain: type" if upper else "domain: term"
+        case tree.When():
+            yield "limit" if node.limit else "when"
         case tree.Update():
             yield node.operator
         case tree.IfStatement(branches, otherwise):
@@ -178,6 +209,10 @@ def _claim(node: Any) -> Iterator[str]:
                 yield "like"
             if node.faults is not None:
                 yield "faults" if node.faults else "faults none"
+            if any(each.only for each in node.faults or ()):
+                yield "faults only"
+        case tree.Restriction(word):
+            yield f"{word} of a check"
         case tree.Budget(_, None):
             yield "budget: any"
         case tree.ExpectProperty():
@@ -203,6 +238,8 @@ def _term(node: Any) -> Iterator[str]:
             yield operator
         case tree.Compare(operator):
             yield operator
+        case tree.Or(left, right) if _bound(left) & _bound(right):
+            yield "names bound by both sides of or"
         case tree.Is():
             yield "is not" if node.negated else "is"
         case tree.In():
@@ -236,9 +273,26 @@ def _term(node: Any) -> Iterator[str]:
             yield "result"
 
 
+def _bound(term: tree.Term) -> set[str]:
+    """The names that the patterns of a conjunction bind."""
+    match term:
+        case tree.And(left, right):
+            return _bound(left) | _bound(right)
+        case tree.Is():
+            parts = tree.nodes((term.pattern,))
+            return {each.name for each in parts if isinstance(each, tree.BindPattern)} - {"_"}
+    return set()
+
+
 ALL: tuple[str, ...] = (
     *_WORDS.values(),
     *_CALLS,
+    *_RULES.values(),
+    "rule: other statement", "rule: volatile", "rule: durable", "with a rule", "without a rule",
+    "when", "limit", "durable", "proof ghost", "int variable", "type: up to left out",
+    "collections inside elements", "shared form", "template as a part",
+    "computed initial value", "equation in init", "init of a check", "constraint of a check",
+    "faults only", "records ordered", "names bound by both sides of or",
     "comment", "doc comment", "doc comment of the file",
     "line continued before a connective", "line continued after a connective",
     "param", "axis", "default of a parameter", "several parameters of one type",

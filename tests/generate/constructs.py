@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 from typing import Any
 
 import attrs
@@ -11,6 +12,7 @@ from modelcheck.model import model as core_model
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model import variables
+from modelcheck.model.members import types_in
 from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Sort, Union
 from modelcheck.parse import tree
 
@@ -24,6 +26,10 @@ def of_file(file: tree.File) -> set[str]:
     found: set[str] = set()
     for node in _walk(file):
         found.update(construct_names.of_node(node))
+    unions = [each for each in file.declarations if isinstance(each, tree.Union)]
+    forms = [form.name.name for each in unions for form in each.forms]
+    if len(set(forms)) < len(forms):
+        found.add("shared form")
     return found
 
 
@@ -56,12 +62,17 @@ def _walk(node: Any) -> Iterator[Any]:
         each = stack.pop()
         if isinstance(each, tuple | list):
             stack.extend(each)
-        elif attrs.has(type(each)) and type(each).__module__.startswith("modelcheck"):
-            if type(each).__name__ in ("Span", "Source") or id(each) in seen:
-                continue
+        elif (names := _fields(type(each))) is not None and id(each) not in seen:
             seen.add(id(each))
             yield each
-            stack.extend(getattr(each, f.name) for f in attrs.fields(type(each)))
+            stack.extend(getattr(each, name) for name in names)
+
+
+@cache
+def _fields(of: type) -> tuple[str, ...] | None:
+    """None unless it is a class of nodes."""
+    ours = of.__module__.startswith("modelcheck") and of.__name__ not in ("Span", "Source")
+    return tuple(f.name for f in attrs.fields(of)) if ours and attrs.has(of) else None
 
 
 def _typed(node: Any) -> Iterator[str]:
@@ -93,6 +104,13 @@ def _typed(node: Any) -> Iterator[str]:
                     yield "count or sum of occurrences"
         case core.MapOf(name) if name.startswith("<"):
             yield "one value at every key"
+        case core.Compare(_, (core.Get(record) as field, *_)) if (
+            field.span and field.span == record.span
+        ):
+            yield "records ordered"  # by fields that nobody wrote
+        case core_model.Equation(variable, _, value):
+            declared = isinstance(value, core.Call) and value.function.name == variable.owner.name
+            yield "computed initial value" if declared else "equation in init"
         case core.Present():
             yield "value as an option"
         case core.BagOf():
@@ -109,6 +127,9 @@ def _typed(node: Any) -> Iterator[str]:
                 yield "map of maps"
             if isinstance(node.type, Set | Bag | Seq) and isinstance(node.type.element, Option):
                 yield "options as elements"
+            inside = types_in(node.type.element) if isinstance(node.type, Set | Bag) else ()
+            if any(isinstance(each, Set | Bag | Seq | Map) for each in inside):
+                yield "collections inside elements"
         case _:
             pass
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from .chance import Stuck
 from .expressions import Expr, Level, binary, call, choice, literal
-from .kinds import BagOf, Collection, Kind, MapOf, SeqOf, SetOf, is_loose, set_of, size
+from .kinds import BagOf, Collection, Kind, MapOf, SeqOf, SetOf, is_loose, number, set_of, size
 from .world import Scope
 
 if TYPE_CHECKING:
@@ -34,7 +34,8 @@ def collection(t: Terms, kind: Collection, scope: Scope, depth: int) -> Expr:
             case SeqOf():
                 options |= {
                     "++": (2.5, lambda: _joined(t, kind, scope, depth)),
-                    "slice": (3.5, lambda: _slice(t, kind, scope, depth)),
+                    "slice": (6.0, lambda: _slice(t, kind, scope, depth)),
+                    "mapped": (3.0, lambda: _mapped(t, kind, scope, depth)),
                     "prefix": (0.8, lambda: _prefix(t, kind, scope, depth)),
                     "rest": (0.8, lambda: _rest(t, kind, scope, depth)),
                 }
@@ -104,6 +105,27 @@ def _joined(t: Terms, kind: SeqOf, scope: Scope, depth: int) -> Expr:
     if t.chance.dares() or kind.bound.least >= 4:
         return joined
     return call("prefix", joined, literal(kind.bound.least))
+
+
+def _mapped(t: Terms, kind: SeqOf, scope: Scope, depth: int) -> Expr:
+    """`[head | x in D where P]`, through a sequence or a range that is no longer than fits."""
+    if is_loose(kind):
+        raise Stuck
+    t.room(scope, kind.bound.most)
+    positions = number(1, max(1, kind.bound.most))
+    domains: list[tuple[str, Kind]] = [(f"1..{kind.bound.text}", positions)]
+    domains += [
+        (t.as_term(r, scope).text, r.kind.element)
+        for r in t.world.of_kind(scope, kind)
+        if isinstance(r.kind, SeqOf)
+    ]
+    domain, element = t.chance.pick(domains)
+    name = t.world.local(element, scope)
+    scope, where = scope.bind(name, element).repeated(kind.bound.most), ""
+    if t.chance.roll(0.6):
+        condition = t.condition(scope, depth - 1)
+        scope, where = condition.then, f" where {condition.expr.text}"
+    return Expr(f"[{t.value(kind.element, scope, depth - 1).text} | {name} in {domain}{where}]")
 
 
 def _slice(t: Terms, kind: SeqOf, scope: Scope, depth: int) -> Expr:

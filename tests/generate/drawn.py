@@ -9,11 +9,11 @@ from modelcheck.diagnostics import Refused
 from modelcheck.model.model import Check, Model
 
 from .chance import Stuck
-from .checks import check_lines, expectations, faults, settings
+from .checks import check_lines, expectations, own_lines, settings
 from .draft import Block, Draft
 from .generated import MAIN, Generated
 from .layout import text_of
-from .loading import load
+from .loading import fixed, load
 from .model import behaviour, claims
 from .proofs import declare_proof
 
@@ -40,7 +40,7 @@ def draft(seed: int) -> Model | None:
         d = behaviour(seed, 0)
         chosen = settings(d, base=True)
         claims(d)
-        return _closed(d, chosen).model
+        return fixed(_closed(d, chosen)).model
     except (Stuck, Refused):
         return None
 
@@ -52,7 +52,7 @@ def _drawn(seed: int, attempt: int) -> Generated:
     chosen = settings(d, base=True)
     if d.has("axiom") and not _is_accepted(d, chosen):  # it is false for what is set
         d.blocks = [block for block in d.blocks if block.word != "axiom"]
-    if d.chance.feature("proof", 0.6 if d.has("lemma") else 0.3):
+    if d.chance.feature("proof", 0.95 if d.has("lemma") else 0.4):
         _prove(d, chosen)
     blocks = [*d.blocks, *_checks(d, chosen)]
     return Generated(seed, _files(d, blocks, laid_out=True), attempt)
@@ -63,6 +63,9 @@ def _drop_claims(d: Draft) -> None:
     claimed = [block for block in d.blocks if block.word in _CLAIMS]
     kept = d.chance.some(claimed, 1, 3)
     kept += [block for block in claimed if block.word in _RARE and d.chance.roll(0.7)]
+    kept += [block for block in claimed if " on " in block.lines[0] and d.chance.roll(0.3)]
+    if d.chance.roll(0.12):  # so that some models hold
+        kept = [block for block in kept if block.word == "invariant"][:1]
     d.blocks = [block for block in d.blocks if block not in claimed or block in kept]
 
 
@@ -77,7 +80,7 @@ def _is_accepted(d: Draft, chosen: dict[str, str]) -> bool:
 
 def _closed(d: Draft, chosen: dict[str, str]) -> Check:
     """The file under these settings. Raises Refused."""
-    lines = check_lines("probe", None, chosen, None, ["holds"])
+    lines = check_lines("probe", None, chosen, [], ["holds"])
     return load(_files(d, [*d.blocks, Block("check", "probe", tuple(lines))])).check("probe")
 
 
@@ -103,7 +106,7 @@ def _files(d: Draft, blocks: list[Block], *, laid_out: bool = False) -> dict[str
 def _checks(d: Draft, chosen: dict[str, str]) -> Iterator[Block]:
     kinds = dict(_kinds(d))
     first = "small"
-    yield _check(first, check_lines(first, None, chosen, None, expectations(d, kinds)))
+    yield _check(first, check_lines(first, None, chosen, [], expectations(d, kinds)))
     for name in d.chance.some(["other", "wide", "calm"], 0, 2):
         like = first if d.chance.feature("like", 0.5) else None
         others = settings(d, base=False)
@@ -111,7 +114,9 @@ def _checks(d: Draft, chosen: dict[str, str]) -> Iterator[Block]:
             names = d.chance.some(list(others), 0, len(others))
             others = {key: others[key] for key in names}
         if not d.has("axiom") or _is_accepted(d, {**(chosen if like else {}), **others}):
-            yield _check(name, check_lines(name, like, others, faults(d), expectations(d, kinds)))
+            yield _check(
+                name, check_lines(name, like, others, own_lines(d), expectations(d, kinds))
+            )
 
 
 def _check(name: str, lines: list[str]) -> Block:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from attrs import define
+from attrs import Factory, define
 
 from .chance import Stuck
 from .draft import Draft
@@ -21,6 +21,7 @@ class Drive:
     scope: Scope
     guards: list[str]
     update: str = ""
+    bounds: list[str] = Factory(list)
 
 
 def drive(d: Draft) -> tuple[Drive, Variable]:
@@ -64,7 +65,7 @@ def _move(d: Draft, made: Drive, place: str, kind: Kind) -> None:
             made.update = f"{place} := not {place}"
         case Num():
             _count(d, made, place, kind)
-        case SeqOf() if d.chance.roll(0.4):
+        case SeqOf() if d.chance.roll(0.5):
             made.guards.append(f"not empty({place})")
             shorter = [f"rest({place})", f"{place}[2..]", f"{place}[1..len({place}) - 1]"]
             made.update = f"{place} := {d.chance.pick(shorter)}"
@@ -75,9 +76,9 @@ def _move(d: Draft, made: Drive, place: str, kind: Kind) -> None:
                 made.guards.append(f"{value} not in {place}")
             if kind.bound is not None and not d.chance.dares():
                 measure = "len" if isinstance(kind, SeqOf) else "size"
-                made.guards.append(f"{measure}({place}) < {kind.bound.text}")
+                made.bounds.append(f"{measure}({place}) < {kind.bound.text}")
         case Data() if any(form.fields for form in kind.forms) and d.chance.feature(
-            "write in a field", 0.5
+            "write in a field", 0.7
         ):
             form = d.chance.pick([form for form in kind.forms if form.fields])
             if len(kind.forms) > 1:
@@ -99,7 +100,7 @@ def _count(d: Draft, made: Drive, place: str, kind: Num) -> None:
             made.update = f"{place} := {value}"
         case "count":
             if not d.chance.dares():
-                made.guards.append(f"{place} < {top}")
+                made.bounds.append(f"{place} < {top}")
             made.update = f"{place} += 1"
         case _:
             made.update = f"{place} := if {place} < {top} then {place} + 1 else {kind.low}"

@@ -226,7 +226,7 @@ def is_key(kind: Kind) -> bool:
 
 
 def is_plain(kind: Kind) -> bool:
-    """Whether values of the type hold no collections, so that they may be members and keys."""
+    """Whether values of the type hold no collections."""
     match kind:
         case SetOf() | BagOf() | SeqOf() | MapOf():
             return False
@@ -238,19 +238,11 @@ def is_plain(kind: Kind) -> bool:
             return True
 
 
-def holds_only_sequences(kind: Kind) -> bool:
-    """Whether the only collections inside are sequences: a member of a bag or a bounded set."""
-    match kind:
-        case SetOf() | BagOf() | MapOf():
-            return False
-        case SeqOf():
-            return holds_only_sequences(kind.element)
-        case Opt():
-            return holds_only_sequences(kind.item)
-        case Data():
-            return all(holds_only_sequences(f) for form in kind.forms for _, f in form.fields)
-        case _:
-            return True
+def is_ordered(kind: Kind) -> bool:
+    """Whether `<` applies: to numbers, and to records of such."""
+    if isinstance(kind, Data) and len(kind.forms) == 1 and not kind.is_enum:
+        return all(is_ordered(f) for _, f in kind.forms[0].fields)
+    return isinstance(kind, Num)
 
 
 def is_loose(kind: Kind) -> bool:

@@ -5,9 +5,10 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Mapping
 
-from attrs import frozen
+from attrs import evolve, frozen
 
 from modelcheck.api import allow_deep_recursion
+from modelcheck.model.capacities import SIZES
 from modelcheck.model.model import Check
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
@@ -50,3 +51,11 @@ def load(files: Mapping[str, str]) -> Loaded:
     source = Source(MAIN, files[MAIN])
     trees[MAIN] = parse(source)
     return Loaded(resolve(source, trees[MAIN], read), trees)
+
+
+def fixed(check: Check) -> Check:
+    """As if the first capacities were written: for an engine alone, which makes no more room."""
+    if check.resized is None or not check.model.inferred:
+        return check
+    model = check.resized({each: SIZES[each.kind][0] for each in check.model.inferred})
+    return evolve(check, model=evolve(model, inferred=()))

@@ -7,7 +7,7 @@ from attrs import evolve
 from .actions import declare_actions, declare_let
 from .chance import Chance, Stuck
 from .draft import Draft
-from .proofs import declare_axiom
+from .proofs import declare_axiom, declare_proof_ghost
 from .properties import declare_properties
 from .reuse import (
     complete_abstract,
@@ -16,8 +16,9 @@ from .reuse import (
     import_library,
     use_imported,
 )
+from .rules import name_rules
 from .state import declare_state
-from .templates import declare_templates
+from .templates import declare_part, declare_templates
 from .types import declare_types
 
 _DARING = [0.0, 0.0, 0.0, 0.03, 0.06, 0.15]
@@ -38,7 +39,11 @@ def behaviour(seed: int, attempt: int) -> Draft:
     declare_state(d)
     if extra:
         _extend_state(d, extra)
+    _maybe(d, "part", 0.06, declare_part)
     declare_actions(d)
+    if ghost := _maybe(d, "proof ghost", 0.07, declare_proof_ghost):
+        _extend_state(d, ghost)
+    _maybe(d, "rules", 0.4, name_rules)
     return d
 
 

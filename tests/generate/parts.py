@@ -37,12 +37,12 @@ def is_optional(kind: Kind) -> bool:
 def collection(d: Draft, most: int, wanted: str = "") -> Kind:
     """A set, bag, sequence or map of at most so many values."""
     parts = part_kinds(d)
-    plain = [k for k in parts if is_plain(k)]
+    members = [k for k in parts if is_plain(k) or isinstance(k, Data)]
     bound = bound_of(d)
     makers: Options[Kind] = {
-        "set": (1.5, lambda: set_of(d.chance.pick(plain))),
-        "set up to": (1.0, lambda: set_of(d.chance.pick(plain), bound)),
-        "bag": (1.2, lambda: bag_of(d.chance.pick(plain), bound)),
+        "set": (1.5, lambda: set_of(d.chance.pick(members))),
+        "set up to": (1.0, lambda: set_of(d.chance.pick(members), bound)),
+        "bag": (1.2, lambda: bag_of(d.chance.pick(members), bound)),
         "seq": (2.6, lambda: seq_of(d.chance.pick(parts), bound)),
         "map": (2.2, lambda: map_of(d.chance.pick(keys(d)), _entry(d))),
     }

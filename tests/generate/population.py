@@ -15,7 +15,7 @@ from modelcheck.referee import engine
 from .constructs import of_check, of_file, of_text
 from .drawn import generate
 from .generated import Generated
-from .loading import load
+from .loading import fixed, load
 
 FEW_STATES = Limits(states=300)
 """Nobody knows how large a model is. So many states take the referee a few tenths of a second."""
@@ -57,7 +57,7 @@ def specimen(made: Generated) -> Specimen:
     """The model's constructs and its outcome."""
     started = time.perf_counter()
     found = constructs(made)
-    outcome = engine.check(load(made.files).checks()[0], FEW_STATES, keep_going=True)
+    outcome = engine.check(fixed(load(made.files).checks()[0]), FEW_STATES, keep_going=True)
     return Specimen(made, found, outcome, time.perf_counter() - started)
 
 

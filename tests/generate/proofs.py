@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from attrs import evolve
+
 from .draft import Draft
 from .kinds import Num
-from .world import CONSTANT
+from .world import CONSTANT, PROPERTY
 
 _METHODS = {"by induction": 1.0, "by k-induction 2": 1.0, "by pdr": 1.0}
 
@@ -17,8 +19,8 @@ def declare_proof(d: Draft, chosen: Mapping[str, str], *, leaves_open: bool) -> 
     chosen       what a check sets: the proof sets it too, or leaves it open
     leaves_open  whether it may leave anything open
     """
-    goals = [b.name for b in d.blocks if b.word in ("invariant", "step", "lemma")]
-    if not goals or any(b.word == "constraint" for b in d.blocks):
+    goals = [b.name for b in d.blocks if b.word in ("invariant", "step", "lemma", "ghost lemma")]
+    if not goals or d.world.unbounded or any(b.word == "constraint" for b in d.blocks):
         return False
     lines = [f"proof {d.world.new_upper(['Main'])}"]
     names = [kind.ref for kind in d.world.sorts]
@@ -47,3 +49,14 @@ def declare_axiom(d: Draft) -> None:
     """What is assumed of the parameters."""
     name = d.world.new_upper(["Fact"])
     d.add("axiom", name, [f"axiom {name}", f"  {d.terms.test(CONSTANT, 2).text}"])
+
+
+def declare_proof_ghost(d: Draft) -> list[str]:
+    """The update of a `proof` variable, a lemma about it, and its lines for the state."""
+    at = d.chance.pick([at for at, block in enumerate(d.blocks) if block.word == "action"])
+    claim = d.terms.test(PROPERTY, 1)
+    group, name = d.world.new_lower(["past"]), d.world.new_upper(["Recalled"])
+    update = f"  {group}.odd := not {group}.odd"
+    d.blocks[at] = evolve(d.blocks[at], lines=(*d.blocks[at].lines, update))
+    d.add("ghost lemma", name, [f"lemma {name}", f"  {group}.odd implies {claim.text}"])
+    return [f"  {group}", "    proof odd: bool = false"]

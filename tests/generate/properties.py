@@ -101,7 +101,7 @@ def _possible(d: Draft) -> None:
 
 def _step(d: Draft) -> None:
     head, scope = "", STEP
-    if d.chance.feature("on", 0.55):
+    if d.chance.feature("on", 0.8):
         head, scope = _events(d, scope)
     lines: list[str] = []
     for _ in range(d.chance.pick([1, 1, 2])):
@@ -142,7 +142,7 @@ def _events(d: Draft, scope: Scope) -> tuple[str, Scope]:
             shown.append("_")
     events = [f"{action.name}({', '.join(shown)})"]
     for other in d.chance.shuffled(d.world.actions):
-        if other is not action and d.chance.feature("several events", 0.5):
+        if other is not action and d.chance.feature("several events", 0.9):
             same = _same_names(other, chosen)
             if same is not None:
                 events.append(f"{other.name}({', '.join(same)})" if same else other.name)

@@ -7,7 +7,7 @@ from math import log2
 
 from .chance import Options, Stuck
 from .draft import Draft
-from .expressions import disjunction
+from .expressions import Expr, compare, disjunction
 from .kinds import (
     BOOL,
     BagOf,
@@ -20,12 +20,13 @@ from .kinds import (
     SetOf,
     Sort,
     bag_of,
+    is_plain,
     set_of,
     size,
 )
 from .parts import bound_of, collection, part_kinds
 from .themes import theme, themed
-from .world import CONSTANT, PROPERTY, Variable
+from .world import CONSTANT, GUARD, PROPERTY, Scope, Variable
 
 _GROUPS = ["server", "store", "clock", "control"]
 _CHANNELS = ["network", "post"]
@@ -43,6 +44,7 @@ class _Room:
         self.bits = bits
         self.initial = 1
         self.theme = ""
+        self.equations: list[str] = []
 
 
 def declare_state(d: Draft) -> None:
@@ -62,12 +64,13 @@ def declare_state(d: Draft) -> None:
     if not d.world.variables:
         raise Stuck
     d.add("state", "", lines)
-    if room.initial > 1 and d.chance.feature("init", 0.5):
-        _init(d)
+    filters = _filters(d) if room.initial > 1 and d.chance.feature("init", 0.25) else []
+    if room.equations or filters:
+        d.add("init", "", ["init", *room.equations, *filters])
 
 
-def _init(d: Draft) -> None:
-    lines = ["init"]
+def _filters(d: Draft) -> list[str]:
+    lines = []
     scope = PROPERTY
     for _ in range(d.chance.between(1, 2)):
         first, second = d.terms.condition(scope, 1), d.terms.condition(scope, 1)
@@ -76,12 +79,16 @@ def _init(d: Draft) -> None:
             scope = first.then
         else:
             lines.append(f"  {disjunction(first.expr, second.expr).text}")
-    d.add("init", "", lines)
+    return lines
 
 
 def _group(d: Draft, kind: str, key: Kind | None, room: _Room) -> list[str]:
+    scope = GUARD
     if key is not None:
         name, header = key.ref, f"  each {key.ref}"
+        if d.chance.feature("computed", 0.2):
+            member = d.world.local(key, scope)
+            scope, header = scope.bind(member, key), f"  each {member} in {key.ref}"
     else:
         name = d.world.new_lower(d.chance.shuffled(_CHANNELS if kind == "channel" else _GROUPS))
         header = f"  channel {name}" if kind == "channel" else f"  {name}"
@@ -89,7 +96,7 @@ def _group(d: Draft, kind: str, key: Kind | None, room: _Room) -> list[str]:
     count = 1 if kind == "channel" else d.chance.between(1, 3)
     for _ in range(count + 3):
         try:
-            lines.append(_variable(d, name, kind, key, room))
+            lines.append(_variable(d, name, kind, key, room, scope))
         except Stuck:
             continue
         if len(lines) == count:
@@ -97,17 +104,28 @@ def _group(d: Draft, kind: str, key: Kind | None, room: _Room) -> list[str]:
     return [header, *lines] if lines else []
 
 
-def _variable(d: Draft, group: str, group_kind: str, key: Kind | None, room: _Room) -> str:
+def _variable(
+    d: Draft, group: str, group_kind: str, key: Kind | None, room: _Room, scope: Scope
+) -> str:
+    """scope: what its initial value may read, beside the variables above"""
     chance = d.chance
     members = 1 if key is None else size(key)
     kind = _kind(d, group_kind, room, room.bits / members)
     modifier = ""
     if group_kind != "channel":
-        options = {"": 5.0, "volatile": 1.5, "ghost": 0.9}
+        options = {"": 4.0, "durable": 1.0, "volatile": 1.5, "ghost": 0.9}
         modifier = chance.weighted(options)
-    written = _first_value(d, kind, members, room, choice=modifier != "volatile")
+    may_vary = modifier in ("", "ghost")
+    if may_vary and (scope.names or chance.feature("computed", 0.1)):
+        written = f"= {_sure(d, kind, scope).text}"
+    else:
+        written = _first_value(d, kind, members, room, choice=may_vary)
     room.bits -= members * log2(max(2, size(kind)))
     name = d.world.new_field(chance.shuffled(_VARIABLES))
+    if key is None and written == f"in {kind.ref}" and chance.roll(0.85):
+        with suppress(Stuck):
+            equation = compare("==", Expr(f"{group}.{name}"), _sure(d, kind, scope))
+            room.equations.append(f"  {equation.text}")
     d.world.variables.append(
         Variable(
             group,
@@ -119,7 +137,20 @@ def _variable(d: Draft, group: str, group_kind: str, key: Kind | None, room: _Ro
             ghost=modifier == "ghost",
         )
     )
-    return f"    {modifier + ' ' if modifier else ''}{name}: {kind.ref} {written}"
+    return f"    {modifier + ' ' if modifier else ''}{name}: {_type(d, kind)} {written}"
+
+
+def _type(d: Draft, kind: Kind) -> str:
+    """The type as written; perhaps without its bound, if no update will dare to pass that."""
+    if d.chance.daring:
+        return kind.ref
+    written = kind.ref
+    if isinstance(kind, Num) and not kind.named and d.chance.roll(0.55):
+        written = "int"
+    elif isinstance(kind, BagOf | SeqOf) and d.chance.roll(0.25):
+        written = kind.ref.partition(" up to ")[0]
+    d.world.unbounded |= written != kind.ref
+    return written
 
 
 def _kind(d: Draft, group_kind: str, room: _Room, bits: float) -> Kind:
@@ -130,7 +161,7 @@ def _kind(d: Draft, group_kind: str, room: _Room, bits: float) -> Kind:
     parts = part_kinds(d)
     if group_kind == "channel":
         messages = [k for k in parts if isinstance(k, Sort | Data | Num) and 2 ** size(k) <= 256]
-        message = d.chance.pick(messages)
+        message = d.chance.pick_by(lambda k: 1.0 if is_plain(k) else 8.0, messages)
         kind: Kind = set_of(message)
         if d.chance.roll(0.4):
             kind = bag_of(message, bound_of(d))
@@ -169,27 +200,27 @@ def _declared_collections(d: Draft, most: int) -> list[Kind]:
 
 def _first_value(d: Draft, kind: Kind, members: int, room: _Room, *, choice: bool) -> str:
     """`= term`, or `in domain` where there may be a choice."""
-    if choice and d.chance.feature("initial choice", 0.22):
+    if choice and d.chance.feature("initial choice", 0.3):
         try:
             return _choice(d, kind, members, room)
         except Stuck:
             pass
     try:
-        return f"= {_sure(d, kind)}"
+        return f"= {_sure(d, kind, CONSTANT).text}"
     except Stuck:
         if not choice:
             raise
         return _choice(d, kind, members, room)
 
 
-def _sure(d: Draft, kind: Kind) -> str:
+def _sure(d: Draft, kind: Kind, scope: Scope) -> Expr:
     """A term that has a value, and one of the type: anything else is refused."""
     daring, d.chance.daring = d.chance.daring, 0.0
     try:
         if isinstance(kind, MapOf) and (d.chance.roll(0.7) or ".." in kind.key.ref):
             while isinstance(kind, MapOf):
                 kind = kind.value  # the same value at every innermost key
-        return d.terms.value(kind, CONSTANT, d.chance.pick([0, 0, 1, 2])).text
+        return d.terms.value(kind, scope, d.chance.pick([0, 0, 1, 2]))
     finally:
         d.chance.daring = daring
 

@@ -7,7 +7,7 @@ from attrs import evolve
 from .chance import Stuck
 from .draft import Draft
 from .kinds import BOOL, Data, Kind, Num, number, size
-from .world import PROPERTY
+from .world import PROPERTY, ActionHead, EffectHead, Function
 
 _NAMES = ["OncePerEvent", "Delivery", "Fairly"]
 _INSTANCES = ["Sink", "Source"]
@@ -66,3 +66,37 @@ def declare_templates(d: Draft) -> None:
             use_template(d, name, sorts_only)
         except Stuck:
             return
+
+
+_TRAY = """template Tray(Item: type, ROOM: int)
+  state
+    tray
+      held: {collection} of Item = {{}}
+  let full = size(tray.held) >= ROOM
+  effect put(item: Item)
+    if not full
+      tray.held += item
+  action fill(item in Item)
+    limit not full
+    tray.held += {items}
+  {marks} spill(item in tray.held)
+    spills: tray.held := {{}}"""
+
+
+def declare_part(d: Draft) -> None:
+    """A template with state, used as a part. As a bag it outgrows the first capacity."""
+    kind = d.chance.pick([k for k in [BOOL, *d.world.members()] if size(k) <= 2])
+    bag, fault = d.chance.roll(0.3), d.chance.roll(0.5)
+    text = _TRAY.format(
+        collection="bag" if bag else "set",
+        items="{item, item, item, item}" if bag else "item",
+        marks="fault" if fault else "fair action",
+    )
+    name = d.world.new_lower(["inbox"])
+    d.add("part", "Tray", text.split("\n"))
+    d.add("part", name, [f"use Tray(Item = {kind.ref}, ROOM = 1) as {name}"])
+    d.world.unbounded |= bag
+    d.world.functions.append(Function(f"{name}.full", None, BOOL, state=True))
+    d.world.effects.append(EffectHead(f"{name}.put", (("item", kind),), frozenset()))
+    d.world.actions.append(ActionHead(f"{name}.spill", (("item", kind),), fault))
+    d.world.rules.append(f"{name}.spills")

@@ -15,7 +15,7 @@ from .parts import collection
 _THEMES = {
     "seq": [
         "slice", "rest", "prefix", "++", "element", "domain sequence", "domain positions",
-        "last", "append", "len", "write in sequence",
+        "last", "append", "len", "write in sequence", "mapped",
     ],
     "bag": ["domain bag", "multiplicity"],
     "map": ["entry", "each", "map of collections"],

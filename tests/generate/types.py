@@ -2,18 +2,26 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from attrs import evolve
 
 from .chance import Stuck
 from .draft import Draft
 from .kinds import (
+    BOOL,
+    Bound,
     Data,
     Form,
     Kind,
     Num,
     Opt,
     Sort,
+    bag_of,
     is_plain,
+    map_of,
+    seq_of,
+    set_of,
     size,
 )
 from .parameters import number_parameters, typed_parameters
@@ -51,6 +59,7 @@ def declare_types(d: Draft) -> None:
         "alias": (0.25, _alias),
         "option alias": (0.15, _option_alias),
         "collection alias": (0.3, _collection_alias),
+        "carrier": (0.4, _carrier),
         "single form": (0.08, _single_form),
         "record by its form": (0.12, _record_by_form),
     }
@@ -61,6 +70,9 @@ def declare_types(d: Draft) -> None:
             except Stuck:
                 continue
     typed_parameters(d)
+    if d.chance.feature("shared form", 0.1):
+        with suppress(Stuck):
+            _shared_form(d)
 
 
 # --- types -------------------------------------------------------------------------
@@ -113,6 +125,29 @@ def _record_by_form(d: Draft) -> None:
     name = d.world.new_upper(["Wrapped"])
     form = Form(d.world.new_upper(["Wrap"]), _fields(d, 1, 4))
     _declared(d, Data(name, (form,)), [f"type {name} = {_shown(form)}"])
+
+
+def _carrier(d: Draft) -> None:
+    """A record with a collection in it, small enough to be an element."""
+    item = d.chance.pick([k for k in [BOOL, *d.world.members()] if size(k) <= 2])
+    one = Bound("1", 1, 1)
+    loads: list[Kind] = [set_of(item), bag_of(item, one), seq_of(item, one), map_of(item, BOOL)]
+    load = d.chance.pick(loads)
+    form = Form(d.world.new_upper(["Batch"]), ((d.world.new_field(["load"]), load),))
+    _declared(d, Data(form.name, (form,)), [f"type {_shown(form)}"])
+
+
+def _shared_form(d: Draft) -> None:
+    """An enum with a form of another union. Patterns name it; terms need to say whose it is."""
+    other = d.chance.pick([k for k in d.world.kinds if isinstance(k, Data) and len(k.forms) > 1])
+    form = d.chance.pick([each for each in other.forms if not each.fields])
+    own = Form(d.world.new_upper(["Spent"]))
+    kind = Data(d.world.new_upper(["Spare"]), (own, form))
+    _declared(d, kind, [f"type {kind.ref} = {own.name} | {form.name}"])
+    for each in (other, kind):
+        name = d.world.new_lower([f"{each.ref}_{form.name}".lower()])
+        d.add("let", name, [f"let {name}: {each.ref} = {form.name}"])
+        d.world.shared[each.ref, form.name] = name
 
 
 def _single_form(d: Draft) -> None:

@@ -8,7 +8,7 @@ from attrs import frozen
 
 from .chance import Stuck
 from .expressions import Expr, Level, call, literal
-from .kinds import Bool, Data, Form, Kind, Num, Opt, Sort
+from .kinds import Bool, Data, Form, Kind, Num, Opt, SeqOf, Sort
 from .world import Read, Scope, common_fields
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ def value(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
 def _make(t: Terms, kind: Data, scope: Scope, depth: int) -> Expr:
     form = t.chance.pick(kind.forms)
     if not form.fields:
-        return Expr(form.name)
+        return Expr(t.world.shared.get((kind.ref, form.name), form.name))
     return call(form.name, *(t.value(f, scope, depth - 1) for _, f in form.fields))
 
 
@@ -83,6 +83,12 @@ class _Matcher:
         if isinstance(kind, Opt):
             text = self._option(kind, self.depth)
             return Pattern(text, tuple(self.names))
+        if isinstance(kind, SeqOf):
+            items = [
+                self._part(kind.element, self.depth) for _ in range(self.t.chance.between(0, 2))
+            ]
+            more = [".."] if items and self.t.chance.roll(0.6) else []
+            return Pattern(f"[{', '.join([*items, *more])}]", tuple(self.names))
         assert isinstance(kind, Data)
         form = self.t.chance.pick(kind.forms)
         text = self._form(form, self.depth, bare=0.5)
@@ -151,6 +157,8 @@ def negated_pattern(t: Terms, subject: Read) -> str:
     kind = subject.kind
     if isinstance(kind, Opt):
         return t.chance.pick(["none", "some(_)"])
+    if isinstance(kind, SeqOf):
+        return t.chance.pick(["[]", "[_]", "[_, _, ..]"])
     if not isinstance(kind, Data):
         raise Stuck
     form = t.chance.pick(kind.forms)

@@ -122,8 +122,10 @@ STEP = Scope(ghosts=True, primed=True)
 class World:
     """Everything that is declared, in the order of the file.
 
-    hidden   sorts of canned declarations, which nothing else uses
-    touched  variables that some statement writes
+    hidden     sorts of canned declarations, which nothing else uses
+    touched    variables that some statement writes
+    shared     by union and form, the typed `let` that stands for a form which two unions have
+    unbounded  whether some type leaves its bound to the run
     """
 
     parameters: list[Parameter] = Factory(list)
@@ -135,6 +137,9 @@ class World:
     effects: list[EffectHead] = Factory(list)
     actions: list[ActionHead] = Factory(list)
     touched: list[Variable] = Factory(list)
+    rules: list[str] = Factory(list)
+    shared: dict[tuple[str, str], str] = Factory(dict)
+    unbounded: bool = False
     upper: set[str] = Factory(set)
     lower: set[str] = Factory(set)
     fields: set[str] = Factory(set)

@@ -40,14 +40,14 @@ def _unfair(semantics: Semantics, trace) -> str | None:
     states = trace.states[trace.loop :]
     enabled = [_enabled(semantics, state) for state in states]
     taken = {
-        (step.action.name, _asked(step.action, step.arguments))
+        (step.action.fair_with, _asked(step.action, step.arguments))
         for step, before, after in zip(trace.steps[trace.loop :], states, states[1:], strict=False)
         if step.action.fairness is not None and before != after
     }
     for action in semantics.model.actions:
         if action.fairness is None:
             continue
-        instances = {key for each in enabled for key in each if key[0] == action.name}
+        instances = {key for each in enabled for key in each if key[0] == action.fair_with}
         for key in instances - taken:
             if action.fairness.strong or all(key in each for each in enabled):
                 return f"the loop starves {key}"
@@ -56,7 +56,7 @@ def _unfair(semantics: Semantics, trace) -> str | None:
 
 def _enabled(semantics: Semantics, state) -> set:
     return {
-        (each.action.name, _asked(each.action, each.arguments))
+        (each.action.fair_with, _asked(each.action, each.arguments))
         for each in semantics.successors(state)
         if each.action.fairness is not None and each.after not in (None, state)
     }
