@@ -63,6 +63,8 @@ def _room(function: Any, name: str) -> int | str | None:
     if "@choice." in function._heading:
         return 1 << 62  # the caller asks first how many there are
     rooms: dict[str, int | str] = function.module.rooms
+    if name == "%s" and "@accept(" in function._heading:
+        return rooms["%out"]  # it solves the equations in place
     return rooms.get(name)
 
 
@@ -140,7 +142,7 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
         "%at": 8,
         "%out": 8 * layout.words,
         "%hits": lowering.events.count,
-        "%counts": 8 * len(lowering.model.actions),
+        "%counts": 8 * (len(lowering.model.actions) + lowering.model.limit_counts),
         "%keys": 8 * lowering.symmetry.members,
         "%rec": "RECORD",
     }
