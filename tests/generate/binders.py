@@ -126,4 +126,7 @@ def _term(t: Terms, scope: Scope, depth: int) -> Domain:
     made: Expr = t.value(set_of(element), scope, depth - 1)
     if made.text == "{}":
         raise Stuck
+    read = next((r.kind for r in t.world.reads(scope) if r.text == made.text), None)
+    if isinstance(read, SetOf) and isinstance(read.element, Num) and read.element.named:
+        element = read.element  # a range that only fits is no member of the other's groups
     return made.at(Level.SUM), element, size(element)

@@ -87,8 +87,7 @@ def _group(d: Draft, kind: str, key: Kind | None, room: _Room) -> list[str]:
     if key is not None:
         name, header = key.ref, f"  each {key.ref}"
         if d.chance.feature("computed", 0.2):
-            member = d.world.local(key, scope)
-            scope, header = scope.bind(member, key), f"  each {member} in {key.ref}"
+            scope, header = scope.bind("me", key), f"  each me in {key.ref}"
     else:
         name = d.world.new_lower(d.chance.shuffled(_CHANNELS if kind == "channel" else _GROUPS))
         header = f"  channel {name}" if kind == "channel" else f"  {name}"
