@@ -155,6 +155,9 @@ class Observer(Meanings):
         match term:
             case core.Read(variable) if _is_in_channel(term):
                 return Mailbox(variable.position)
+            case core.Call(function, ()):  # such as `votes.ready`
+                body = function.body
+                return self._mailbox(body.sequence if isinstance(body, core.Slice) else body, frame)
             case core.Lookup(whole, key) if box := self._mailbox(whole, frame):
                 return Mailbox(box.variable, (*box.keys, self._plain(key)(frame)))
             case _:
@@ -170,6 +173,8 @@ class Observer(Meanings):
 def _is_in_channel(term: core.Term) -> bool:
     if isinstance(term, core.Lookup):
         return _is_in_channel(term.map)
+    if isinstance(term, core.Call) and not term.arguments:
+        return _is_in_channel(term.function.body)
     return isinstance(term, core.Read) and term.variable.owner.kind == "channel"
 
 

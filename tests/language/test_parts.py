@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck import api
+from modelcheck.report.picture.finding import picture_of_finding
+
 from .written import comes_out, load, refusal
 
 COUNTERS = """
@@ -44,3 +47,30 @@ def test_each_use_has_its_own_state_rules_and_properties() -> None:
 )
 def test_what_goes_by_its_name_differs(more: str, error: str) -> None:
     assert refusal(COUNTERS.format(more=more)).startswith(error)
+
+
+@pytest.mark.parametrize("network", ["Network", "Fifo"])
+def test_a_picture_delivers_only_the_message_that_is_chosen(network: str) -> None:
+    check = load(f"""
+import "network.model" ({network})
+use {network}(Message = bool) as net
+state
+  sender
+    n: 0..2 = 0
+  receiver
+    got: bool = false
+action send
+  limit sender.n < 2
+  sender.n += 1
+  net.send(sender.n == 0)
+action hear(m in net.ready)
+  when sender.n == 2
+  receiver.got := m
+  net.take(m)
+reachable Got
+  receiver.got
+check c
+  expect holds
+""")["c"]
+    picture = picture_of_finding(check.model, api.check(check)["Got"])
+    assert [each.sent for each in picture.messages if each.fate == "received"] == [1]
