@@ -141,9 +141,8 @@ def test_c25_a_counter_that_leaves_its_range_is_an_error_with_action_and_value(
     assert "note: the step is both" in out
 
 
-def test_c25_a_variable_without_bounds_is_refused(tmp_path: Path) -> None:
-    code, out = told(tmp_path, PAIR.replace("left: 0..3", "left: int"))
-    assert code == 2 and "error[not-finite]" in out
+def test_c25_a_variable_without_bounds_gets_them_from_the_search(tmp_path: Path) -> None:
+    assert told(tmp_path, PAIR.replace("left: 0..3", "left: int")) == told(tmp_path, PAIR)
 
 
 def test_every_call_above_is_of_this_tool() -> None:

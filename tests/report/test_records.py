@@ -73,6 +73,7 @@ def test_a_document_has_the_whole_trace() -> None:
         "expected",
         "unmet",
         "settings",
+        "without",
         "complete",
         "distinct",
         "generated",
@@ -80,11 +81,13 @@ def test_a_document_has_the_whole_trace() -> None:
         "seconds",
         "stats",
         "limits",
+        "at_limits",
         "warnings",
         "actions",
         "properties",
         "fairness",
         "cross_check",
+        "grown",
     ]
     assert check["seconds"] == 1.235
     assert check["settings"]["FRESH_TOKENS"] == "false"

@@ -155,10 +155,10 @@ WIDE = {
         model(key=f"0..{HUGE}", claim="forall q in subset of Key: true"),
         {"domain-too-wide", "too-many-subsets"},
     ),
-    "a set": (constant(f"set of 0..{HUGE}", "{}"), {"too-wide"}),
+    "a set": (constant(f"set of 0..{HUGE}", "{}"), {"holds"}),
     "a set of records": (
         constant("set of R", "{}", more="\ntype R(a: 0..99, b: 0..99)\n"),
-        {"too-wide"},
+        {"holds"},
     ),
     "a bounded set": (constant(f"set of 0..{HUGE} up to {HUGE}", "{}"), {"not-native"}),
     "a sequence": (constant(f"seq of 0..{HUGE} up to {HUGE}", "[]"), {"not-native"}),

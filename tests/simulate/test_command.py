@@ -179,7 +179,7 @@ def test_wrong_calls_are_refused(counter: Path, tmp_path: Path) -> None:
 
 def test_a_check_without_an_initial_state_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "rare.model"
-    path.write_text(texts.RARE.replace("n.mark == 7", "n.mark > 200"), "utf-8")
+    path.write_text(texts.RARE.replace("n.mark in {7}", "n.mark > 200"), "utf-8")
     code, out, _ = run(str(path), "-D", "Node=2")
     assert code == 2
     assert "[no-initial-state]" in out

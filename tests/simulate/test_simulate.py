@@ -201,7 +201,7 @@ def test_a_listed_initial_state_is_as_likely_as_the_others(
     from modelcheck.native.simulation.walker import Walker, compile_walks
 
     monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 1)
-    text = texts.RARE.replace("n.mark == 7", "n.mark < 2")
+    text = texts.RARE.replace("n.mark in {7}", "n.mark < 2")
     walker = Walker(compile_walks(texts.check_of(text, Node="2").model, 0), 0, 0)
     starts = list(walker.list_starts())[-1]
     assert len(starts) == 4
@@ -221,7 +221,7 @@ def test_runs_without_an_initial_state_are_no_runs(monkeypatch: pytest.MonkeyPat
 
 
 def test_no_initial_state_is_noticed() -> None:
-    text = texts.RARE.replace("n.mark == 7", "n.mark > 200")
+    text = texts.RARE.replace("n.mark in {7}", "n.mark > 200")
     sampled = simulate(texts.check_of(text), Settings(20))
     assert sampled.empty
     assert sampled.runs == 0

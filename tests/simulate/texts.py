@@ -186,7 +186,7 @@ state
     mark: 0..99 in 0..99
 
 init
-  forall n in Node: n.mark == 7
+  forall n in Node: n.mark in {7}
 
 action clear(n in Node)
   n.mark := 0
@@ -197,7 +197,7 @@ reachable Cleared
   exists n in Node: n.mark == 0
 
 invariant Marked
-  forall n in Node: n.mark == 7
+  forall n in Node: n.mark in {7}
 
 check rare
   Node = 3
