@@ -87,6 +87,8 @@ class TypeTable:
     _done: dict[TypeEntity, Type] = Factory(dict)
     _open: list[TypeEntity] = field(factory=list)
     _sizes: dict[int, int] = Factory(dict)
+    _without_up_to: dict[int, Type] = Factory(dict)
+    """By identity: one whose bound a proof leaves open is equal to it."""
     capacities: dict[Inferred, int] | None = None
     """The sizes of what the file leaves to the run; the missing are added. None: no run."""
 
@@ -106,11 +108,12 @@ class TypeTable:
             case tree.SetType(element, bound):
                 inner = self.of(element, module)
                 return Set(inner, self.bound(bound, module))
-            case tree.BagType(element, bound):
-                inner = self.of(element, module)
-                return Bag(inner, self.bound(bound, module))
-            case tree.SeqType(element, bound):
-                return Seq(self.of(element, module), self.bound(bound, module))
+            case tree.BagType(element, bound) | tree.SeqType(element, bound):
+                kind = Bag if isinstance(ref, tree.BagType) else Seq
+                made = kind(self.of(element, module), self.bound(bound, module))
+                if bound is None:
+                    self._without_up_to[id(made)] = made
+                return made
             case tree.MapType(key, value):
                 return Map(self.key(key, module), self.of(value, module))
             case _:
@@ -144,12 +147,9 @@ class TypeTable:
         sized = {(each.owner, each.name) for each in self.capacities or ()}
         parts = list(types_in(type_))
         forms = (form for each in parts if isinstance(each, Union) for form in each.forms)
-        lists = [each for each in parts if isinstance(each, Bag | Seq) and each.bound is None]
-        # A proof knows bags of any size.
-        unbounded = any(isinstance(each, Seq) or not self.general for each in lists)
         return (
             INT in parts
-            or unbounded
+            or any(id(each) in self._without_up_to for each in parts)
             or any((form.name, each.name) in sized for form in forms for each in form.fields)
         )
 

@@ -111,3 +111,10 @@ def test_a_violation_is_shown_although_a_number_never_ends() -> None:
     text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ninvariant Low\n  s.n < 3\n"
     outcome = api.check(load(f"{text}check c\n  expect holds\n")["c"])
     assert outcome["Low"].steps == 2 and "still growing" in outcome.warnings[-1]
+
+
+@pytest.mark.parametrize("kind", ["seq of Node = []", "bag of Node = {}"])
+def test_a_proof_assumes_no_capacity(kind: str) -> None:
+    text = f"sort Node\nstate\n  s\n    all: {kind}\naction add(n in Node)\n  s.all += n\n"
+    text += "invariant P\n  empty(s.all)\nproof Q\n  for any Node\n  P by induction\n"
+    assert refusal(text).startswith("not-finite")
