@@ -52,8 +52,6 @@ def explore(
     }
     for a in everyone:
         initial |= {f"{a}.promised": 0, f"{a}.vote": None}
-    if durable:
-        initial["budget.crash"] = 0
 
     def moves(s: Values) -> Iterator[Move]:
         changes: dict[str, Value]

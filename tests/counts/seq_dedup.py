@@ -38,8 +38,6 @@ def explore(
         "packets.sent": EMPTY,
         "answers.sent": EMPTY,
     }
-    if remembers:
-        initial["budget.forget"] = 0
 
     def take(s: Values, number: int, message: int) -> dict[str, Value]:
         last, answers = s["receiver.last"], s["answers.sent"]
