@@ -77,7 +77,7 @@ action both(c in Client)
   call cell.read() by c
   return memory.bit by c
 """
-    assert api.check(cell(wrong, "two-writes")["only"], engine=engine).as_expected
+    assert api.check(cell(wrong, "cell fails in 1 step")["only"], engine=engine).as_expected
     right = wrong.replace("  return memory.bit by c\n", "  c.work := Reading\n")
     outcome = api.check(cell(right, "cell fails in 2 steps")["only"], engine=engine)
     assert outcome.as_expected
