@@ -15,6 +15,7 @@ from modelcheck import api
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.cli import program
+from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.trace import Process
 from modelcheck.report import words
@@ -172,7 +173,12 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
     check = loaded.check("small")
     if not begins(check.model):
         return
-    for found in api.check(check, Limits(states=200), keep_going=True).found:
+    try:
+        outcome = api.check(check, Limits(states=200), keep_going=True)
+    except Refused as refused:  # a constraint may cut off every initial state
+        assert refused.diagnostics[0].id == "no-step" and check.model.constraint is not None
+        return
+    for found in outcome.found:
         if found.trace is not None:
             picture = picture_of_finding(check.model, found)
             ElementTree.fromstring(svg(picture, ""))
