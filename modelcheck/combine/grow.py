@@ -1,7 +1,7 @@
 """Searches larger instances of a check that holds, the smallest first.
 
-An instance is tried when all that are smaller by one have held. So the first that fails is minimal,
-and the largest ones that hold stand for everything below them.
+An instance is tried when all that are smaller by one have held. So the largest ones that hold stand
+for everything between the check and them. Nothing below the check is tried.
 """
 
 from __future__ import annotations

@@ -122,7 +122,7 @@ def unknown_name(
         labels = (Label(earlier, "bound here"),)
         notes = (
             "a name is known inside its quantifier or block; one bound by `is`, where the match "
-            "has succeeded: not in `else`, across `~>`, or outside an `or` or `not`",
+            "has succeeded: not in `else`, across `~>`, outside a `not`, or from one side of `or`",
         )
         help_ = "bind it again where it is needed"
     elif name == "any":
