@@ -157,16 +157,26 @@ def test_eighty_steps_are_eighty_rows_in_a_small_file(tab, written):
 
 @pytest.mark.full
 def test_a_key_press_takes_less_than_fifty_milliseconds(tab, written):
+    """Of the page's processor time, so that other work on the machine does not count."""
     tab.goto(written(text=relay(80, 5)).as_uri())
-    press = """() => {
-      const began = performance.now();
-      dispatchEvent(new KeyboardEvent("keydown", {key: "k"}));
-      document.body.getBoundingClientRect();
-      return performance.now() - began;
-    }"""
-    taken = median(tab.evaluate(press) for _ in range(80))
+    browser = tab.context.new_cdp_session(tab)
+    browser.send("Performance.enable", {"timeDomain": "threadTicks"})
+
+    def used() -> float:
+        metrics = browser.send("Performance.getMetrics")["metrics"]
+        return next(each["value"] for each in metrics if each["name"] == "ThreadTime")
+
+    def press() -> float:
+        before = used()
+        tab.evaluate("""() => {
+          dispatchEvent(new KeyboardEvent("keydown", {key: "k"}));
+          document.body.getBoundingClientRect();
+        }""")
+        return 1000 * (used() - before)
+
+    taken = median(press() for _ in range(80))
     print(f"{taken:.1f} ms")
-    assert tab.url.endswith("#0") and taken < 50
+    assert tab.url.endswith("#0") and 0 < taken < 50
 
 
 def test_a_hostile_model_harms_nothing(tab, written):
