@@ -12,7 +12,7 @@ from modelcheck.diagnostics import Collector, Label, hint, listing, near
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
-from modelcheck.model.types import Option, Type
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.constructors import number_of
 from modelcheck.resolve.intervals import is_number
@@ -91,6 +91,21 @@ class Markers:
     def _caller(self, written: tree.Term, scope: Scope) -> core.Term:
         """Who calls. A number of no named type is a member of the only group over a range."""
         who = self.terms.term(written, scope)
+        # The type is part of who a caller is, and these have other types for the same value.
+        if isinstance(who.type, Option):
+            self.collector.error(
+                "option-unopened",
+                f"{describe(who.type)} where a caller is wanted",
+                written.span,
+                help=("match it first: `is some(x)` binds `x` to its value",),
+            )
+        elif isinstance(who.type, Set | Bag | Seq | Map):
+            self.collector.error(
+                "type-mismatch",
+                f"{describe(who.type)} where a caller is wanted",
+                written.span,
+                help=("a caller is a member of a sort, a number, a bool or a value of a union",),
+            )
         if not is_number(who.type) or who.type.declared is not None:
             return who
         owners = [o for o in scope.module.owners if o.key is not None and is_number(o.key)]

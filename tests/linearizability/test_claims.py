@@ -267,6 +267,22 @@ def test_callers_from_two_ranges_are_not_one(claim: str, engine: str) -> None:
     assert outcome.stats.distinct == 2**4
 
 
+@pytest.mark.parametrize(
+    ("caller", "refusal"),
+    [
+        ("(if a.works then a else none)", "option-unopened"),
+        ("{a}", "type-mismatch"),
+        ("[a]", "type-mismatch"),
+    ],
+)
+def test_a_caller_that_could_be_written_with_two_types_is_refused(
+    caller: str, refusal: str
+) -> None:
+    """As an `Admin?` it counted as somebody else, and need not see its own writes."""
+    text = TWO_RANGES.format(claim="sequentially consistent")
+    assert refused(text.replace("return 0 by a", f"return 0 by {caller}")) == [refusal]
+
+
 def test_a_caller_that_may_be_a_member_of_two_groups_is_refused() -> None:
     text = TWO_RANGES.format(claim="linearizable")
     assert refused(text.replace("return 0 by a", "return 0 by 1 - a")) == ["ambiguous-member"]
