@@ -9,12 +9,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from attrs import evolve
+
 from modelcheck.histories.numbering import BITS
 from modelcheck.model.error_text import RETURNS_TWICE
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.terms import Term
-from modelcheck.model.types import INT, Int
+from modelcheck.model.types import INT, Int, Range
 from modelcheck.native.histories import NAME, Histories
 from modelcheck.native.ir import Operand
 from modelcheck.native.lower.bits import read_bits, write_bits
@@ -79,8 +81,11 @@ def abandon_operation(c: Context, statement: AbandonOperation, scope: Scope, ste
 
 def _caller(c: Context, term: Term, scope: Scope) -> Value:
     """Who calls, in the type of the term, so that a caller is one value everywhere."""
-    value = evaluate(c, term, scope)
-    return value if isinstance(term.type, Int) else retype(c, value, term.type)
+    value = retype(c, evaluate(c, term, scope), term.type)
+    if isinstance(term.type, Range | Int) and isinstance(value.type, Range | Int):
+        # To `retype`, ranges with the same numbers are one; to a history, their names count.
+        return evolve(value, type=evolve(value.type, declared=term.type.declared))
+    return value
 
 
 def _keep_result(
