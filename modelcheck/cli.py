@@ -249,10 +249,11 @@ def browse(options: Options, out: Console, **where: Any) -> None:
 @click.option("--no-new-pages", is_flag=True, help="Write JSON, and update existing pages only.")
 @shared("-j", "--seconds", "--memory", "--color")
 def record(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
-    """Record counterexamples, to replay and to read.
+    """Record counterexamples and witnesses, to replay and to read.
 
     Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
-    under the name of its file; DIR/README.md lists them all.
+    under the name of its file. So does the first check that holds, with a trace to each of its
+    `reachable` properties. DIR/README.md lists them all.
     """
     from modelcheck.commands.record import Recording
 
@@ -274,7 +275,7 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     A TRACE is a JSON file that `record` has written, or a directory of them. If the current
     protocol no longer allows a trace, the report names the step and what has changed.
 
-    Exit code: 0 if all traces replay and still show the recorded violation, 1 if not.
+    Exit code: 0 if all traces replay and still show what was recorded, 1 if not.
     """
     from modelcheck.commands.replay import Replay
 

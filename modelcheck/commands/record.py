@@ -1,4 +1,4 @@
-"""One call of `record`: each failing check of the files gets its trace and a page about it."""
+"""One call of `record`: each counterexample and witness gets its trace and a page about it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Diagnostic, Refused
-from modelcheck.model.expectations import is_listed
+from modelcheck.model.expectations import is_listed, wanted
+from modelcheck.model.model import ExpectHolds
 from modelcheck.model.outcome import VIOLATED, Found, Outcome
 from modelcheck.report import markdown, recorded, summary
 from modelcheck.report.recorded import Recorded
@@ -45,14 +46,15 @@ class Recording:
         return not self.out.codes
 
     def record(self, file: api.File, names: Sequence[str] = ()) -> None:
-        """Record the failing checks of the file, or those of the given names.
+        """Record what the checks of the file show, or those of the given names.
 
-        If all were asked for, what was recorded of the file and fails no more is removed; what is
-        not decided, or comes out otherwise than the file expects, stays as it was recorded.
+        If all were asked for, the record of a check that shows nothing any more is removed; what
+        is not decided, or comes out otherwise than the file expects, stays as it was recorded.
         """
         called = shipped.called(file.path).removesuffix(shipped.SUFFIX)
         directory = self.into.joinpath(*(p for p in PurePath(called).parts if p not in ("..", "/")))
-        written, left = 0, set(file)
+        left = set(file)
+        written: list[Found] = []
         others: list[str] = []
         for name in [each for each in file if not names or each in names]:
             if interruption.came:
@@ -66,23 +68,23 @@ class Recording:
                 why = "not decided" if outcome.as_expected is None else "not as expected"
                 others.append(f"{name} ({why})")
                 continue
-            violated = violations(outcome)
-            if not violated:
+            shown = worth_keeping(file, outcome)
+            if not shown:
                 left.remove(name)
                 continue
             with self.out.guarded(f"record of {name} of {file.path}"):
-                made = {f"{name}.json": recorded.write(called, file.about, outcome, violated)}
+                made = {f"{name}.json": recorded.write(called, file.about, outcome, shown)}
                 if self.new_pages or (directory / f"{name}.md").exists():
-                    made |= markdown.pages(called, file.about, outcome, violated)
+                    made |= markdown.pages(called, file.about, outcome, shown)
                 for each_name, text in made.items():
                     write_file(directory / each_name, text)
                 _remove(directory, name, but=made)
-                written += 1
+                written += shown
         if not names and not interruption.came:
             for path, each in known(directory):
                 if each.file == called and each.check not in left:
                     _remove(path.parent, path.stem)
-        said = [plural(written, "counterexample")] if written or not others else []
+        said = [_counted(written)] if written or not others else []
         if others:
             said.append(f"not recorded: {', '.join(others)}")
         self.out.say(f"{called}: {'; '.join(said)}")
@@ -94,6 +96,28 @@ class Recording:
             found = [(each, path.with_suffix(".md").exists()) for path, each in known(self.into)]
             if found:
                 write_file(self.into / INDEX, markdown.index(found))
+
+
+def worth_keeping(file: api.File, outcome: Outcome) -> list[Found]:
+    """What is recorded of a check: its violations, then witnesses of `reachable` properties.
+
+    Those are the ones that it lists, and all if it is the first of its file that is to hold.
+    """
+    check = outcome.check
+    holding = (each.name for each in file.checks if ExpectHolds() in wanted(each.expectations))
+    is_first = next(holding, None) == check.name
+    return violations(outcome) + [
+        each
+        for each in outcome.found
+        if each.kind == "reachable" and each.trace and (is_first or is_listed(check, each.name))
+    ]
+
+
+def _counted(written: Sequence[Found]) -> str:
+    """`2 counterexamples, 1 witness`"""
+    witnesses = sum(each.kind == "reachable" for each in written)
+    said = plural(len(written) - witnesses, "counterexample")
+    return f"{said}, {witnesses} witness{'es' * (witnesses > 1)}" if witnesses else said
 
 
 def violations(outcome: Outcome) -> list[Found]:

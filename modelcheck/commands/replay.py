@@ -73,7 +73,7 @@ class Replay:
         """Say how many there were, if several."""
         total = self.fitting + self.gone
         if total > 1:
-            self.out.say_apart(f"{self.fitting} of {plural(total, 'counterexample')} as recorded")
+            self.out.say_apart(f"{self.fitting} of {plural(total, 'check')} as recorded")
 
     def _replay_one(self, path: Path) -> None:
         try:
@@ -98,7 +98,7 @@ class Replay:
             return
         self.fitting += 1
         self.out.codes.append(AS_EXPECTED)
-        steps = ", ".join(f"{run.name} {run.verdict}" for run in recorded.runs)
+        steps = ", ".join(run.said for run in recorded.runs)
         self.out.say(f"fits     {name}: {steps}")
 
     def _check(self, recorded: Recorded, path: Path) -> Check:
@@ -158,11 +158,12 @@ def follow(check: Check, run: Run) -> None:
             last = _step(semantics, states[-1], number, entry)
             if last.after is not None:
                 states.append(last.after)
-        shows = _shows(semantics, states, last, run.name)
+        shows = _shows(semantics, states, last, run)
         if shows:
             return
         if shows is False:
-            raise Departure(0, f"its last step does not violate `{run.name}` any more")
+            verb = "reach" if run.is_witness else "violate"
+            raise Departure(0, f"its last step does not {verb} `{run.name}` any more")
     found = next((each for each in api.check(check).found if each.name == run.name), None)
     if found is None:
         raise Departure(0, f"the check does not judge `{run.name}` any more")
@@ -244,12 +245,14 @@ def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> 
 
 
 def _shows(
-    semantics: Semantics, states: list[State], last: Instance | None, name: str
+    semantics: Semantics, states: list[State], last: Instance | None, run: Run
 ) -> bool | None:
-    """Whether the end of a run violates what is judged state by state; None of anything else."""
-    safety = Safety(semantics)
-    known = name in safety.violated or name == "deadlock" or name in safety.errors.kinds
-    if not known:
+    """Whether the end of a run decides what is judged state by state; None of anything else."""
+    safety, name = Safety(semantics), run.name
+    if run.is_witness:
+        if name not in safety.witnessed:
+            return False
+    elif name not in (*safety.violated, "deadlock", *safety.errors.kinds):
         return None
     graph = Graph()
     numbers = [graph.add(state, depth) for depth, state in enumerate(states)]

@@ -1,11 +1,11 @@
-"""Counterexamples as Markdown: a page for each failing check, and an index of the pages."""
+"""Counterexamples as Markdown: a page for each recorded check, and an index of the pages."""
 
 from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable, Sequence
 
-from modelcheck.model.outcome import Found, Outcome
+from modelcheck.model.outcome import VIOLATED, Found, Outcome
 from modelcheck.report.cells import Cell
 from modelcheck.report.lanes import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.picture.data import Picture
@@ -20,14 +20,14 @@ TITLE = "# Counterexamples"
 """The first line of an index."""
 
 
-def pages(file: str, about: str, outcome: Outcome, violated: Sequence[Found]) -> dict[str, str]:
-    """By file name: a page on what went wrong, and the picture of each trace on it."""
+def pages(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) -> dict[str, str]:
+    """By file name: a page on what happened, and the picture of each trace on it."""
     check, made = outcome.check, dict[str, str]()
     parts = [f"# {file}: {check.name}"]
     if check.doc:
         parts.append(prose(check.doc))
     parts.append(f"{prose(about)}  \n{_code(settings(check.model.settings))}")
-    for group in by_trace(violated):
+    for group in by_trace(findings):
         picture = picture_of_finding(check.model, group[0])
         name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"
         made[name] = svg(picture, f"{file} {check.name}")
@@ -35,7 +35,8 @@ def pages(file: str, about: str, outcome: Outcome, violated: Sequence[Found]) ->
         parts += [f"![The run as a picture]({name})", _table(picture)]
         for found in group:
             command = shlex.join(["modelcheck", "trace", file, check.name, found.name])
-            parts.append(f"```\n{violation(check.model, found, command)}\n```")
+            said = violation(check.model, found, command) if found.verdict in VIOLATED else command
+            parts.append(f"```\n{said}\n```")
     return {f"{check.name}.md": "\n\n".join(parts) + "\n", **made}
 
 
@@ -69,6 +70,7 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
         TITLE,
         "",
         "How protocols go wrong that leave one rule out: the shortest trace of each failing check.",
+        "Where something *is reached*, the trace is a witness: it shows what can happen.",
         "`modelcheck record` writes these pages, and the traces beside them. `modelcheck replay`",
         "compares the traces with the protocols as they are now.",
     ]
@@ -88,5 +90,5 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
 
 def _said(run: Run) -> str:
     if run.steps is None or run.verdict == "livelocks":
-        return f"{run.name} {run.verdict}"
-    return f"{run.name} {run.verdict} after {plural(run.steps, 'step')}"
+        return run.said
+    return f"{run.said} after {plural(run.steps, 'step')}"

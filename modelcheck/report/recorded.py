@@ -1,4 +1,4 @@
-"""A recorded counterexample: what a check showed once, as data that can be replayed.
+"""A recorded counterexample or witness: what a check showed once, as data that can be replayed.
 
     {
      "schema": 1, "file": "fencing/tas_epoch", "check": "no_test", ...
@@ -48,12 +48,22 @@ class Entry:
 
 @frozen
 class Run:
-    """What one property's violation rests on; `trace` is empty if it has no trace."""
+    """What one property's verdict rests on; `trace` is empty if it has no trace."""
 
     name: str
     verdict: str
     steps: int | None
     trace: tuple[Entry, ...]
+
+    @property
+    def is_witness(self) -> bool:
+        """Whether it leads to what is `reachable`: nothing else that holds has a trace."""
+        return self.verdict == "holds"
+
+    @property
+    def said(self) -> str:
+        """`NoLoss fails`, `TwoHolders is reached`"""
+        return f"{self.name} {'is reached' if self.is_witness else self.verdict}"
 
 
 @frozen
@@ -74,11 +84,8 @@ class Recorded:
 # --- writing -------------------------------------------------------------------------
 
 
-def write(file: str, about: str, outcome: Outcome, violated: Sequence[Found]) -> str:
-    """The text of the record, with a line end.
-
-    violated  what is recorded, of the findings
-    """
+def write(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) -> str:
+    """The text of the record of these findings, with a line end."""
     check = outcome.check
     document = {
         "schema": SCHEMA,
@@ -88,7 +95,7 @@ def write(file: str, about: str, outcome: Outcome, violated: Sequence[Found]) ->
         "story": check.doc or "",
         "settings": dict(check.model.settings),
         "expected": [expectation(each) for each in check.expectations],
-        "findings": [_finding(outcome, each) for each in violated],
+        "findings": [_finding(outcome, each) for each in findings],
     }
     return _laid_out(document, 0) + "\n"
 

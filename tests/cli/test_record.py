@@ -102,7 +102,7 @@ def test_what_was_recorded_fits(recorded: Path) -> None:
         "fits     store lazy: Full livelocks",
         "fits     store untested: NeverFalls fails",
         "",
-        "2 of 2 counterexamples as recorded",
+        "2 of 2 checks as recorded",
     ]
     assert result.return_value == 0
 
@@ -275,3 +275,56 @@ def test_without_new_pages_only_those_that_exist_are_written(recorded: Path) -> 
     assert (folder / "untested.md").read_text("utf-8").startswith("# store")
     index = (folder.parent / "README.md").read_text("utf-8")
     assert "(store/lazy.json)" in index and "(store/untested.md)" in index
+
+
+# --- witnesses -------------------------------------------------------------------------
+
+WITNESSES = """
+reachable Overtaken
+  store.last == 2 and Write(1) in network.writes
+
+reachable Taken
+  store.last == 1
+
+check again like tested
+  expect holds
+
+check named like untested
+  expect Taken holds, NeverFalls fails
+"""
+
+
+@pytest.fixture
+def witnessed(store: Path) -> Path:
+    store.write_text(store.read_text("utf-8") + WITNESSES, encoding="utf-8")
+    assert call("record", "store").output == "store: 3 counterexamples, 3 witnesses\n"
+    return Path("counterexamples")
+
+
+def test_witnesses_are_kept_of_the_first_check_that_holds_and_where_they_are_listed(
+    witnessed: Path,
+) -> None:
+    assert call("replay", "counterexamples").output.splitlines()[:4] == [
+        "fits     store lazy: Full livelocks",
+        "fits     store named: NeverFalls fails, Taken is reached",
+        "fits     store tested: Overtaken is reached, Taken is reached",
+        "fits     store untested: NeverFalls fails",
+    ]
+    page = (witnessed / "store/tested.md").read_text("utf-8")
+    assert "## Overtaken is reached after 3 steps" in page and "violated" not in page
+    assert (witnessed / "store/tested.Taken.svg").exists()
+    assert "Taken is reached after 2 steps" in (witnessed / "README.md").read_text("utf-8")
+
+
+def test_which_check_has_the_witnesses_does_not_depend_on_the_call(witnessed: Path) -> None:
+    assert call("record", "store", "again").output == "store: 0 counterexamples\n"
+
+
+@pytest.mark.parametrize(
+    "new", ["reachable Taken\n  store.last == 2", "invariant Taken\n  store.last != 1"]
+)
+def test_a_witness_that_leads_there_no_more_is_told(witnessed: Path, store: Path, new: str) -> None:
+    change(store, "reachable Taken\n  store.last == 1", new)
+    result = call("replay", "counterexamples/store/tested.json")
+    assert "its last step does not reach `Taken` any more" in result.output
+    assert result.return_value == 1

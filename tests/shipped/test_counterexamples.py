@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck.cli import program
-from modelcheck.commands.record import INDEX, violations
+from modelcheck.commands.record import INDEX, worth_keeping
 from modelcheck.commands.replay import follow
 from modelcheck.report.lanes import table
 from modelcheck.report.markdown import index, pages
@@ -24,14 +24,12 @@ RECORDS = sorted(KEPT.rglob("*.json"))
 
 
 @pytest.mark.slow
-def test_every_failing_check_is_recorded_and_nothing_else() -> None:
-    failing = {
-        f"{file}/{check}.json"
-        for file in FILES
-        for check, name in failures(file)
-        if outcome(file, check)[name].trace
-    }
-    assert {path.relative_to(KEPT).as_posix() for path in RECORDS} == failing
+def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else() -> None:
+    checks = [(file, check) for file in FILES for check in load(file)]
+    failing = {(f, c) for f in FILES for c, name in failures(f) if outcome(f, c)[name].trace}
+    shown = {(f, check) for f, check in checks if worth_keeping(load(f), outcome(f, check))}
+    assert failing <= shown
+    assert set(RECORDS) == {KEPT / file / f"{check}.json" for file, check in shown}
 
 
 @pytest.mark.parametrize("file", sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
@@ -53,10 +51,10 @@ def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.M
     about = load(file).about
     for path in sorted((KEPT / file).glob("*.json")):
         found = outcome(file, path.stem)
-        violated = violations(found)
+        shown = worth_keeping(load(file), found)
         again = "run `modelcheck record protocols --no-new-pages`, and read the difference"
-        assert path.read_text("utf-8") == write(file, about, found, violated), again
-        made = pages(file, about, found, violated)
+        assert path.read_text("utf-8") == write(file, about, found, shown), again
+        made = pages(file, about, found, shown)
         assert fromstring(made[f"{path.stem}.svg"]).tag.endswith("svg")
         for name, text in made.items() if path.with_suffix(".md").exists() else ():
             assert path.with_name(name).read_text("utf-8") == text, again
@@ -66,7 +64,7 @@ def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.M
 def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:
     for path in sorted((KEPT / file).glob("*.json")):
         found = outcome(file, path.stem)
-        for trace in (each.trace for each in violations(found)):
+        for trace in (each.trace for each in worth_keeping(load(file), found)):
             lines = table(found.check.model, trace, width=80).splitlines()
             assert max(map(len, lines)) <= 80
             assert len(trace.steps) < 15 or len(lines) <= 4 * len(trace.steps), path.stem
