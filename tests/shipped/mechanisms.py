@@ -89,12 +89,15 @@ def _row(claim: Claim, outcome: Outcome) -> str:
     shown = f"`{claim.check}`"
     if violations(outcome):
         shown = f"[{shown}](../counterexamples/{claim.file}/{claim.check}.json)"
-    said = (
-        ", ".join(finding(f) for f in outcome.found if is_listed(outcome.check, f.name)) or "holds"
-    )
     states = counts(outcome).split(", ")[0].removesuffix(" states")
-    cells = [name, claim.mechanism, claim.claim, shown, said, states]
+    cells = [name, claim.mechanism, claim.claim, shown, said(outcome), states]
     return f"| {' | '.join(cells)} |"
+
+
+def said(outcome: Outcome) -> str:
+    """What became of the properties that the check lists; `holds` if it lists none."""
+    listed = (finding(each) for each in outcome.found if is_listed(outcome.check, each.name))
+    return ", ".join(listed) or "holds"
 
 
 def expected(claim: Claim) -> list[str]:
