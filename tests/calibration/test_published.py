@@ -5,6 +5,7 @@ time, with their source, so that nobody can change a file to fit the tool.
 
     examples   manifests of tlaplus/Examples: what TLC prints. Its graph depth is our `depth`.
     classic    TLC, Spin and Rumur on one model of the classic two-phase commit
+    by hand    a breadth-first search in a few lines of Python, without the tool
     page       the language page, from a breadth-first search written by hand before the tool
 """
 
@@ -37,12 +38,14 @@ PUBLISHED: dict[tuple[str, str], tuple[Counts, str]] = {
     ("paxos_tiny", "a3v2b1"): ((3_921, 23_563, 17), "examples: the same, MCPaxosTiny"),
     ("handover", "d2"): ((20, 36, 3), "examples: SpecifyingSystems/TLC/ABCorrectness"),
     ("alternating_bit", "d2q2"): ((240, 1_392, 10), "examples: the same, MCAlternatingBit"),
+    ("paxos_commit_classic", "rm1"): ((1_461, 9_936, 15), "by hand"),
 }
 OUT_OF_REACH: dict[tuple[str, str], tuple[Counts, str]] = {
     # Too slow for the referee; the file keeps the numbers for a faster engine.
     ("two_phase_classic", "rm8"): ((1_745_408, 18_507_778, 26), "classic"),
     ("two_phase_classic", "rm9"): ((10_340_352, 123_558_402, 29), "classic"),
     ("two_phase_classic", "rm11"): ((366_993_408, 5_371_377_666, 35), "classic, extrapolated"),
+    ("paxos_commit_classic", "larger"): ((1_321_761, 16_959_159, 28), "examples: PaxosCommit"),
 }
 ROWS = [
     pytest.param(*where, counts, id="-".join(where)) for where, (counts, _) in PUBLISHED.items()
@@ -59,6 +62,13 @@ def test_a_published_count_is_reproduced(file: str, check: str, counts: Counts) 
     assert outcome.as_expected, outcome.unmet
     assert outcome.complete
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == counts
+
+
+@pytest.mark.slow
+def test_the_compiled_search_reproduces_the_count_of_paxos_commit() -> None:
+    outcome = modelcheck.check(file_of("paxos_commit_classic")["larger"])
+    assert outcome.as_expected, outcome.unmet
+    assert outcome.complete
 
 
 def test_every_check_of_a_calibration_is_published_or_out_of_reach() -> None:
