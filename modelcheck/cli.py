@@ -462,6 +462,34 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
         proving.search(arguments, bound)
 
 
+# --- tour ------------------------------------------------------------------------------
+
+
+@program.command()
+@click.argument("chapter", required=False)
+@click.option(
+    "--language", type=click.Choice(["en", "zh"]), default="en", show_default=True,
+    help="English or Chinese.",
+)  # fmt: skip
+def tour(chapter: str | None, language: str) -> int:
+    """Take a guided tour through the shipped protocols.
+
+    Without CHAPTER, lists the chapters. With a chapter (6) or one of its stations (6.2), states
+    each claim, shows the run that bears it out, and suggests one thing to change.
+    """
+    from modelcheck.commands.tour import Tour
+
+    guide = Tour.read(language)
+    if chapter is None:
+        Printer("never").show(guide.contents())
+        return 0
+    if not (stations := guide.stations(chapter)):
+        raise click.UsageError(f"no chapter or station `{chapter}`; `modelcheck tour` lists them")
+    return guide.visit(
+        stations, lambda words: program.main(words, "modelcheck", standalone_mode=False)
+    )
+
+
 # --- format, explain, list -------------------------------------------------------------
 
 

@@ -29,6 +29,11 @@ def specs_directory() -> Path:
     return _directory("specs")
 
 
+def tour_file() -> Path:
+    """The text of the tour."""
+    return _directory("docs") / "tour.toml"
+
+
 def specs_directories() -> tuple[Path, ...]:
     """Where an import is looked up after the importing file's own directory."""
     return (specs_directory(),)

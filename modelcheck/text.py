@@ -7,6 +7,7 @@ the file says.
 
 from __future__ import annotations
 
+import re
 import textwrap
 import unicodedata
 
@@ -20,6 +21,7 @@ WIDTH = 100
 
 # Cf holds the bidirectional overrides and the joiners; Zl and Zp break lines.
 _HIDDEN = frozenset({"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"})
+_WORD = re.compile(r"(?:[“（]*[\u4e00-\u9fff]|[^\s\u4e00-\u9fff]+)[，。；：？！、”）]*\s*")
 
 
 def _shown(character: str) -> str:
@@ -103,6 +105,18 @@ def wrap(text: str, width: int, hang: str = "") -> list[str]:
         break_long_words=True,
         break_on_hyphens=False,
     )
+
+
+def wrap_prose(text: str, width: int) -> list[str]:
+    """A paragraph in lines of at most `width` columns. Chinese may break after any character,
+    though not before a mark of punctuation. A word that is longer than a line stays whole.
+    """
+    lines = [""]
+    for word in _WORD.findall(text):
+        if lines[-1] and cell_len((lines[-1] + word).rstrip()) > width:
+            lines.append("")
+        lines[-1] += word
+    return [line.rstrip() for line in lines]
 
 
 def wrap_values(text: str, width: int, hang: str = "") -> list[str]:
