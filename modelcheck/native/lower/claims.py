@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 from attrs import evolve, field
 
@@ -15,7 +15,7 @@ from modelcheck.model import values as core
 from modelcheck.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Truth
-from modelcheck.model.types import Int, Range, Type
+from modelcheck.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
 from modelcheck.native.layout import Layout, layout_of
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context
@@ -117,4 +117,18 @@ def _constant(c: Context, type_: Type, value: core.Value) -> Value:
     if isinstance(type_, Int | Range):
         assert isinstance(value, int)
         return Word(type_, value)
-    return constant_value(c, type_, value)
+    return constant_value(c, _bounded(type_, [value]), value)
+
+
+def _bounded(type_: Type, values: Sequence[Any]) -> Type:
+    """The type with room for these values: a set without a bound has a bit for every element."""
+    match type_:
+        case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
+            inner = _bounded(element, [item for each in values for item in each])
+            return type(type_)(inner, bound or max(map(len, values), default=0))
+        case Option(item):
+            return Option(_bounded(item, [each[0] for each in values if each]))
+        case Map(key, value):
+            return Map(key, _bounded(value, [item for each in values for item in each]))
+        case _:
+            return type_
