@@ -7,6 +7,7 @@ import re
 import pytest
 
 from .mechanisms import DATA, PAGE, Claim, claims, expected, load, outcome, page
+from .test_protocols import FILES
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -15,11 +16,15 @@ EVERY = claims()
 
 @pytest.mark.parametrize("claim", EVERY, ids=lambda claim: claim.id)
 def test_a_claim_names_a_check_that_expects_what_it_says(claim: Claim) -> None:
-    assert re.fullmatch(r"[AB]\d+", claim.id)
+    assert re.fullmatch(r"[ABC]\d+", claim.id)
     assert claim.claim.endswith(".")
     assert claim.check in list(load(claim.file))
     for verdict in claim.verdict.split(", "):
         assert any(each.startswith(verdict) for each in expected(claim)), verdict
+
+
+def test_every_protocol_has_a_claim() -> None:
+    assert {claim.file for claim in EVERY} == set(FILES)
 
 
 def test_claims_of_a_file_stand_together() -> None:

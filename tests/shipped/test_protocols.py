@@ -68,6 +68,11 @@ def test_a_file_says_what_it_is_and_a_failing_check_what_goes_wrong(file: str) -
     assert [each.name for each in load(file).checks if each.name in failing and not each.doc] == []
 
 
+def test_no_file_has_over_250_lines() -> None:
+    lines = {path.name: path.read_text("utf-8").count("\n") for path in PROTOCOLS.rglob("*.model")}
+    assert {name for name, count in lines.items() if count > 250} == set()
+
+
 WITHOUT = ("consensus/", "detect/", "registers/", "zoo/", "fencing/fenced_leader")
 """Where not every file has a larger instance: bugs, protocols still to grow, and the example with
 which everybody begins, which answers at once."""
