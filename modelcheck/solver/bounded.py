@@ -97,13 +97,17 @@ def search(
     """
     began = time.monotonic()
     deadline = None if seconds is None else began + seconds
-    unrolling = _Unrolling(Formulas.of(check.model), settings, deadline)
+    late = () if seconds is None else (f"seconds: {seconds:g}",)
+    try:
+        unrolling = _Unrolling(Formulas.of(check.model, deadline), settings, deadline)
+    except TimeoutError:
+        return Bounded(-1, {}, {}, late, time.monotonic() - began)
     for steps in range(most + 1):
         if not unrolling.open or not unrolling.round(steps):
             break
         if progress is not None:
             progress(steps, most)
-    limits = (f"seconds: {seconds:g}",) if unrolling.late else ()
+    limits = late if unrolling.late else ()
     done = most if not limits else unrolling.steps
     taken = time.monotonic() - began
     return Bounded(done, unrolling.met, unrolling.unsolved, limits, taken)
@@ -143,8 +147,8 @@ class Formulas:
     in_step: dict[str, Expr] = Factory(dict)
 
     @classmethod
-    def of(cls, model: Model) -> Formulas:
-        """Raises Unsupported."""
+    def of(cls, model: Model, deadline: float | None = None) -> Formulas:
+        """Raises Unsupported, and TimeoutError once `time.monotonic` is past the deadline."""
         if model.history is not None:
             raise Unsupported("claims about calls and returns")
         system = System(model)
@@ -152,19 +156,19 @@ class Formulas:
         initial, failed = system.initial(before)
         formulas = cls(model, before, after, initial, at_first=dict[str, Expr](failed.items()))
         formulas._judge_state(system)
-        instances = list(system.steps(before))
+        instances = list(_until(deadline, system.steps(before)))
         formulas.step = some(
             both(each.taken, _same(after, each.after))
-            for each in instances
+            for each in _until(deadline, instances)
             if each.taken is not False
         )
         for each in instances:
             formulas._judge_instance(each)
         for one in model.properties:
             if isinstance(one, StepProperty):
-                for each in instances:
+                for each in _until(deadline, instances):
                     formulas._judge_step(system, one, each)
-        formulas._judge_rest(system, instances)
+        formulas._judge_rest(system, _until(deadline, instances))
         at_rest = formulas.at_rest.items()
         formulas.at_rest = {name: both(formulas.inside, each) for name, each in at_rest}
         return formulas
@@ -204,7 +208,7 @@ class Formulas:
             _add(self.in_step, each.name, broken)
             _add_errors(self.in_step, frame)
 
-    def _judge_rest(self, system: System, instances: Sequence[Transition]) -> None:
+    def _judge_rest(self, system: System, instances: Iterable[Transition]) -> None:
         """A state without a step of an action that changes anything."""
         rests = every(self._stays(each) for each in instances if not each.action.fault)
         if self.model.stops is None:
@@ -234,6 +238,14 @@ class Formulas:
             _replaced(stays, zip(chosen, map(z3.BoolVal, bits), strict=True))
             for bits in product((False, True), repeat=len(chosen))
         )
+
+
+def _until(deadline: float | None, instances: Iterable[Transition]) -> Iterator[Transition]:
+    """With a thousand possible messages, writing the formulas alone takes minutes."""
+    for each in instances:
+        if deadline is not None and time.monotonic() >= deadline:
+            raise TimeoutError
+        yield each
 
 
 def _lines(parts: Sequence[Term], frame: Frame) -> Expr:

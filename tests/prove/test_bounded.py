@@ -194,6 +194,8 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
 def test_the_time_may_be_up() -> None:
     found = bounded.search(counter("long"), 5, Settings(), seconds=0.0)
     assert found.limits == ("seconds: 0",)
+    with pytest.raises(TimeoutError):  # which counts for writing the formulas too
+        bounded.Formulas.of(counter("long").model, deadline=0.0)
     assert found.steps == -1
 
 
