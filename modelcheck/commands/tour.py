@@ -96,7 +96,8 @@ class Tour:
 
         for each in stations:
             interruption.leave()
-            say(f"== {each.number} {each.title}", each.claim, each.first_try)
+            say(f"== {each.number} {each.title}", each.claim)
+            say(f"{self.phrases['first_try']} {each.first_try}")
             printer.show(f"$ modelcheck {each.run}")
             codes.append(run(shlex.split(each.run)))
             printer.show("")

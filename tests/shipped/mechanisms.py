@@ -16,7 +16,8 @@ from attrs import frozen
 
 from modelcheck import api, shipped
 from modelcheck.commands.record import violations
-from modelcheck.model.expectations import is_listed
+from modelcheck.model.expectations import is_listed, wanted
+from modelcheck.model.model import ExpectHolds
 from modelcheck.model.outcome import Outcome
 from modelcheck.report.summary import counts
 from modelcheck.report.words import expectation, finding
@@ -95,8 +96,10 @@ def _row(claim: Claim, outcome: Outcome) -> str:
 
 
 def said(outcome: Outcome) -> str:
-    """What became of the properties that the check lists; `holds` if it lists none."""
-    listed = (finding(each) for each in outcome.found if is_listed(outcome.check, each.name))
+    """What became of the properties that the check lists, and of the others if they count."""
+    listed = [finding(each) for each in outcome.found if is_listed(outcome.check, each.name)]
+    if listed and ExpectHolds() in wanted(outcome.check.expectations):
+        listed.append("all else holds")
     return ", ".join(listed) or "holds"
 
 

@@ -70,15 +70,16 @@ def _station(station: Station, phrases: dict[str, str]) -> list[str]:
         shown = table(station.run)
     else:
         shown = f"![{picture(station.run)[1]}]({picture_name(station)})"
+    source = f"[{file}](../protocols/{file}.model)"
     answer = said(outcome(*shlex.split(station.then)[1:3]))
     return [
         f"#### {station.number} {station.title}",
         f"**{station.claim}**",
-        f"{station.first_try} ([{file}](../protocols/{file}.model))",
+        f"<i>{phrases['first_try']}</i> {station.first_try} ({source})",
         f"```sh\nmodelcheck {station.run}\n```",
         shown,
         station.story,
-        f"*{phrases['change']}* {station.change}",
+        f"<i>{phrases['change']}</i> {station.change}",
         f"<details><summary><code>modelcheck {station.then}</code></summary>{answer}</details>",
     ]
 
