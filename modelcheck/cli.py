@@ -452,7 +452,7 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
 
     bound, how["seconds"] = how.pop("bound"), how.pop("patience")
     if bound is None and options.faults is not None:
-        raise click.UsageError("`--faults` is for checks: a proof allows every fault")
+        raise click.UsageError("`--faults` is for checks: a proof has the budgets of the file")
     if bound is not None and how["certificate"] is not None:
         raise click.UsageError("`--certificate` is for proofs")
     proving = Proving(options, out, {k: v for k, v in how.items() if v is not None})

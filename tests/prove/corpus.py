@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cache
+from pathlib import Path
 
 from tests.compile import corpus
 from tests.compile.small import model
 
 from . import values
 from .agreement import Specimen, walked
+
+ROOT = Path(__file__).resolve().parents[2]
+FILES = sorted(
+    path
+    for pattern in ("protocols/*/*.model", "tests/calibration/*.model")
+    for path in ROOT.glob(pattern)
+    if path.stem != "raft"  # its messages have so many values that the formulas take minutes
+)
 
 # Numbers too many to be gone through one by one: the solver's own quantifiers.
 QUANTIFIERS = """

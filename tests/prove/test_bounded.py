@@ -25,8 +25,8 @@ from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
 from tests.generate.drawn import draft
 
-ROOT = Path(__file__).resolve().parents[2]
-FILES = sorted([*ROOT.glob("protocols/*/*.model"), *ROOT.glob("tests/calibration/*.model")])
+from .corpus import FILES
+
 MOST_STEPS = 4
 FIRST = 1
 QUICK_MODELS, FULL_MODELS, IN_A_TEST = 6, 1_000, 20

@@ -17,10 +17,8 @@ from tests.compile.small import model
 from tests.generate.drawn import draft
 
 from .agreement import Disagreement, Specimen, walked
-from .corpus import SOURCES, specimen
+from .corpus import FILES, SOURCES, specimen
 
-ROOT = Path(__file__).resolve().parents[2]
-FILES = sorted([*ROOT.glob("protocols/*/*.model"), *ROOT.glob("tests/calibration/*.model")])
 FIRST = 1
 QUICK_MODELS, FULL_MODELS, IN_A_TEST = 5, 200, 10
 

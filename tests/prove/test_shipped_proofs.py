@@ -18,6 +18,7 @@ from attrs import evolve, frozen
 
 from modelcheck import api
 from modelcheck.combine import prove
+from modelcheck.combine.cross_check import _happens_no_more_often
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectProperty, Invariant
 from modelcheck.model.proof import Counterexample, Proved, Reach, Standing
@@ -102,6 +103,8 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
         proof = open_proof(file.resolved, each.name)
         goals = {goal.name for argument in proof.arguments for goal in argument.goals}
         switches = tuple(s for s in info.settings if s[0] not in (*proof.general, "faults"))
+        if not switches and not _happens_no_more_often(file[info.name].model, proof.model):
+            continue  # it fails by a fault that the file, and so the proof, does not allow
         # Otherwise the proof is about another variant.
         if failing & goals and {name for name, _ in each.settings} <= {
             name for name, _ in switches
