@@ -14,6 +14,7 @@ CHECKS: dict[str, dict[str, Value]] = {
     "votes_twice": {"servers": 3, "terms": 1, "one_vote": False},
     "counts_old_votes": {"servers": 3, "terms": 2, "fresh_votes": False},
     "quorum_of_two": {"servers": 4, "terms": 1, "majorities": False},
+    "four_servers": {"servers": 4, "terms": 1},
 }
 FOLLOWER, CANDIDATE, LEADER = ("Follower",), ("Candidate",), ("Leader",)
 
