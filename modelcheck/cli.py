@@ -546,7 +546,9 @@ def list_(files: tuple[str, ...]) -> int:
     from modelcheck.report.overview import overview
 
     out = Console(Printer("never"))
-    for file, _ in _load(out, files or shipped.shipped_names()):
+    # One by one: after another file, the name of a library could be taken for that of a check.
+    calls = [files] if files else [(name,) for name in shipped.shipped_names()]
+    for file, _ in (loaded for each in calls for loaded in _load(out, each)):
         checks = [(each.name, each.expectations, each.settings) for each in file.checks]
         proofs = [(each.name, each.general, each.settings) for each in file.proofs]
         out.printer.show(overview(shipped.called(file.path), file.protocol, checks, proofs))
