@@ -348,7 +348,7 @@ def test_a_set_may_be_returned_for_a_bag() -> None:
 )
 def test_a_step_property_does_not_compare_values_of_two_types(claim: str, refusal: str) -> None:
     text = MIXED_UP.format("0..1", "n", "bool", "true", claim="linearizable")
-    text += f"type Maybe = Client?\naction b(m in Maybe)\n  return 1 by m\n{claim}\n"
+    text += f"type Maybe = Client?\naction b(m in Maybe)\n  return 1 by 0\n{claim}\n"
     with pytest.raises(Refused) as refused:
         api.load_source(Source("mixed.model", text))
     assert [each.id for each in refused.value.diagnostics if "unused" not in each.id] == [refusal]
