@@ -337,6 +337,7 @@ def check(
     least: bool = False,
     surprises: bool = False,
     symmetry: bool = True,
+    cache: str | os.PathLike[str] | None = None,
     progress: Progress | None = None,
 ) -> Outcome:
     """What a search of the check's model finds. Raises Refused if there is nothing to judge.
@@ -352,6 +353,7 @@ def check(
                 theirs, which takes less time
     symmetry    store one state for all that differ by a renaming of members. Verdicts, counts and
                 traces do not depend on it
+    cache       a folder that keeps outcomes: what was searched before is not searched again
     progress    called now and then with the counts so far. If it returns true, the search ends as
                 soon as it can, and so it does if it is interrupted and progress then returns true
 
@@ -388,8 +390,16 @@ def check(
         )
         return native(sized, wanted, evolve(how, spent=tries[-1] - tries[0]), told)
 
+    def look_up(sized: Check) -> Outcome:
+        if cache is None:
+            return search(sized)
+        from modelcheck.combine.verdict_cache import cached_search
+
+        options = engine, wanted.states, wanted.depth, keep_going, least, surprises, symmetry
+        return cached_search(Path(cache), sized, repr((*options, *until)), lambda: search(sized))
+
     try:
-        outcome = with_enough_room(check, search)
+        outcome = with_enough_room(check, look_up)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise

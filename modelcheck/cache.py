@@ -2,12 +2,14 @@
 
 A key holds all that its entry depends on, so nothing is ever stale. An entry begins with a digest
 of key and content, against damage. Entries run as the user, and an enemy can compute digests too:
-so folder and entry must be the user's own, and writable by nobody else.
+so folder and entry must be the user's own, and writable by nobody else. `load` and `store` are for
+data that never runs, in a folder that the user names.
 """
 
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from hashlib import sha256
@@ -15,6 +17,7 @@ from pathlib import Path
 
 _MOST_BYTES = 256 << 20
 _DIGEST_BYTES = sha256().digest_size
+_ENTRY = re.compile(r"[0-9a-f]{64}(\.[0-9a-f]{16})?")
 
 
 def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
@@ -22,7 +25,7 @@ def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
     path = _path(key)
     if path is None:
         return make()
-    content = _read(path)
+    content = _read(path, _is_private)
     if content is None:
         content = make()
         with suppress(OSError):
@@ -33,12 +36,30 @@ def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
 def is_cached(key: Sequence[str]) -> bool:
     """Whether there is an entry for the key."""
     path = _path(key)
-    return path is not None and _read(path) is not None
+    return path is not None and _read(path, _is_private) is not None
+
+
+def load(folder: Path, key: Sequence[str]) -> bytes | None:
+    """What was stored for the key, whoever owns it now: CI services restore files as they like."""
+    return _read(folder / _name(key), lambda _: True)
+
+
+def store(folder: Path, key: Sequence[str], content: bytes) -> None:
+    """Keep the content. A folder that is made for it tells Git to ignore it."""
+    with suppress(OSError):
+        folder.mkdir(parents=True)
+        (folder / ".gitignore").write_bytes(b"*\n")
+    with suppress(OSError):
+        _write(folder / _name(key), content)
+
+
+def _name(key: Sequence[str]) -> str:
+    digests = b"".join(sha256(each.encode(errors="surrogatepass")).digest() for each in key)
+    return sha256(digests).hexdigest()
 
 
 def _path(key: Sequence[str]) -> Path | None:
-    digests = b"".join(sha256(each.encode(errors="surrogatepass")).digest() for each in key)
-    return (folder := _folder()) and folder / sha256(digests).hexdigest()
+    return (folder := _folder()) and folder / _name(key)
 
 
 def _folder() -> Path | None:
@@ -59,14 +80,15 @@ def _digest(path: Path, content: bytes) -> bytes:
     return sha256(path.name.encode() + content).digest()
 
 
-def _read(path: Path) -> bytes | None:
+def _read(path: Path, is_trusted: Callable[[os.stat_result], bool]) -> bytes | None:
     with suppress(OSError):
         if not path.is_file():  # a pipe would block
             return None
         with path.open("rb") as file:
             digest, content = file.read(_DIGEST_BYTES), file.read()
-            if _is_private(os.fstat(file.fileno())) and digest == _digest(path, content):
-                os.utime(path)
+            if is_trusted(os.fstat(file.fileno())) and digest == _digest(path, content):
+                with suppress(OSError):
+                    os.utime(path)
                 return content
     return None
 
@@ -85,9 +107,10 @@ def _write(path: Path, content: bytes) -> None:
 
 
 def _trim(folder: Path) -> None:
-    """Remove what has not been used for longest."""
+    """Remove the entries that have not been used for longest, and no other files."""
     left = _MOST_BYTES
-    for entry in sorted(os.scandir(folder), key=lambda each: -each.stat().st_mtime):
+    entries = (each for each in os.scandir(folder) if _ENTRY.fullmatch(each.name))
+    for entry in sorted(entries, key=lambda each: -each.stat().st_mtime):
         left -= entry.stat().st_size
         if left < 0:
             os.unlink(entry)

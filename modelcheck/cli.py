@@ -145,6 +145,10 @@ def _only(checks: Iterable[str]) -> str:
     help="After each check that holds, search larger instances for so long: more members, higher "
     "limits, more faults. Shows the smallest that fails.",
 )  # fmt: skip
+@click.option(
+    "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+    help="Keep verdicts in DIR, and search again only what has changed.",
+)  # fmt: skip
 @shared()
 def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str | None) -> None:
     """Run all checks in the files, or only the named ones.

@@ -126,6 +126,8 @@ class Checking:
         if self.options.stats:
             self.out.say(f"{shipped.called(file.path)}: {summary.spent(outcomes)}")
         closing = summary.closing(shipped.called(file.path), total, results, vacuous, interrupted)
+        if cached := sum(outcome.stats.cached for outcome in outcomes):
+            closing += f"; {cached} from the cache"
         if any(each.grown and each.grown.failed for each in outcomes):
             closing += "; a larger instance fails"
         elif self.options.grow is None and sys.stdout.isatty() and any(map(_may_grow, outcomes)):
@@ -236,6 +238,7 @@ def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
         "threads": options.threads,
         "least": options.least,
         "symmetry": options.symmetry == "on",
+        "cache": options.cache,
     }
     with progress(label) as advance:
         return api.check(check, options.limits, options.engine, progress=advance, **how)

@@ -6,6 +6,7 @@ import shlex
 import sys
 import threading
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, fields_dict
@@ -27,6 +28,7 @@ class Options:
               all checks of the file as it is written
     shown     terms that traces show beside the state
     grow      seconds for larger instances of each check that holds
+    cache     the folder of the cache of verdicts
     """
 
     limits: Limits
@@ -43,6 +45,7 @@ class Options:
     cross_check: bool = False
     grow: float | None = None
     shown: tuple[str, ...] = ()
+    cache: Path | None = None
 
     @property
     def as_written(self) -> bool:

@@ -269,6 +269,8 @@ class Stats:
     """None if the engine does not measure."""
     at_limits: tuple[int, ...] = ()
     """In how many expanded states a `limit` holds a step back: any, then each of the model's."""
+    cached: bool = field(default=False, eq=False)
+    """Whether the search is an earlier one, from the cache of verdicts."""
 
     def per_second(self, count: int) -> int:
         """In whole numbers: a count may be too large for a float."""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from attrs import evolve
+
 from modelcheck.model.model import Action, Model
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
@@ -27,6 +29,19 @@ def replay(model: Model, trace: Trace) -> str | None:
         if complaint is not None:
             return f"step {number + 1}, `{step.action.name}`, {complaint}"
     return _replay_loop(trace)
+
+
+def retraced(model: Model, trace: Trace) -> Trace:
+    """A run of the model, with the states that its steps lead to in this process.
+
+    A state has only the number of its history of calls, and each process has its own numbers.
+    """
+    semantics, states = Semantics(model), [trace.states[0]]
+    for step in trace.steps[: len(trace.states) - 1]:
+        instance = _instance(semantics, states[-1], step)
+        assert instance is not None and instance.after is not None
+        states.append(instance.after)
+    return evolve(trace, states=tuple(states))
 
 
 def _replay_step(

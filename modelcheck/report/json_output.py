@@ -92,6 +92,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "generated": stats.generated,
         "depth": stats.depth,
         "seconds": round(stats.seconds, 3),
+        "cached": stats.cached,
         "stats": _stats(outcome),
         "limits": list(outcome.limits),
         "at_limits": dict(zip(model.limits, stats.at_limits[1:], strict=False)),

@@ -182,7 +182,7 @@ def measured(outcome: Outcome) -> list[str]:
     lines = [
         f"            {stats.generated:,} generated in {stats.seconds:.2f} s: "
         f"{stats.per_second(stats.distinct):,} states/s, "
-        f"{stats.per_second(stats.generated):,} steps/s"
+        f"{stats.per_second(stats.generated):,} steps/s{', in an earlier run' * stats.cached}"
     ]
     if cost is not None:
         each = cost.bytes / max(1, cost.stored)

@@ -79,6 +79,7 @@ def test_a_document_has_the_whole_trace() -> None:
         "generated",
         "depth",
         "seconds",
+        "cached",
         "stats",
         "limits",
         "at_limits",

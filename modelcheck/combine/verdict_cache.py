@@ -1,0 +1,139 @@
+"""Keeps the outcomes of searches in a folder, by the content of what was searched.
+
+The key holds all that an engine is given, but for doc comments and the positions of spans. An
+outcome refers to actions, terms and spans of its check by number. So when it is read back, it
+points into the text as that is now. Entries are JSON: reading one runs no code.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from contextlib import suppress
+from enum import Enum
+from functools import cache
+from hashlib import sha256
+from pathlib import Path
+from typing import Any
+
+from attrs import astuple, evolve, fields
+
+from modelcheck.cache import load, store
+from modelcheck.model.model import Check, ExpectHolds
+from modelcheck.model.outcome import Coverage, Failure, Found, Measured, Outcome, Stats, Verdict
+from modelcheck.model.trace import Process, Step, Trace
+from modelcheck.referee.replay import retraced
+from modelcheck.source import Documented, Span
+
+_PLAIN = (type(None), bool, int, float, str)
+_CLASSES = {
+    each.__name__: each
+    for each in (
+        *(Outcome, Stats, Measured, Found, Verdict, Failure, Coverage),
+        *(Trace, Step, Process, ExpectHolds),
+    )
+}
+
+
+def cached_search(
+    folder: Path, check: Check, options: str, search: Callable[[], Outcome]
+) -> Outcome:
+    """What the search finds, or found for an equal check. Raises what it does.
+
+    options  all else that the outcome depends on, unless time or memory run out
+    """
+    parts = _Parts(check)
+    key = [_program(), options, repr(list(parts.described))]
+    if (content := load(folder, key)) is not None:
+        return _restored(parts.decode(json.loads(content)))
+    outcome = search()
+    if _is_final(outcome):
+        with suppress(_Foreign):
+            store(folder, key, json.dumps(parts.encode(outcome)).encode())
+    return outcome
+
+
+def _is_final(outcome: Outcome) -> bool:
+    """Whether no limit had a part in it. One may also stop the passes after a complete search."""
+    left_open = any(each.verdict is Verdict.UNDECIDED for each in outcome.found)
+    return not (outcome.limits or (outcome.complete and left_open))
+
+
+def _restored(outcome: Outcome) -> Outcome:
+    model, found = outcome.check.model, outcome.found
+    if model.history:
+        found = tuple(evolve(e, trace=e.trace and retraced(model, e.trace)) for e in found)
+    return evolve(outcome, found=found, stats=evolve(outcome.stats, cached=True))
+
+
+@cache
+def _program() -> str:
+    """A digest of all our code. A version number would be stale while it is edited."""
+    files = sorted(Path(__file__).parents[1].rglob("*"))
+    code = (each.read_bytes() for each in files if each.suffix in (".py", ".c", ".h", ".bc"))
+    return sha256(b"".join(code)).hexdigest()
+
+
+class _Foreign(Exception):
+    """An outcome holds something that is neither a result nor a part of its check."""
+
+
+class _Parts:
+    """Numbers the parts of a check; parts with the same content get the same number.
+
+    described  the content of each part: its class, and its fields or their numbers
+    """
+
+    def __init__(self, check: Check) -> None:
+        self.described: dict[str, int] = {}
+        self._parts: list[object] = []
+        self._numbers: dict[int, int] = {}
+        self._spans: dict[Span, int] = {}
+        self._describe(check)
+
+    def _describe(self, part: Any) -> str:
+        if type(part) in _PLAIN or isinstance(part, Enum):
+            return repr(part)
+        if id(part) not in self._numbers:
+            if isinstance(part, Span):  # which spans are the same counts, not where they are
+                inside = [str(self._spans.setdefault(part, len(self._spans)))]
+            else:
+                inside = list(map(self._describe, _content(part)))
+            text = f"{type(part).__module__}.{type(part).__name__}({','.join(inside)})"
+            number = self._numbers[id(part)] = self.described.setdefault(text, len(self._parts))
+            if number == len(self._parts):
+                self._parts.append(part)
+        return f"#{self._numbers[id(part)]}"
+
+    def encode(self, part: Any) -> Any:
+        """As JSON has it. Raises _Foreign."""
+        kind = type(part)
+        if kind in _PLAIN:
+            return part
+        if kind is tuple:
+            return list(map(self.encode, part))
+        if id(part) in self._numbers:
+            return {"part": self._numbers[id(part)]}
+        if kind not in _CLASSES.values():
+            raise _Foreign(kind)
+        inside = [part.value] if kind is Verdict else astuple(part, recurse=False)
+        return {kind.__name__: list(map(self.encode, inside))}
+
+    def decode(self, data: Any) -> Any:
+        """The inverse of `encode`."""
+        if isinstance(data, list):
+            return tuple(map(self.decode, data))
+        if not isinstance(data, dict):
+            return data
+        ((name, inside),) = data.items()
+        return self._parts[inside] if name == "part" else _CLASSES[name](*self.decode(inside))
+
+
+def _content(part: Any) -> tuple[object, ...]:
+    """All fields, also those that `==` leaves out. Of a check, those that an engine reads."""
+    if isinstance(part, tuple):
+        return part
+    if isinstance(part, Check):
+        return part.name, part.model, part.expectations, part.span
+    names = (each.name for each in fields(type(part)))
+    return tuple(getattr(part, n) for n in names if n != "doc" or not isinstance(part, Documented))
