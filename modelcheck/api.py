@@ -588,9 +588,7 @@ def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
     """
     from modelcheck.parse.stored import parse
 
-    directories = (Path(importing).parent, *shipped.specs_directories())
-    candidates = [Path(os.path.normpath(directory / path)) for directory in directories]
-    found = [each for each in candidates if is_file(each)]
+    found = list(filter(is_file, shipped.import_candidates(Path(importing), path)))
     others = [each for each in found if not is_same_file(each, importing)]
     for candidate in others or found:
         source = read_source(shipped.shown(candidate))

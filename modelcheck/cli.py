@@ -149,8 +149,11 @@ def _only(checks: Iterable[str]) -> str:
     "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
     help="Keep verdicts in DIR, and search again only what has changed.",
 )  # fmt: skip
+@click.option("--watch", is_flag=True, help="Check again after each save, and show what changed.")
 @shared()
-def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str | None) -> None:
+def check(
+    options: Options, out: Console, arguments: tuple[str, ...], emit: str | None, watch: bool
+) -> None:
     """Run all checks in the files, or only the named ones.
 
     A FILE is a path (`.model` may be left out), a directory with all its *.model
@@ -161,6 +164,13 @@ def check(options: Options, out: Console, arguments: tuple[str, ...], emit: str 
     """
     from modelcheck.commands.check import Checking
 
+    if watch:
+        from modelcheck.commands.watch import watch_files
+
+        if emit or out.format != "text":
+            raise click.UsageError("`--watch` shows text: leave out `--emit` and `--format`")
+        watch_files(options, out, arguments)
+        return
     files = _load(out, arguments)
     if emit is None and len(files) > 1 and options.allows_workers:
         from modelcheck.commands.workers import check_files

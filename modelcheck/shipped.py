@@ -9,6 +9,10 @@ directory takes its place, so that an edit in a checkout counts.
 from __future__ import annotations
 
 import os
+import re
+from collections.abc import Iterable
+from contextlib import suppress
+from hashlib import sha256
 from pathlib import Path
 
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
@@ -16,6 +20,7 @@ from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
 _COPIES = Path("protocols")
+_IMPORT = re.compile(rb'\bimport\s*"([^"\n]*)"')
 _PACKAGE = Path(__file__).resolve().parent
 
 
@@ -149,6 +154,28 @@ def shipped_names() -> list[str]:
         if root.is_dir()
         for each in _models_in(root)
     ]
+
+
+def import_candidates(importing: Path, path: str) -> list[Path]:
+    """Where the import of `path` is looked for: beside the importing file, then among the specs."""
+    directories = (importing.parent, *specs_directories())
+    return [Path(os.path.normpath(directory / path)) for directory in directories]
+
+
+def stamp(paths: Iterable[Path]) -> str:
+    """A text that changes whenever one of the files, or one that it imports, is saved.
+
+    It parses nothing: a file with a mistake has imports too, and the mistake may be in one.
+    """
+    digest, todo = sha256(), list(paths)
+    for path in todo:  # which grows
+        with suppress(Refused, OSError, ValueError):
+            saved, data = path.stat().st_mtime_ns, read(path)
+            digest.update(repr((str(path), saved, len(data))).encode() + data)
+            for name in _IMPORT.findall(data):
+                candidates = import_candidates(path, name.decode(errors="replace"))
+                todo += [each for each in dict.fromkeys(candidates) if each not in todo]
+    return digest.hexdigest()
 
 
 def importable(importing: str, path: str) -> list[str]:

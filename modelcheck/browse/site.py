@@ -83,15 +83,10 @@ class Site:
         return page({**document, "live": live})
 
     def _stamp(self, name: str) -> str:
-        known = api.sources(self._files[name][1]) if name in self._files else ()
-        times = []
-        for path in dict.fromkeys([self._paths[name], *map(Path, known)]):
-            with contextlib.suppress(OSError):
-                times.append(str(path.stat().st_mtime_ns))
-        return " ".join(times)
+        return shipped.stamp([self._paths[name]])
 
     def _file(self, name: str) -> api.File:
-        """As it is on disk; read again if it was saved meanwhile, or has new imports."""
+        """As it is on disk; read again if it was saved meanwhile."""
         while (stamp := self._stamp(name)) != self._files.get(name, [None])[0]:
             self._files[name] = stamp, api.load_file(self._paths[name])
         return self._files[name][1]

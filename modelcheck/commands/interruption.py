@@ -23,12 +23,13 @@ class Interruption:
     def __init__(self) -> None:
         self._first: int | None = None
         self._held = False
+        self._other_reason: Callable[[], bool] = bool
 
     @property
     def came(self) -> bool:
         """Whether the work is to end. Who asks is trusted to see to it."""
         if self._first is None:
-            return False
+            return self._other_reason()
         _wake_after(0.0)
         return True
 
@@ -80,6 +81,15 @@ class Interruption:
             _wake_after(0.0)
             for number, handler in before.items():
                 signal.signal(number, handler)
+
+    @contextmanager
+    def also(self, reason: Callable[[], bool]) -> Iterator[None]:
+        """While this lasts, the work ends too once `reason` says so."""
+        before, self._other_reason = self._other_reason, reason
+        try:
+            yield
+        finally:
+            self._other_reason = before
 
     @contextmanager
     def held(self) -> Iterator[None]:

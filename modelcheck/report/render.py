@@ -37,6 +37,8 @@ _PATTERNS = (
     r"(?m)^(?P<bad>violated|not inductive)  (?=.* for any |.* with )",
     r"(?m)^(?P<open>unknown)  ",
     r"(?P<bad>NOT AS EXPECTED):",
+    r"(?m)^((?P<good>all as expected)|(?P<bad>NOT AS EXPECTED|refused)|(?P<open>not decided)) \(",
+    r"(?m)^(?P<kind>changed)  ",
     r"(?m)^(?P<fault> *\d+! .*)$",
     r"(?m)^(?P<frame> *(-->|:::)) ",
     r"(?m)^(?P<frame> *\d* \|)",

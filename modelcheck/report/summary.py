@@ -122,6 +122,17 @@ def told(outcome: Outcome) -> str:
     return "; ".join(parts)
 
 
+def result(outcome: Outcome) -> str:
+    """What came out, whatever was expected, in a few words: `holds in 1,080 states`."""
+    found = judged(outcome)
+    violated = [each for each in found if each.verdict in VIOLATED]
+    if not violated and outcome.verdict == "holds":
+        return f"holds in {plural(outcome.stats.distinct, 'state')}"
+    if not violated and outcome.as_expected is None:
+        return "unfinished"
+    return ", ".join(few([finding(each) for each in violated or found]))
+
+
 def unexpected(outcome: Outcome) -> str:
     """What did not come out, and what came instead; "" if nothing."""
     unlisted = [each for each in surprises(outcome) if not is_listed(outcome.check, each.name)]

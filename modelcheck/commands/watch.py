@@ -1,0 +1,127 @@
+"""`check --watch`: check again after each save, and say what has changed.
+
+The process stays, so a round costs no start-up; and the cache of verdicts answers what a save has
+not touched. A save ends the round that is running.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TypeAlias
+
+from attrs import evolve
+
+from modelcheck import shipped
+from modelcheck.classes import define
+from modelcheck.commands.check import Checking
+from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.loader import Loader
+from modelcheck.commands.settings import Options
+from modelcheck.commands.terminal import (
+    AS_EXPECTED,
+    BUG,
+    NOT_AS_EXPECTED,
+    NOT_DECIDED,
+    REFUSED,
+    write,
+)
+from modelcheck.diagnostics import Refused
+from modelcheck.report.summary import result
+from modelcheck.text import visible
+
+_POLL_SECONDS = 0.02
+_CLEAR = "\x1b[H\x1b[2J"
+_BY_CODE = {
+    AS_EXPECTED: "all as expected",
+    NOT_AS_EXPECTED: "NOT AS EXPECTED",
+    NOT_DECIDED: "not decided",
+    REFUSED: "refused",
+    BUG: "a bug in modelcheck",
+}
+
+_Results: TypeAlias = dict[tuple[str, str], str]
+"""By path and check."""
+
+
+def watch_files(options: Options, out: Console, arguments: Sequence[str]) -> None:
+    """Check again and again. Raises KeyboardInterrupt; returns only if the call names no file."""
+    with out.guarded(f"finding {arguments[0]}"):
+        shipped.find(arguments[0])
+    if out.codes:
+        return
+    files, known = _Files(arguments), _Results()
+    with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
+        options = evolve(options, cache=options.cache or Path(scratch))
+        while True:
+            files.wait_for_save()
+            with suppress(KeyboardInterrupt), interruption.also(files.were_saved):
+                known |= _round(options, Console(out.printer), arguments, known)
+            interruption.leave()
+
+
+def _round(options: Options, out: Console, arguments: Sequence[str], known: _Results) -> _Results:
+    """Check once. Raises KeyboardInterrupt if the result is out of date before it is whole."""
+    began = time.monotonic()
+    if sys.stdout.isatty():
+        write(_CLEAR)
+    for file, names in Loader(out).load(arguments):
+        Checking(options, out).check_file(file, names)
+    interruption.leave()
+    results = {
+        (path, outcome.check.name): result(outcome)
+        for path, outcomes in out.outcomes.items()
+        for outcome in outcomes
+    }
+    lines = []
+    for (path, name), new in results.items():
+        if (old := known.get((path, name), new)) != new:
+            file = f"{shipped.called(path)} " if len(out.outcomes) > 1 else ""
+            lines.append(visible(f"changed     {file}{name}: {old} -> {new}"))
+    took = f"{time.strftime('%H:%M:%S')}, {time.monotonic() - began:.1f} s"
+    lines.append(f"{_BY_CODE[out.code]} ({took}). Save to check again; Ctrl-C ends.\n")
+    out.say_apart("\n".join(lines))
+    return results
+
+
+@define
+class _Files:
+    """What the arguments name, and what that imports. A directory may get new files."""
+
+    arguments: Sequence[str]
+    _checked: str | None = None
+    _saved: bool = True
+    _next_look: float = 0.0
+
+    def were_saved(self) -> bool:
+        """Since the last `wait_for_save`. Looking takes at most a tenth of the time."""
+        if not self._saved and (began := time.monotonic()) >= self._next_look:
+            self._saved = self._stamp() != self._checked
+            self._next_look = began + 10 * (time.monotonic() - began)
+        return self._saved
+
+    def wait_for_save(self) -> None:
+        """And for its end: an editor may empty a file, or move it away, before it writes."""
+        while not self.were_saved():
+            _pause()
+        while (stamp := self._stamp()) != self._checked:
+            self._checked = stamp
+            _pause()
+        self._saved = False
+
+    def _stamp(self) -> str:
+        paths: list[Path] = []
+        for argument in filter(shipped.look_up, self.arguments):
+            with suppress(Refused, OSError):
+                paths += shipped.files(argument)
+        return shipped.stamp(paths)
+
+
+def _pause() -> None:
+    interruption.leave()
+    time.sleep(_POLL_SECONDS)

@@ -1,0 +1,122 @@
+"""`check --watch`: after each save comes the verdict of the text that was saved."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+from pathlib import Path
+
+import pytest
+
+from benchmarks.watch import GUARD, PROTOCOL, answer, measure, watching
+from modelcheck import shipped
+from modelcheck.cli import main
+
+COUNTER = """\
+protocol Counter
+import "most.model" (most)
+state
+  v
+    n: 0..4000000000 = 0
+action up
+  when v.n < most
+  v.n := v.n + 1
+stops when v.n == most
+invariant Low
+  v.n != 3 or most > 9
+check safe
+  expect holds
+"""
+
+
+def save(path: Path, text: str) -> None:
+    """As editors do: aside, and then into place."""
+    path.with_suffix(".new").write_text(text, "utf-8")
+    path.with_suffix(".new").replace(path)
+
+
+@pytest.mark.usefixtures("interruptible")
+def test_a_session(tmp_path: Path) -> None:
+    model, most = tmp_path / "a.model", tmp_path / "most.model"
+    save(model, COUNTER)
+    with watching(tmp_path, "a") as process:
+
+        def after(path: Path, text: str) -> str:
+            save(path, text)
+            return answer(process)
+
+        assert "\nrefused (" in answer(process)  # the import is not there yet
+        assert "\nrefused (" in after(most, "let most = (\n")
+        said = after(most, "let most = 2\n")
+        assert "\nall as expected (" in said and "changed" not in said
+        said = after(model, f"# a comment\n{COUNTER}")
+        assert "1 from the cache" in said and "changed" not in said
+        assert "\nrefused (" in after(model, "")
+        after(model, COUNTER)
+        said = after(most, "let most = 3\n")
+        assert "changed     safe: holds in 3 states -> Low fails after 3 steps\nNOT AS" in said
+
+        save(model, COUNTER.replace("check safe", "check first\n  expect holds\ncheck safe"))
+        answer(process)
+        save(most, "let most = 1\n")
+        assert "safe: Low fails after 3 steps -> holds in 2 states" in answer(process)
+
+        model.unlink()
+        assert "no file `a`" in answer(process)
+        process.send_signal(signal.SIGINT)
+        assert process.wait() == 130
+
+
+def test_a_save_ends_a_long_search_which_then_claims_nothing(tmp_path: Path) -> None:
+    quick = "check quick\n  init v.n == 0\n  constraint v.n < 2\n  expect holds\ncheck safe"
+    save(tmp_path / "a.model", COUNTER.replace("check safe", quick))
+    save(tmp_path / "most.model", "let most = 4000000000\n")
+    with watching(tmp_path, "a.model") as process:
+        assert process.stdout is not None and process.stdout.readline().startswith("holds")
+        save(tmp_path / "most.model", "let most = 3\n")
+        said = answer(process)
+    assert "Low fails after 3 steps" in said and "\nNOT AS EXPECTED (" in said
+
+
+def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:
+    text = COUNTER.replace('import "most.model" (most)', "let most = 2")
+    save(tmp_path / "a.model", text)
+    with watching(tmp_path, ".") as process:
+        answer(process)
+        save(tmp_path / "b.model", text)
+        assert "b.model: 1 of 1 check as expected" in answer(process)
+        save(tmp_path / "b.model", text.replace("= 2", "= 1"))
+        assert "changed     b.model safe: holds in 3 states -> holds in 2" in answer(process)
+
+
+def test_a_save_is_noticed_where_the_clock_of_the_disk_is_coarse(tmp_path: Path) -> None:
+    stamps = set()
+    for text in ("let a = 1", "let a = 2"):
+        save(path := tmp_path / "a.model", text)
+        os.utime(path, ns=(0, 0))
+        stamps.add(shipped.stamp([path]))
+    assert len(stamps) == 2
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("call", [["nowhere.model"], ["fencing/fenced_leader", "--format", "json"]])
+def test_a_wrong_call_ends_at_once(call: list[str]) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        main(["check", "--watch", *call])
+
+
+@pytest.mark.slow
+def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
+    page = (PROTOCOL.parents[2] / "docs" / "watch.md").read_text("utf-8")
+    save(path := tmp_path / "a.model", text := PROTOCOL.read_text("utf-8"))
+    with watching(tmp_path, "a.model", "fenced") as process:
+        answer(process)
+        save(path, text.replace(GUARD, "when true"))
+        said = answer(process).split("\n\n")[-1]
+    assert re.sub(r"\(.* s\)", "(14:02:11, 0.4 s)", said) in page
+
+
+@pytest.mark.full
+def test_twenty_edits_in_a_row_get_the_right_verdict() -> None:
+    assert len(measure()) == 20
