@@ -81,8 +81,8 @@ def _round(options: Options, out: Console, arguments: Sequence[str], known: _Res
     lines = []
     for (path, name), new in results.items():
         if (old := known.get((path, name), new)) != new:
-            file = f"{shipped.called(path)} " if len(out.outcomes) > 1 else ""
-            lines.append(visible(f"changed     {file}{name}: {old} -> {new}"))
+            where = f"{shipped.called(path)} " if len(out.outcomes) > 1 else ""
+            lines.append(visible(f"changed     {where}{name}: {old} -> {new}"))
     took = f"{time.strftime('%H:%M:%S')}, {time.monotonic() - began:.1f} s"
     lines.append(f"{_BY_CODE[out.code]} ({took}). Save to check again; Ctrl-C ends.\n")
     out.say_apart("\n".join(lines))
