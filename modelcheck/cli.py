@@ -526,25 +526,21 @@ def format_(files: tuple[str, ...], only_check: bool) -> int:
 
 
 @program.command()
-@click.argument("id_", metavar="ID", required=False)
-@click.option("--list", "list_", is_flag=True, help="List all ids, with a line about each.")
-def explain(id_: str | None, list_: bool) -> int:
-    """Explain a diagnostic by its id.
+@click.argument("words", nargs=-1, metavar="[TOPIC | ID]")
+@click.option("--list", "list_", is_flag=True, help="List the ids of all diagnostics too.")
+def explain(words: tuple[str, ...], list_: bool) -> int:
+    """Explain how to model something, or a diagnostic.
 
-    The id appears in brackets in the first line of a diagnostic: two-writes.
+    A TOPIC is a word such as timeout, crash or quorum; without one, all are listed. An ID appears
+    in brackets in the first line of a diagnostic: two-writes.
     """
-    from modelcheck.report import explanations
+    from modelcheck.commands.explain import contents, explanation, no_page
 
-    printer = Printer("never")
-    if list_:
-        printer.show(explanations.overview())
-        return 0
-    if id_ is None:
-        raise click.UsageError("say which diagnostic, or --list")
-    page = explanations.page(id_)
-    if page is None:
-        raise click.UsageError(explanations.no_page(id_))
-    printer.show(page)
+    phrase = " ".join(words)
+    text = explanation(phrase) if words and not list_ else contents(with_ids=list_)
+    if text is None:
+        raise click.UsageError(no_page(phrase))
+    Printer("never").show(text)
     return 0
 
 

@@ -34,9 +34,9 @@ def specs_directory() -> Path:
     return _directory("specs")
 
 
-def tour_file() -> Path:
-    """The text of the tour."""
-    return _directory("docs") / "tour.toml"
+def document(name: str) -> Path:
+    """A file of docs/ that a command prints: `tour.toml`. pyproject.toml puts it in the wheel."""
+    return _directory("docs") / name
 
 
 def specs_directories() -> tuple[Path, ...]:

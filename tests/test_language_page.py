@@ -53,9 +53,9 @@ def read_page(page: Path = PAGE) -> Iterator[tuple[str, list[tuple[str, str]]]]:
     yield title, blocks
 
 
-def chapters() -> list[Chapter]:
+def chapters(pages: tuple[Path, ...] = (PAGE, HISTORIES)) -> list[Chapter]:
     found = []
-    for title, blocks in (*read_page(), *read_page(HISTORIES)):
+    for title, blocks in (each for page in pages for each in read_page(page)):
         text = "\n".join(text for info, text in blocks if not info)
         if re.search(r"^state$", text, re.MULTILINE) and "protocol " not in text:
             text = f"protocol Example\n\n{text}"
@@ -70,6 +70,11 @@ def chapters() -> list[Chapter]:
 def test_the_examples_of_a_chapter_are_accepted_and_come_out_as_expected(
     chapter: Chapter, tmp_path: Path
 ) -> None:
+    checked(chapter, tmp_path)
+
+
+def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:
+    """The outcomes of the chapter's checks; the test fails unless all are as expected."""
     for name, text in chapter.beside.items():
         (tmp_path / name).write_text(text, "utf-8")
     path = tmp_path / "example.model"
@@ -84,6 +89,7 @@ def test_the_examples_of_a_chapter_are_accepted_and_come_out_as_expected(
         pytest.fail("\n".join(explained(each) for each in refused.diagnostics))
     for outcome in outcomes:
         assert outcome.as_expected, (outcome.check.name, outcome.unmet, outcome.found)
+    return outcomes
 
 
 def explained(diagnostic: modelcheck.Diagnostic) -> str:

@@ -63,7 +63,7 @@ class Tour:
     @classmethod
     def read(cls, language: str) -> Tour:
         """In `en` or `zh`."""
-        source = _in(language, tomllib.loads(shipped.tour_file().read_text("utf-8")))
+        source = _in(language, tomllib.loads(shipped.document("tour.toml").read_text("utf-8")))
         chapters = []
         for number, chapter in enumerate(source["chapter"], start=1):
             stations = enumerate(chapter.pop("station"), start=1)

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from modelcheck.diagnostics import listing, near
-
 _DIRECTORY = Path(__file__).resolve().parent / "explain"
 
 
@@ -32,9 +30,3 @@ def _title(id: str) -> str:
     """What the page's heading says after the id."""
     heading = (page(id) or "").partition("\n")[0]
     return heading.lstrip("# ").removeprefix(f"{id}:").strip()
-
-
-def no_page(id: str) -> str:
-    """That there is no page, with near ids."""
-    close = near(id, ids())
-    return f"no page about `{id}`" + (f"; did you mean {listing(close, 'or')}?" if close else "")

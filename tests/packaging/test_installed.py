@@ -21,6 +21,8 @@ from textwrap import dedent
 import pytest
 from attrs import frozen
 
+from modelcheck.report.topics import TOPICS
+
 ROOT = Path(__file__).resolve().parent.parent.parent
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
 
@@ -154,6 +156,7 @@ def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> No
     assert "modelcheck/parse/grammar.lark" in names
     assert "modelcheck/py.typed" in names
     assert "modelcheck/shipped/docs/tour.toml" in names
+    assert {f"modelcheck/shipped/docs/{each.page}" for each in TOPICS} <= names
     explained = {p.name for p in (ROOT / "modelcheck" / "report" / "explain").glob("*.md")}
     assert {f"modelcheck/report/explain/{name}" for name in explained} <= names
     tops = {name.split("/")[0] for name in names}

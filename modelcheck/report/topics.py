@@ -1,0 +1,154 @@
+"""The topics of `modelcheck explain`: sections of the pages in docs/, set for a terminal."""
+
+from __future__ import annotations
+
+import re
+import textwrap
+from typing import Final
+
+from modelcheck.classes import frozen
+
+
+@frozen
+class Topic:
+    """The section `heading` of `page`; `words` are other names for it, between commas."""
+
+    name: str
+    heading: str
+    words: str
+    page: str = "patterns.md"
+
+
+TOPICS: Final = (
+    Topic("timeout", "How do I model a time-out?", "timer, deadline, failure detector, suspect"),
+    Topic("clock", "How do I model a clock?", "time, now, sleep, tick, delay, heartbeat"),
+    Topic("lease", "How do I model a lease?", "expiry, ttl, drift, skew, pause, fencing"),
+    Topic(
+        "crash",
+        "How do I model a crash with a disk?",
+        "crashes, disk, restart, recovery, volatile, durable, fsync, storage",
+    ),
+    Topic(
+        "network",
+        "How do I model a network that loses, duplicates and reorders?",
+        "lossy, loss, lose, lost, drop, duplicate, reorder, message, channel, udp",
+    ),
+    Topic("fifo", "How do I model a connection that keeps the order?", "order, queue, tcp"),
+    Topic("partition", "How do I model a partition?", "network partition, split brain"),
+    Topic("quorum", "How do I model a quorum?", "majority, majorities, vote, voting"),
+    Topic(
+        "retry",
+        "How do I model retries and idempotence?",
+        "retries, resend, idempotence, idempotency, idempotent, deduplication, exactly once",
+    ),
+    Topic(
+        "unknown-outcome",
+        "How do I model a request whose outcome is unknown?",
+        "outcome, in doubt, indeterminate",
+    ),
+    Topic("fairness", "Which actions should be fair?", "fair, starvation, livelock"),
+    Topic("bounds", "How do I choose bounds?", "limit, size, instance, infinite, unbounded"),
+    Topic(
+        "rounds",
+        "May I let round numbers wrap around?",
+        "round numbers, epoch, ballot, fold, wrap, modulo",
+    ),
+    Topic(
+        "does-not-finish",
+        "What do I do when a check does not finish?",
+        "finish, unfinished, slow, hang, memory, explosion, too large, too many states",
+    ),
+    Topic("tla", "How do I say what I know from TLA+?", "tlaplus, tlc, unchanged"),
+    Topic("promela", "How do I say what I know from Promela?", "spin, chan, proctype"),
+    Topic("p", "How do I say what I know from P?", "plang"),
+)
+
+_FENCED: Final = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
+_LINK: Final = re.compile(r"\[([^\]]+)\]\(([^)#\s]*)#?([^)\s]*)\)")
+
+
+def find(phrase: str) -> Topic | None:
+    """The topic that the phrase names, or else the longest and first run of its words."""
+    named = {_key(word): each for each in TOPICS for word in (each.name, *each.words.split(","))}
+    words = phrase.split()
+    runs = (
+        "".join(words[start : start + length])
+        for length in range(min(len(words), 3), 0, -1)
+        for start in range(len(words) - length + 1)
+    )
+    return next((named[key] for key in map(_key, runs) if key in named), None)
+
+
+def _key(words: str) -> str:
+    """The same for `timeout`, `Time-outs` and `time out`."""
+    return re.sub(r"[\W_]", "", words.lower()).removesuffix("s")
+
+
+def overview() -> str:
+    """Every topic with its heading."""
+    width = max(len(each.name) for each in TOPICS)
+    return "\n".join(f"{each.name.ljust(width)}  {each.heading}" for each in TOPICS)
+
+
+def section(topic: Topic, page: str, width: int) -> str:
+    """The topic's part of the Markdown `page`, with prose in lines of `width` columns.
+
+    Code is not broken, so that it can be copied. The heading is of the second level.
+    """
+    blocks = [
+        block
+        for part in _FENCED.split(page)
+        for block in ([part] if part.startswith("```") else part.strip("\n").split("\n\n"))
+        if block
+    ]
+    start = blocks.index(f"## {topic.heading}")
+    shown = [f"# {topic.heading}"]
+    for block in blocks[start + 1 :]:
+        if block.startswith("## "):
+            break
+        if block.startswith("```"):
+            shown.append(block)
+            continue
+        text = _LINK.sub(_link, block).replace("**", "")
+        shown.append(_table(text, width) if text.startswith("|") else _prose(text, width))
+    return "\n\n".join(shown)
+
+
+def _link(link: re.Match[str]) -> str:
+    """A link as what to type or to open. That to a shipped protocol has its name as its text."""
+    text, file, anchor = link.groups()
+    for each in TOPICS:
+        if anchor == re.sub(r"[^\w\- ]", "", each.heading).lower().replace(" ", "-"):
+            return f"{text} (`modelcheck explain {each.name}`)"
+    if "://" in file:
+        return f"{text} ({file})"
+    return f"{text} (docs/{file})" if file.endswith(".md") else text
+
+
+def _prose(text: str, width: int) -> str:
+    """A paragraph or a list. No line ends inside backticks."""
+    lines = []
+    for item in re.split(r"\n(?=\d+\. |- )", text):
+        mark = re.match(r"\d+\. |- |", item)
+        assert mark
+        whole = re.sub(r"`[^`]*`", lambda code: code[0].replace(" ", "\0"), " ".join(item.split()))
+        indent = " " * mark.end()
+        lines += textwrap.wrap(
+            whole, width, subsequent_indent=indent, break_on_hyphens=False, break_long_words=False
+        )
+    return "\n".join(lines).replace("\0", " ")
+
+
+def _table(text: str, width: int) -> str:
+    """Columns side by side; the last takes the room that is left."""
+    head, _, *body = (
+        [cell.strip().replace("\\|", "|") for cell in re.split(r"(?<!\\)\|", line)[1:-1]]
+        for line in text.splitlines()
+    )
+    widths = [max(map(len, column)) + 2 for column in zip(head, *body, strict=True)]
+    lines = []
+    for *cells, last in (head, ["-" * len(cell) for cell in head], *body):
+        left = "".join(map(str.ljust, cells, widths))
+        right = _prose(last, max(width - len(left), 20))
+        lines.append(left + right.replace("\n", "\n" + " " * len(left)))
+    return "\n".join(lines)
