@@ -135,6 +135,21 @@ def did_you_mean(name: str, candidates: Iterable[str]) -> str:
     return f"did you mean {listing(close, 'or')}?" if close else ""
 
 
+_PATTERNS = {
+    "timeout timer": "a time-out is an action of its own: see `modelcheck explain timeout`",
+    "now sleep clock": "there is no built-in time: see `modelcheck explain clock`",
+    "send receive recv": "messages are part of the state: see `modelcheck explain network`",
+    "unchanged": "leave it out: what a step does not write stays; see `modelcheck explain tla`",
+    "chan": "a channel is a queue in the state: see `modelcheck explain fifo`",
+    "active proctype goto": "a process is variables and actions: see `modelcheck explain promela`",
+}
+
+
+def pattern_for(word: str) -> str:
+    """A help for a word that people expect and the language lacks; "" for any other."""
+    return next((help for words, help in _PATTERNS.items() if word.lower() in words.split()), "")
+
+
 def hint(name: str, names: Collection[str], if_none: str = "") -> str:
     """A help for an unknown name: similar names, else those there are, else `if_none`."""
     return did_you_mean(name, names) or (there_are(names) if names or not if_none else if_none)

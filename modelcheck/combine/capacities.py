@@ -73,6 +73,7 @@ def _larger(each: Inferred, size: int, found: Found) -> int:
         notes=(f"after {found.steps:,} steps {found.failure.reason}",),
         help=(
             "hold the action back with a `limit`; if it does end, write the bound into the type",
+            "see `modelcheck explain bounds`, and for time `modelcheck explain clock`",
         ),
     )
     raise Refused([diagnostic])

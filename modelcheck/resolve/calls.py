@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.diagnostics import Label, did_you_mean, hint
+from modelcheck.diagnostics import Label, did_you_mean, hint, pattern_for
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
     NOTHING,
@@ -99,6 +99,7 @@ def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
         help=(
             instead_of_method(name, term.arguments, scope.module)
             or did_you_mean(name, [*functions, *BUILTINS])
+            or pattern_for(name)
             or f"declare it with `let {name}(...) = ...`",
         ),
     )

@@ -6,7 +6,7 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Label, listing, near
+from modelcheck.diagnostics import Label, listing, near, pattern_for
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
@@ -131,6 +131,8 @@ def unknown_name(
         help_ = f"it is a function, for example `{BUILTINS[name].example}`"
     elif close := [*upper, *near(name, [*scope.names, *lower])]:
         help_ = f"did you mean {listing(close[:4], 'or')}?"
+    elif pattern := pattern_for(name):
+        help_ = pattern
     elif scope.names:
         names = list(scope.names)[:6]
         help_ = f"known here {'is' if len(names) == 1 else 'are'} {listing(names)}"

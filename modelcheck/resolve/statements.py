@@ -8,7 +8,7 @@ from typing import assert_never
 from attrs import Factory, evolve
 
 from modelcheck.classes import define
-from modelcheck.diagnostics import Collector, Label, did_you_mean
+from modelcheck.diagnostics import Collector, Label, did_you_mean, pattern_for
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
@@ -435,7 +435,8 @@ class Statements:
                     or (
                         f"`{name}` is a `let`: use its value inside a term"
                         if isinstance(entity, LetEntity)
-                        else f"declare it: `effect {name}(...)` and its updates"
+                        else pattern_for(name)
+                        or f"declare it: `effect {name}(...)` and its updates"
                     ),
                 ),
             )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.diagnostics import Diagnostic, near
+from modelcheck.diagnostics import Diagnostic, near, pattern_for
 from modelcheck.parse.mistakes.situation import UPDATES, UPPER, Situation
 
 _CHOOSE = "choose in the head, `action a(x in S)`; `the x in S: P` is the only one with P"
@@ -45,6 +45,9 @@ def foreign(s: Situation) -> Diagnostic | None:
         return _answer(s, s.index, "`|S|`", "write `size(S)`")
     if s.found == "++" and s.accepted >= UPDATES:
         return _answer(s, s.index, "`x++`", "write `+= 1`")
+    is_statement = s.in_body and s.index == 1 and s.accepted >= UPDATES
+    if is_statement and (s.word() or s.found.isdigit()) and pattern_for(s.head):
+        return _answer(s, 0, f"`{s.head}`", pattern_for(s.head))
     if (s.before, s.found) == ("else", "if"):
         return _answer(s, s.index - 1, "`else if`", "write `elif`")
     return None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from modelcheck.diagnostics import Diagnostic, Label, listing, near
+from modelcheck.diagnostics import Diagnostic, Label, listing, near, pattern_for
 from modelcheck.parse.lines import Piece
 from modelcheck.parse.mistakes.situation import INFIX, UPDATES, Situation, did_you_mean
 from modelcheck.parse.words import DECLARATIONS, INNER, STATEMENTS
@@ -131,6 +131,10 @@ def unknown_start(source: Source, piece: Piece) -> Diagnostic:
             at,
             notes=("only declarations begin in the first column",),
             help=("indent it by two, so that it belongs to the action above it",),
+        )
+    if pattern := pattern_for(word):
+        return Diagnostic(
+            "other-language", f"`{word}` is written otherwise here", at, help=(pattern,)
         )
     known = [w for w, others in _FOREIGN_DECLARATIONS.items() if word.lower() in others]
     known = known or near(word, DECLARATIONS)
