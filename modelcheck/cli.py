@@ -24,6 +24,7 @@ import click
 
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.options import Output, Seconds, shared
+from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
     NOT_DECIDED,
@@ -84,13 +85,18 @@ def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:
         context.exit()
 
 
-@click.group(context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100})
+@click.group(
+    cls=Program, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100}
+)
 @click.option(
     "--version", is_flag=True, is_eager=True, expose_value=False, callback=_version,
     help="Show the version and exit.",
 )  # fmt: skip
 def program() -> None:
-    """Check protocols and show shortest counterexamples."""
+    """Check protocols and show shortest counterexamples.
+
+    `modelcheck FILE` is short for `modelcheck check FILE`.
+    """
 
 
 # --- check, trace ----------------------------------------------------------------------
@@ -476,7 +482,23 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
         proving.search(arguments, bound)
 
 
-# --- tour ------------------------------------------------------------------------------
+# --- new, tour -------------------------------------------------------------------------
+
+
+@program.command()
+@click.argument("starter", required=False)
+@click.argument("file", required=False)
+@shared("--color")
+def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
+    """Write a first specification to start from, and check it.
+
+    STARTER is lock, lease (a leader with a lease), queue (a queue and its consumers), commit
+    (two-phase commit) or log (a replicated log). Without it, asks which. FILE is STARTER.model
+    unless you name another. An existing file is never replaced.
+    """
+    from modelcheck.commands.new import new
+
+    new(options, out, starter, file)
 
 
 @program.command()

@@ -54,7 +54,7 @@ def find(path: str) -> Path:
     found = look_up(path)
     if found is not None:
         return found
-    names = [*_siblings(path), *shipped_names()]
+    names = [*siblings(path), *shipped_names()]
     help = (f"did you mean {listing(close, 'or')}?",) if (close := near(path, names)) else ()
     raise _refused("no-such-file", f"no file `{path}`", help=help)
 
@@ -195,7 +195,7 @@ def importable(importing: str, path: str) -> list[str]:
     return list(dict.fromkeys(found))
 
 
-def _siblings(path: str) -> list[str]:
+def siblings(path: str) -> list[str]:
     """The specifications beside the file that is not there, named as the user would have."""
     parent = Path(path).parent
     try:

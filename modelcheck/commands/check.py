@@ -65,7 +65,8 @@ class Checking:
         chosen = [each for each in file.checks if not names or each.name in names]
         self.out.outcomes.setdefault(file.path, [])
         if not file.checks:
-            self.out.tell([*file.warnings, no_checks(file.path, library=file.protocol is None)])
+            refusal = no_checks(file.path, library=file.protocol is None, unset=file.resolved.unset)
+            self.out.tell([*file.warnings, refusal])
             return
         columns = summary.Columns.of(
             ((each.name, each.expectations) for each in chosen), file.reachable

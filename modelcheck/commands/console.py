@@ -133,11 +133,12 @@ class Console:
             self.codes.append(report_bug(stage, error))
 
 
-def write_file(path: Path, text: str) -> None:
+def write_file(path: Path, text: str, *, replace: bool = True) -> None:
     """Write a file, and the directories it lies in. Raises Refused."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
+        with path.open("w" if replace else "x", encoding="utf-8") as file:
+            file.write(text)
     except OSError as error:
         reason = (error.strerror or type(error).__name__).lower()
         headline = f"cannot write `{path.as_posix()}`: {reason}"

@@ -69,7 +69,8 @@ def parse(source: Source) -> t.File:
         headless = any(d.id == "missing-body" for d in collector.found[reported:])
         unknown_before = not known or headless
     if not layout.pieces and not collector.found:
-        collector.error("empty-file", "the file declares nothing", Span(source, 0, 0))
+        help = ["begin with `protocol Name`, or let `modelcheck new` write a first file"]
+        collector.error("empty-file", "the file declares nothing", Span(source, 0, 0), help=help)
     _protocol_lines(items, collector)
     collector.refuse_if_any()
     return _file(layout, items)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from modelcheck.diagnostics import Diagnostic, hint, listing, near, there_are
 from modelcheck.model.model import Refinement
@@ -10,18 +10,24 @@ from modelcheck.model.outcome import Outcome
 from modelcheck.report.cells import lane_names
 
 
-def no_checks(path: str, *, library: bool) -> Diagnostic:
-    """That there is nothing to check in a file."""
+def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = None) -> Diagnostic:
+    """That there is nothing to check in a file.
+
+    unset  what a check must set, and whether it is a sort
+    """
     if library:
         return Diagnostic(
             "no-checks",
             f"`{path}` is a library: it has no checks",
             notes=("it is checked by the protocols that import it",),
+            help=("a protocol begins with `protocol Name`; `modelcheck new` writes a first one",),
         )
+    settings = [f"{name} = {2 if is_sort else '...'}" for name, is_sort in (unset or {}).items()]
+    lines = ["check small", *filter(None, [", ".join(settings)]), "expect holds"]
     return Diagnostic(
         "no-checks",
         f"`{path}` has no checks",
-        help=("add `check small` with settings and an `expect` line",),
+        help=("a check says what to search and what to expect; add one:\n\n" + "\n  ".join(lines),),
     )
 
 

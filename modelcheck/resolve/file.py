@@ -101,6 +101,17 @@ class ResolvedFile:
     table: CheckTable = field(repr=False)
     proof_table: ProofTable = field(repr=False)
 
+    @property
+    def unset(self) -> dict[str, bool]:
+        """The file's sorts and parameters that every check must set, and whether each is a sort."""
+        return {
+            name.name: isinstance(each, tree.Sort)
+            for each in (self.module.file.declarations if self.module.file else ())
+            if isinstance(each, tree.Sort)
+            or (isinstance(each, tree.Parameter) and each.default is None)
+            for name in each.names
+        }
+
 
 def resolve(
     source: Source, file: tree.File, read: Read, names: Names | None = None

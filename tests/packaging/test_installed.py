@@ -155,6 +155,7 @@ def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> No
     assert {f"modelcheck/shipped/{name}" for name in shipped_files()} <= names
     assert "modelcheck/parse/grammar.lark" in names
     assert "modelcheck/py.typed" in names
+    assert "modelcheck/starters/lease.model" in names
     assert "modelcheck/shipped/docs/tour.toml" in names
     assert {f"modelcheck/shipped/docs/{each.page}" for each in TOPICS} <= names
     explained = {p.name for p in (ROOT / "modelcheck" / "report" / "explain").glob("*.md")}

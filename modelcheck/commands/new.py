@@ -1,0 +1,108 @@
+"""One call of `new`: a starter is copied and checked, and the user is told what to try next.
+
+The starters are the files in modelcheck/starters. Each begins with a line about itself, has the
+check `correct`, and ends with a check that fails. None imports anything: the user's `lease.model`
+would hide the shipped file of that name.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import sys
+from pathlib import Path
+
+import click
+
+from modelcheck import api, shipped
+from modelcheck.commands.check import Checking
+from modelcheck.commands.console import Console, write_file
+from modelcheck.commands.settings import Options
+from modelcheck.diagnostics import Diagnostic, Refused, did_you_mean
+
+STARTERS = {
+    "lock": "cleans_up",
+    "lease": "waits",
+    "queue": "redelivers",
+    "commit": "needs_all",
+    "log": "replicates_first",
+}
+"""The simplest first; each with a rule that none of its checks leaves out, for the user to try."""
+
+
+def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
+    """Write the starter to the file, which must not exist. Raises click.UsageError."""
+    if file is None and starter is not None and starter.endswith(shipped.SUFFIX):
+        starter, file = None, starter
+    starter = _ask(out, file) if starter is None else starter
+    if starter not in STARTERS:
+        close = did_you_mean(starter, STARTERS)
+        raise click.UsageError(f"no starter `{starter}`; {close or 'there are'}\n\n{_menu()}")
+    path = _path(starter, file)
+    name = path.as_posix()
+    with out.guarded(f"writing {name}"):
+        if os.path.lexists(path):
+            other = _command("new", starter, path.with_stem(f"my_{path.stem}").as_posix())
+            headline = f"cannot write `{name}`: it exists, and `new` replaces nothing"
+            raise Refused(
+                [Diagnostic("unwritable-file", headline, help=(f"name another file: `{other}`",))]
+            )
+        write_file(path, renamed(text_of(starter), path.stem), replace=False)
+        out.say(f"wrote {name}", blank_after=True)
+        out.say(f"$ {_command('check', name)}")
+        loaded = api.load_file(path)
+        Checking(options, out).check_file(loaded)
+        out.say(_next_steps(name, loaded.checks[-1].name, STARTERS[starter]))
+
+
+def text_of(starter: str) -> str:
+    """The starter as it is shipped."""
+    return (Path(__file__).parent.parent / "starters" / f"{starter}.model").read_text("utf-8")
+
+
+def renamed(text: str, stem: str) -> str:
+    """The text with its protocol called after the file: `JobLock` for `job-lock`.
+
+    It stays as it is if that is no name, or one that the text uses for something else.
+    """
+    name = "".join(word[0].upper() + word[1:] for word in re.findall(r"[^\W_]+", stem))
+    code = re.sub(r"#.*", "", text)
+    if not re.fullmatch(r"[A-Z][A-Za-z0-9]*", name) or name in re.findall(r"\w+", code):
+        return text
+    return re.sub(r"(?m)^protocol \w+", f"protocol {name}", text)
+
+
+def _menu() -> str:
+    about = {name: text_of(name).partition("\n")[0].removeprefix("## ") for name in STARTERS}
+    return "\n".join(f"  {name:<8}{line}" for name, line in about.items())
+
+
+def _ask(out: Console, file: str | None) -> str:
+    if not (sys.stdin.isatty() and sys.stdout.isatty()):
+        example = _command("new", "lease", *filter(None, [file]))
+        raise click.UsageError(f"say which starter, as in `{example}`\n\n{_menu()}")
+    out.printer.show(f"{_menu()}\n")
+    question = "Which is closest to your design?"
+    return str(click.prompt(question, type=click.Choice(list(STARTERS)), prompt_suffix=" "))
+
+
+def _path(starter: str, file: str | None) -> Path:
+    if not file or os.path.isdir(file) or file.endswith(("/", os.sep)):
+        return Path(file or "", starter + shipped.SUFFIX)
+    return Path(file.removesuffix(shipped.SUFFIX) + shipped.SUFFIX)
+
+
+def _command(*words: str) -> str:
+    return shlex.join(["modelcheck", *words])
+
+
+def _next_steps(name: str, failing: str, rule: str) -> str:
+    return f"""\
+The check `{failing}` leaves a rule out, and fails on purpose. See how:
+  {_command("trace", name, failing)}
+Leave out another rule, and see what breaks:
+  {_command("check", name, "correct", "--without", rule)}
+Take the steps yourself, in the browser:
+  {_command("browse", name, "correct")}
+Then open {name} and make it your own. Its comments explain the language."""

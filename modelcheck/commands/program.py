@@ -1,0 +1,57 @@
+"""`modelcheck` before a command is chosen: its help, and what stands in place of a command."""
+
+from __future__ import annotations
+
+import os
+
+import click
+
+from modelcheck.commands.terminal import REFUSED, complain
+
+_START = """\
+modelcheck explores every state a protocol can reach, and shows the shortest way it goes wrong.
+
+  modelcheck new lease                   write a first specification, lease.model
+  modelcheck check lease.model           run its checks
+  modelcheck trace lease.model unfenced  see how it fails when one rule is left out
+
+`modelcheck --help` lists all commands."""
+
+_SECTIONS = {
+    "Start here": ("new", "check", "trace", "tour"),
+    "Understand a result": ("browse", "why-not", "explain"),
+    "Go further": ("simulate", "prove", "matrix"),
+}
+
+
+class Program(click.Group):
+    """The commands. A file in place of a command is checked."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        if not args and not ctx.resilient_parsing:
+            complain(_START)
+            ctx.exit(REFUSED)  # `modelcheck $FILES` without files has checked nothing
+        return super().parse_args(ctx, args)
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        word = args[0]
+        if word in self.commands or word.startswith("-") or ctx.resilient_parsing:
+            return super().resolve_command(ctx, args)
+        from modelcheck import shipped
+        from modelcheck.diagnostics import did_you_mean
+
+        if word.endswith(shipped.SUFFIX) or os.path.dirname(word) or shipped.look_up(word):
+            return super().resolve_command(ctx, ["check", *args])
+        close = did_you_mean(word, [*self.commands, "--help", *shipped.siblings(word)])
+        raise click.UsageError(f"no command or file `{word}`{close and '; '}{close}", ctx)
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        others = sorted(set(self.commands).difference(*_SECTIONS.values()))
+        width = max(map(len, self.commands))
+        for title, names in {**_SECTIONS, "Other commands": others}.items():
+            with formatter.section(title):
+                formatter.write_dl(
+                    [(n.ljust(width), self.commands[n].get_short_help_str(60)) for n in names]
+                )

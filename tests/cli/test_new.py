@@ -1,0 +1,166 @@
+"""The first minutes: `modelcheck new`, a file without a command, and `modelcheck` alone."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+import modelcheck
+from modelcheck.cli import program
+from modelcheck.commands.new import STARTERS, renamed, text_of
+
+
+@pytest.fixture(autouse=True)
+def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def run(call: str) -> tuple[int, str]:
+    """The exit code, and all that was printed."""
+    done = CliRunner().invoke(program, shlex.split(call), standalone_mode=False)
+    if done.exception is not None:
+        return 2, done.exception.format_message()
+    return done.return_value, done.output
+
+
+def proposed(output: str) -> list[str]:
+    return re.findall(r"^  modelcheck (.*?)(?:  .*)?$", output, re.MULTILINE)
+
+
+# --- new -------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("starter", STARTERS)
+def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> None:
+    code, output = run(f"new {starter} 'my designs/first try'")
+    assert code == 0 and "2 of 2 checks as expected" in output and "warning" not in output
+    trace, without, browse = proposed(output)
+    code, output = run(trace)
+    steps = re.search(r"fails after (\d+) steps, as expected", output)
+    assert code == 0 and steps and int(steps[1]) <= 8
+    code, output = run(without)
+    assert code == 1 and "NOT AS EXPECTED" in output
+    assert browse == "browse 'my designs/first try.model' correct"
+    assert run("format --check 'my designs'")[0] == 0
+    file = modelcheck.load("my designs/first try")
+    assert file.protocol == "FirstTry" and file.reachable
+
+
+def test_every_starter_is_offered_and_is_short() -> None:
+    folder = Path(modelcheck.__file__).parent / "starters"
+    assert {path.stem for path in folder.iterdir()} == set(STARTERS)
+    for starter in STARTERS:
+        assert 35 <= text_of(starter).count("\n") <= 70
+        assert "\nimport " not in text_of(starter)
+        assert starter in run("new --help")[1]
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("stem", "name"),
+    [("job-lock", "JobLock"), ("my_DB.v2", "MyDBV2"), ("2pc", "Lock"), ("锁", "Lock"),
+     ("worker", "Lock"), ("_", "Lock")],
+)  # fmt: skip
+def test_the_protocol_is_called_after_the_file_where_it_can_be(stem: str, name: str) -> None:
+    Path("it.model").write_text(renamed(text_of("lock"), stem), "utf-8")
+    assert modelcheck.load("it.model").protocol == name
+
+
+def test_a_file_is_never_replaced() -> None:
+    Path("lock.model").write_text("mine", "utf-8")
+    for call in ("new lock", "new lease lock", "new lock ."):
+        code, output = run(call)
+        assert code == 2 and "cannot write `lock.model`: it exists" in output
+    assert Path("lock.model").read_text("utf-8") == "mine"
+    assert run(re.findall(r"`modelcheck (.*)`", output)[0])[0] == 0
+
+
+def test_a_file_that_cannot_be_written_is_refused() -> None:
+    Path("plain").touch()
+    code, output = run("new lock plain/lock.model")
+    assert code == 2 and "error[unwritable-file]" in output
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("call", "said"),
+    [
+        ("new", "as in `modelcheck new lease`"),
+        ("new mine.model", "as in `modelcheck new lease mine.model`"),
+        ("new leas", "did you mean `lease`?"),
+    ],
+)
+def test_without_a_starter_and_a_terminal_the_starters_are_listed(call: str, said: str) -> None:
+    code, output = run(call)
+    assert code == 2 and said in output and not os.listdir()
+    assert re.findall(r"^  (\w+)  +[A-Z]", output, re.MULTILINE) == list(STARTERS)
+
+
+@pytest.mark.skipif(os.name == "nt", reason="needs a pseudo-terminal")
+def test_in_a_terminal_it_asks_until_it_has_a_starter() -> None:
+    ours, theirs = os.openpty()
+    os.write(ours, b"raft\nlock\n")
+    call = [sys.executable, "-m", "modelcheck", "new", "mine.model"]
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
+    done = subprocess.run(call, stdin=theirs, stdout=theirs, env=environment, timeout=120)
+    os.close(ours)
+    os.close(theirs)
+    assert done.returncode == 0
+    assert Path("mine.model").read_text("utf-8") == renamed(text_of("lock"), "mine")
+
+
+# --- no command ------------------------------------------------------------------------
+
+
+def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
+    code, output = run("")
+    assert code == 2
+    assert [run(each)[0] for each in proposed(output)] == [0, 0, 0]
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    "call",
+    ["mine.model", "mine blind_write", ".", "mine --states 5", "mine --without cleans_up",
+     "fencing/fenced_leader fenced", "missing.model", "fencing/fenced_leadr"],
+)  # fmt: skip
+def test_a_file_in_place_of_a_command_is_checked(call: str) -> None:
+    Path("mine.model").write_text(text_of("lock"), "utf-8")
+    assert run(f"{call} --engine referee") == run(f"check {call} --engine referee")
+
+
+def test_a_command_wins_over_a_file_of_its_name() -> None:
+    Path("explain.model").touch()
+    assert run("explain --list")[0] == 0
+
+
+def test_a_mistyped_word_is_compared_with_commands_and_files() -> None:
+    Path("payment.model").touch()
+    assert run("chekc payment") == (2, "no command or file `chekc`; did you mean `check`?")
+    assert run("paymnet") == (2, "no command or file `paymnet`; did you mean `payment`?")
+    assert run("zzz") == (2, "no command or file `zzz`")
+
+
+def test_the_help_begins_with_new_and_has_every_command_once() -> None:
+    listed = re.findall(r"^  ([a-z][a-z-]+)  ", run("--help")[1], re.MULTILINE)
+    assert listed[0] == "new" and sorted(listed) == sorted(program.commands)
+
+
+# --- no check --------------------------------------------------------------------------
+
+
+def test_a_file_without_checks_is_given_one_to_copy() -> None:
+    text = text_of("lease").partition("\ncheck ")[0].replace("TICKS: int = 2", "TICKS: int")
+    Path("mine.model").write_text(text, "utf-8")
+    code, output = run("mine.model")
+    check = output.partition("\n\n")[2].replace("\n" + " " * 10, "\n").strip()
+    assert (code, check) == (2, "check small\n  TICKS = ..., Node = 2\n  expect holds")
+    Path("mine.model").write_text(f"{text}\n{check.replace('...', '2')}\n", "utf-8")
+    assert run("mine.model")[0] == 0
