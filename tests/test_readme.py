@@ -69,6 +69,8 @@ def blocks(kind: str, documents: list[Path] = DOCUMENTS) -> list[tuple[Path, int
 def commands() -> list[Command]:
     found: list[Command] = []
     for path, first_line, text in blocks("console"):
+        if path.name == "tutorial.md":  # test_tutorial.py follows it in an empty folder
+            continue
         name = path.relative_to(ROOT).as_posix()
         assert text.startswith("$ "), f"{name}:{first_line}: a block begins with a command"
         here: list[Command] = []
