@@ -15,6 +15,7 @@ from typing import IO, TYPE_CHECKING, Any
 from modelcheck.commands.interruption import interruption
 
 if TYPE_CHECKING:
+    from modelcheck.model.estimate import Estimate
     from modelcheck.model.progress import Progress, Snapshot
     from modelcheck.report.render import Color
 
@@ -28,8 +29,6 @@ CLOSED = 141
 
 _QUIET_SECONDS = 1.0
 """For so long a search tells nothing of itself: most are over by then."""
-
-_WIDEST_ESTIMATE = 1000
 
 NARROWEST = 40
 """Columns to which a report is laid out at least."""
@@ -162,22 +161,18 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
     if so_far.judging is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
-    if so_far.growth is not None:
-        shown["expect"] = _expected(so_far, *so_far.growth)
+    if so_far.estimate is not None:
+        shown["estimate"] = _expected(so_far, so_far.estimate)
     if so_far.bytes:
         shown["memory"] = size_text(so_far.bytes)
     return shown
 
 
-def _expected(so_far: Snapshot, least: float, most: float) -> str:
-    """States, time and memory of the whole search. An upper end that says nothing is left out."""
-    if least > _WIDEST_ESTIMATE or (least == 1 and most > _WIDEST_ESTIMATE):
-        return "unknown"
-    factors = [least] if most > _WIDEST_ESTIMATE * least else [least, most]
-    states = "..".join(_rounded(so_far.distinct * round(100 * each) // 100) for each in factors)
-    seconds = "..".join(f"{so_far.seconds * each:.0f}" for each in factors)
-    memory = "..".join(f"{so_far.bytes * each / (1 << 30):.1f}" for each in factors)
-    return f"{'over ' * (len(factors) == 1)}{seconds} s, {memory} GiB, {states} states"
+def _expected(so_far: Snapshot, guess: Estimate) -> str:
+    """Time, memory and states of the whole search."""
+    seconds, memory = so_far.seconds * guess.factor, size_text(round(so_far.bytes * guess.factor))
+    whole = f"{seconds:,.0f} s, {memory}, {_rounded(guess.states(so_far.distinct))} states"
+    return f"{whole} or far more" if guess.early else f"about {whole}"
 
 
 def _rounded(count: int) -> str:

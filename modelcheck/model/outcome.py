@@ -10,6 +10,7 @@ from attrs import field
 
 from modelcheck.classes import frozen
 from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.model.estimate import Estimate
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -250,6 +251,8 @@ class Measured:
     load: float
     stored: int
     judging: float = 0.0
+    estimate: Estimate | None = None
+    """Of the whole search, if it ended early."""
 
 
 @frozen

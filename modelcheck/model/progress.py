@@ -9,6 +9,7 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.classes import frozen
+from modelcheck.model.estimate import Estimate
 from modelcheck.model.expectations import all_decided, foresees
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -35,7 +36,7 @@ class Snapshot:
     judging   the property that is judged when the search has ended, None before; `frontier` and
               `expanded` then count the states that are gone through for it
     stored    states up to renaming; 0 where that is not known
-    growth    by which factor, at least and at most, the search is expected to grow; None if unknown
+    estimate  of the whole search; None if there is none yet
     """
 
     distinct: int
@@ -48,7 +49,7 @@ class Snapshot:
     violated: tuple[Found, ...] = ()
     judging: str | None = None
     stored: int = 0
-    growth: tuple[float, float] | None = None
+    estimate: Estimate | None = None
 
 
 Progress: TypeAlias = Callable[[Snapshot], bool | None]

@@ -1,38 +1,69 @@
-"""The estimate of a search's size, on levels that are known in closed form."""
+"""The estimate of a search's size: on levels known in closed form, and on recorded searches."""
 
 from __future__ import annotations
 
-from math import comb, inf
+from collections.abc import Sequence
+from itertools import accumulate
+from math import comb
 
 import pytest
 
-from modelcheck.commands.terminal import _WIDEST_ESTIMATE, _counts
-from modelcheck.model.estimate import states_to_come
+from benchmarks import estimate as benchmark
+from modelcheck.commands.terminal import _counts
+from modelcheck.model.estimate import WEIGHTS, Estimate, estimate
 from modelcheck.model.progress import Snapshot
 
 
+def after(sizes: Sequence[int]) -> Estimate:
+    within = [0, *accumulate(sizes)]
+    guess = estimate(within.__getitem__, len(sizes), within[-1])
+    assert guess is not None
+    return guess
+
+
 @pytest.mark.parametrize("switches", [24, 40, 60])
-@pytest.mark.parametrize("share", [0.45, 0.5, 0.6, 0.8])
-def test_it_contains_what_is_left_of_a_hypercube(switches: int, share: float) -> None:
-    sizes, done = [comb(switches, depth) for depth in range(switches + 1)], int(share * switches)
-    least, most = states_to_come(sizes.__getitem__, done)
-    assert least <= sum(sizes[done:]) <= most < _WIDEST_ESTIMATE * least
+def test_past_the_middle_of_a_hypercube_it_is_within_a_factor_of_two(switches: int) -> None:
+    sizes = [comb(switches, depth) for depth in range(int(0.6 * switches))]
+    guess = after(sizes)
+    assert not guess.early
+    assert 0.5 <= guess.states(sum(sizes)) / 2**switches <= 2
 
 
-@pytest.mark.parametrize("factor", [1, 2])
-def test_steady_growth_has_no_upper_end(factor: int) -> None:
-    assert states_to_come(lambda depth: 5 * factor**depth, 20)[1] == inf
+@pytest.mark.each
+@pytest.mark.parametrize("levels", [6, 20, 500])
+def test_growth_that_does_not_slow_may_go_on(levels: int) -> None:
+    for size in (lambda _: 1, lambda depth: depth + 1, lambda depth: 2**depth):
+        assert after([size(depth) for depth in range(levels)]).early
 
 
+def test_a_few_levels_say_nothing() -> None:
+    assert estimate([0, 1, 5, 9].__getitem__, 3, 9) is None
+
+
+def test_the_weights_are_those_that_the_recorded_searches_give() -> None:
+    assert benchmark.fit(benchmark.searches()) == pytest.approx(WEIGHTS, abs=0.006)
+
+
+@pytest.mark.slow
+def test_the_page_tells_the_scores_that_were_measured() -> None:
+    page = (benchmark.DATA.parent.parent / "docs" / "engine.md").read_text("utf-8")
+    for name, share in benchmark.scores(benchmark.searches()):
+        assert f"| {name} | {share:.0%} |" in page
+
+
+def test_a_recorded_search_has_the_levels_of_a_real_one() -> None:
+    row = next(each for each in benchmark.rows() if each["file"].endswith("/twophase.model"))
+    assert benchmark.collected(row) == row
+
+
+@pytest.mark.each
 @pytest.mark.parametrize(
-    ("states", "growth", "text"),
+    ("states", "guess", "text"),
     [
-        (10**6, (2, 8), "20..80 s, 2.0..8.0 GiB, 2.0M..8.0M states"),
-        (10**400, (3, inf), "over 30 s, 3.0 GiB, 3.0e400 states"),
-        (10**6, (1, inf), "unknown"),
-        (10**6, (inf, inf), "unknown"),
+        (10**6, Estimate(2, early=False), "about 20 s, 2.0 GiB, 2.0M states"),
+        (10**400, Estimate(30, early=True), "300 s, 30.0 GiB, 3.0e401 states or far more"),
     ],
-    ids=["interval", "huge", "unknown", "endless"],
+    ids=["late", "early and huge"],
 )
-def test_the_progress_line(states: int, growth: tuple[float, float], text: str) -> None:
-    assert _counts(Snapshot(states, 0, 9, 0, 0, 1 << 30, 10, growth=growth))["expect"] == text
+def test_the_progress_line(states: int, guess: Estimate, text: str) -> None:
+    assert _counts(Snapshot(states, 0, 9, 0, 0, 1 << 30, 10, estimate=guess))["estimate"] == text

@@ -17,7 +17,7 @@ from typing import TypeAlias
 from attrs import field
 
 from modelcheck.classes import frozen
-from modelcheck.model.estimate import states_to_come
+from modelcheck.model.estimate import Estimate, estimate
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.members import Member
 from modelcheck.model.progress import Progress, Reports, Snapshot
@@ -79,6 +79,7 @@ class Explored:
     limits     the limits that stopped it, as clauses
     bytes      allocated for states and table
     load       share of the table's slots that is in use
+    estimate   of the whole search, if it is not complete
     store      the states
     initial    the kernel's tables of the initial states
     """
@@ -93,6 +94,7 @@ class Explored:
     seconds: float
     bytes: int
     load: float
+    estimate: Estimate | None
     store: Store | None = field(repr=False)
     initial: InitialTables | None = field(repr=False)
 
@@ -435,7 +437,9 @@ class _Search:
             self.store.c.stop = 1
 
     def _tick(self) -> None:
-        expected = (time.monotonic() - self.started) * min(self._growth()[0], _TRUSTED_GROWTH)
+        guess = self._estimate()
+        growth = 1 if guess is None else min(max(1, guess.factor / 2), _TRUSTED_GROWTH)
+        expected = (time.monotonic() - self.started) * growth
         # Not while the table grows: it would be left half filled.
         if not self.growing and self.tier_up.is_ready(expected):
             self._stop()  # called again, the kernel goes on with the faster code
@@ -478,22 +482,18 @@ class _Search:
             store.bytes,
             time.monotonic() - self.started,
             stored=store.inside,
-            growth=self._growth(),
+            estimate=self._estimate(),
         )
 
-    def _growth(self) -> tuple[float, float]:
+    def _estimate(self) -> Estimate | None:
         """From the finished levels, with those that only the kernel's log has so far."""
-        levels, logged, now = self.levels, self.small.logged, max(1, self._store.inserted)
+        levels, logged = self.levels, self.small.logged
 
-        def end(entry: int) -> int:
-            return int(self.log[entry]) if entry >= 0 else levels.states
+        def within(count: int) -> int:
+            entry = count - len(levels) - 1
+            return levels.within(count) if entry < 0 else int(self.log[entry])
 
-        def size(depth: int) -> int:
-            entry = depth - len(levels)
-            return levels.size(depth) if entry < 0 else end(entry) - end(entry - 1)
-
-        least, most = states_to_come(size, len(levels) + logged)
-        return max(1, (end(logged - 1) + least) / now), max(1, (end(logged - 1) + most) / now)
+        return estimate(within, len(levels) + logged, max(1, self._store.inserted))
 
     # --- the result ---
 
@@ -516,6 +516,7 @@ class _Search:
             time.monotonic() - self.started,
             0 if store is None else store.bytes,
             0.0 if store is None else store.load,
+            None if store is None or self.complete else self._estimate(),
             store,
             self.initial,
         )

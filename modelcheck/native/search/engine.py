@@ -219,6 +219,7 @@ class Run:
             explored.bytes,
             explored.load,
             0 if explored.store is None else explored.store.inside,
+            estimate=explored.estimate,
         )
 
     # --- while it runs ---

@@ -32,6 +32,10 @@ class Levels:
         """In all levels."""
         return self._bounds[-1]
 
+    def within(self, levels: int) -> int:
+        """How many states the first so many levels have together."""
+        return self._bounds[levels]
+
     def size(self, depth: int) -> int:
         """How many states a level has, those outside the constraint included."""
         return self._bounds[depth + 1] - self._bounds[depth]
