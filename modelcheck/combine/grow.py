@@ -37,7 +37,7 @@ def grow(
             continue
         if INTERRUPTION in outcome.limits:
             break
-        if reason := _lack_of_room(outcome):
+        if reason := lack_of_room(outcome):
             skipped.append((sizes, reason))
         elif outcome.verdict == "violated":
             failed = sizes, outcome
@@ -58,7 +58,7 @@ def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:
     return ((*sizes[:i], size + by, *sizes[i + 1 :]) for i, size in enumerate(sizes))
 
 
-def _lack_of_room(outcome: Outcome) -> str | None:
+def lack_of_room(outcome: Outcome) -> str | None:
     """A bound of the file that is too small, unless a trace shows something worse."""
     shown = [each for each in outcome.found if each.verdict is Verdict.FAILS and each.trace]
     if any(each.kind not in ("range", "capacity", "always possible") for each in shown):

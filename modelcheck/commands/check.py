@@ -18,6 +18,7 @@ from modelcheck import api, shipped
 from modelcheck.classes import define
 from modelcheck.combine.fairness_needed import with_needs
 from modelcheck.combine.grow import grow
+from modelcheck.combine.shrink import at_any_size, is_too_large, shrink
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -32,14 +33,17 @@ from modelcheck.commands.terminal import (
     timed,
 )
 from modelcheck.diagnostics import Severity
+from modelcheck.model import expectations
 from modelcheck.model.agreement import Agreement
 from modelcheck.model.conclude import without_fairness
+from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
-from modelcheck.model.outcome import Outcome
+from modelcheck.model.outcome import Outcome, Proposal
 from modelcheck.model.progress import ANY_VIOLATION
 from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.grown import grown_lines
 from modelcheck.report.refusals import no_checks
+from modelcheck.report.unfinished import estimate_lines, smaller_lines
 from modelcheck.report.words import surprises
 from modelcheck.why import vacuity
 from modelcheck.why.lint import no_fairness
@@ -95,6 +99,31 @@ class Checking:
             if self.options.grow is not None and outcome.verdict == "holds":
                 with self.out.guarded(f"larger instances of {name} of {file.path}"):
                     outcomes[-1] = self._grow(file, outcomes[-1], self.options.grow)
+            elif is_too_large(outcome) and not self._has_shrunk():
+                with self.out.guarded(f"smaller instances of {name} of {file.path}"):
+                    outcomes[-1] = self._shrink(file, outcomes[-1])
+
+    def _has_shrunk(self) -> bool:
+        """Only one check of a call gets the extra time, however many are too large."""
+        return any(each.smaller for ran in self.out.outcomes.values() for each in ran)
+
+    def _shrink(self, file: api.File, first: Outcome) -> Outcome:
+        """Search smaller instances, and show the largest that finishes."""
+        name = first.check.name
+
+        def attempt(sizes: dict[str, int], limits: Limits) -> Proposal:
+            options = evolve(self.options.with_sizes(sizes), limits=limits)
+            check = at_any_size(file.instance(name, options.settings, options.faults))
+            holds = ExpectHolds() in expectations.wanted(check.expectations)
+            until = (ANY_VIOLATION,) if holds else ()
+            label = f"{name} {' '.join(options.words)}"
+            outcome = search(options, check, label, surprises=True, until=until)
+            command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
+            return Proposal(sizes, shlex.join(command), outcome)
+
+        smaller = shrink(first, self.options.limits, attempt)
+        self.out.say("\n".join(smaller_lines(first, smaller)))
+        return evolve(first, smaller=smaller)
 
     def _grow(self, file: api.File, first: Outcome, seconds: float) -> Outcome:
         """Search larger instances, and show what becomes of them."""
@@ -189,7 +218,7 @@ class Checking:
     def _show_line(self, file: api.File, outcome: Outcome, columns: summary.Columns) -> None:
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
             line = summary.line(outcome, columns, line_width())
-            self.out.say("\n".join([line, *remarks(outcome)]))
+            self.out.say("\n".join([line, *remarks(outcome), *estimate_lines(outcome)]))
             if outcome.needs:
                 self.out.say("\n".join(fairness.needs(outcome)))
             if self.options.stats:

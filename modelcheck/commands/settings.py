@@ -67,7 +67,7 @@ class Options:
         words = [word for each in self.settings for word in option_words(*each)]
         return words if self.faults is None else [*words, "--faults", self.faults]
 
-    def with_sizes(self, sizes: Mapping[str, int], seconds: float) -> Options:
+    def with_sizes(self, sizes: Mapping[str, int], seconds: float | None = None) -> Options:
         """For an instance with other numbers for some sorts, parameters and faults."""
         settings = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
         budgets = [f"{name}={size}" for name, size in sizes.items() if name not in settings]

@@ -91,7 +91,7 @@ def _claim(result: Path) -> bool:
 
 
 class _TooLarge(BaseException):
-    """A worker's limit was reached. It passes `Console.guarded`."""
+    """A limit was reached. It passes `Console.guarded`."""
 
 
 @define
@@ -102,7 +102,7 @@ class _Recorder(Console):
 
     def count(self, outcome: Outcome) -> None:
         reasons = str([outcome.limits, *(found.reason for found in outcome.found)])
-        if "seconds:" in reasons or "memory:" in reasons:
+        if outcome.as_expected is None or "seconds:" in reasons or "memory:" in reasons:
             raise _TooLarge
         super().count(outcome)
 

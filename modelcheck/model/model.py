@@ -362,7 +362,8 @@ class Check(Documented):
     """A model and what is expected of it.
 
     resized  the model with other sizes for what it has `inferred`. Raises Refused
-    sizes    gives the sorts, parameters and budgets that make a larger instance, with their values
+    sizes    gives the sorts, parameters and budgets that make a larger instance, with their values;
+             with `ranges=True` also the parameters at which a type of numbers ends
     """
 
     name: str
@@ -371,4 +372,4 @@ class Check(Documented):
     resized: Callable[[dict[Inferred, int]], Model] | None = field(
         default=None, eq=False, repr=False
     )
-    sizes: Callable[[], dict[str, int]] = field(default=dict, eq=False, repr=False)
+    sizes: Callable[..., dict[str, int]] = field(default=lambda **_: {}, eq=False, repr=False)

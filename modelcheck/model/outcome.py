@@ -309,6 +309,8 @@ class Outcome:
     """How it goes with a bounded search and the proofs; None if that was not asked."""
     grown: Grown | None = None
     """What became of larger instances; None if that was not asked."""
+    smaller: Smaller | None = None
+    """What became of smaller instances; None if none was looked for."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "unfinished"]:
@@ -344,3 +346,30 @@ class Grown:
     frontier: tuple[Sizes, ...]
     failed: tuple[Sizes, Outcome] | None
     skipped: tuple[tuple[Sizes, str], ...]
+
+
+@frozen
+class Proposal:
+    """A smaller instance that was searched.
+
+    sizes    those that differ
+    command  that searches it again
+    """
+
+    sizes: dict[str, int]
+    command: str
+    outcome: Outcome
+
+
+@frozen
+class Smaller:
+    """What became of smaller instances of a check that was too large for its limits.
+
+    tried   how many were searched
+    fits    the largest of them that came out as expected
+    failed  the first with a violation that the check does not expect
+    """
+
+    tried: int = 0
+    fits: Proposal | None = None
+    failed: Proposal | None = None

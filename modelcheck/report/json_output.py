@@ -16,7 +16,7 @@ from modelcheck.model.antecedent import lines_of
 from modelcheck.model.expectations import matters
 from modelcheck.model.fairness_instances import judges_liveness, promises
 from modelcheck.model.model import Model, Refinement
-from modelcheck.model.outcome import Found, Grown, Needs, Outcome
+from modelcheck.model.outcome import Found, Grown, Needs, Outcome, Proposal, Smaller
 from modelcheck.model.settings import left_out
 from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
@@ -24,6 +24,7 @@ from modelcheck.report import timeline
 from modelcheck.report.cells import member_name
 from modelcheck.report.itf import encode, encode_state
 from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.unfinished import estimate_of
 from modelcheck.report.violation import timeline_of
 from modelcheck.report.words import expectation, mismatch
 from modelcheck.source import Span
@@ -105,6 +106,8 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "fairness": None if outcome.needs is None else [_needs(each) for each in outcome.needs],
         "cross_check": None if outcome.compared is None else _compared(outcome.compared),
         "grown": outcome.grown and _grown(outcome.grown),
+        "estimate": _estimate(outcome),
+        "smaller": outcome.smaller and _smaller(outcome.smaller),
     }
 
 
@@ -282,4 +285,23 @@ def _grown(grown: Grown) -> dict[str, Any]:
     return {
         "holds": [dict(zip(grown.names, each, strict=True)) for each in grown.frontier],
         "fails": grown.failed and check(grown.failed[1]),
+    }
+
+
+def _estimate(outcome: Outcome) -> dict[str, Any] | None:
+    if (guess := estimate_of(outcome)) is None:
+        return None
+    return {"distinct": guess.states(outcome.stats.distinct), "early": guess.early}
+
+
+def _smaller(smaller: Smaller) -> dict[str, Any]:
+    def proposed(each: Proposal | None) -> dict[str, Any] | None:
+        if each is None:
+            return None
+        return {"sizes": each.sizes, "command": each.command, "check": check(each.outcome)}
+
+    return {
+        "tried": smaller.tried,
+        "fits": proposed(smaller.fits),
+        "fails": proposed(smaller.failed),
     }

@@ -71,7 +71,7 @@ def instantiate(
         made,
         model=evolve(made.model, inferred=tuple(used)),
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
-        sizes=lambda: dict(sizes_of(made.model, closing)),
+        sizes=lambda **how: dict(sizes_of(made.model, closing, **how)),
     )
 
 

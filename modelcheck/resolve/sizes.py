@@ -13,9 +13,12 @@ from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, TypeEnt
 from modelcheck.resolve.parts import parts_of
 
 
-def sizes_of(model: Model, closing: Closing) -> Iterator[tuple[str, int]]:
-    """Their names and values. A fault that never happens is meant not to."""
-    named = _size_names(closing.module)
+def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Iterator[tuple[str, int]]:
+    """Their names and values. A fault that never happens is meant not to.
+
+    ranges  also the parameters at which a type of numbers ends
+    """
+    named = _size_names(closing.module, ranges)
     for name, entity in closing.module.upper.items():
         if isinstance(sort := closing.sorts.get(name), Sort) and sort.size:
             yield name, sort.size
@@ -25,10 +28,12 @@ def sizes_of(model: Model, closing: Closing) -> Iterator[tuple[str, int]]:
     yield from ((each.name, each.at_most) for each in model.actions if each.at_most)
 
 
-def _size_names(module: Module) -> set[str]:
+def _size_names(module: Module, ranges: bool) -> set[str]:
     """All that limits and the ranges of groups depend on."""
     assert module.file is not None
     waiting = _bounds(module.file)
+    if ranges:
+        waiting += (e.high for e in tree.nodes(module.file) if isinstance(e, tree.RangeType))
     for part in parts_of(module):
         asked = (
             e for e in part.members if isinstance(e, tree.Let) and e.name.name in _names(waiting)

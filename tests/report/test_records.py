@@ -89,6 +89,8 @@ def test_a_document_has_the_whole_trace() -> None:
         "fairness",
         "cross_check",
         "grown",
+        "estimate",
+        "smaller",
     ]
     assert check["seconds"] == 1.235
     assert check["settings"]["FRESH_TOKENS"] == "false"

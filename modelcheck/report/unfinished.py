@@ -1,0 +1,71 @@
+"""What stands below a check that a limit has stopped: its likely size, and a smaller instance."""
+
+from __future__ import annotations
+
+from modelcheck.model.estimate import Estimate
+from modelcheck.model.expectations import judge
+from modelcheck.model.outcome import Outcome, Proposal, Smaller
+from modelcheck.report import summary
+from modelcheck.report.words import finding, surprises
+from modelcheck.text import visible
+
+_INDENT = " " * 12
+_LEAST_STATES = 10_000
+"""The estimate was not scored on smaller searches."""
+
+
+def estimate_of(outcome: Outcome) -> Estimate | None:
+    """Of the whole search, if a limit left the check undecided, and enough was seen."""
+    stats = outcome.stats
+    if outcome.as_expected is not None or not outcome.limits or stats.distinct < _LEAST_STATES:
+        return None
+    return None if stats.measured is None else stats.measured.estimate
+
+
+def estimate_lines(outcome: Outcome) -> list[str]:
+    """`estimate: about 1,800,000 states in all`"""
+    if (guess := estimate_of(outcome)) is None:
+        return []
+    states = f"{guess.states(outcome.stats.distinct):,} states in all"
+    said = f"{states}, or far more" if guess.early else f"about {states}"
+    return [f"{_INDENT}estimate: {said}"]
+
+
+def smaller_lines(first: Outcome, smaller: Smaller) -> list[str]:
+    """The smaller instances that are worth a look, each with its command."""
+    said = []
+    if fits := smaller.fits:
+        does = "holds" if fits.outcome.verdict == "holds" else "fails as expected"
+        cost = summary.counts(fits.outcome)
+        if not any(each.startswith("states") for each in first.limits):  # else the same every time
+            cost += f", {_seconds(fits.outcome):.1f} s"
+        said += _proposed(fits, does, cost)
+        said += (f"  note: {each}" for each in _notes(fits.outcome, first))
+    if failed := smaller.failed:
+        broken = summary.few([finding(each) for each in surprises(failed.outcome)])
+        said += _proposed(failed, "FAILS", ", ".join(broken))
+    if smaller.tried and not said:
+        said.append(
+            f"no smaller instance to propose: {smaller.tried} tried, too large or too small"
+        )
+    said.append("help: `modelcheck explain does-not-finish` says what to try")
+    return [_INDENT + visible(each) for each in said]
+
+
+def _proposed(each: Proposal, does: str, found: str) -> list[str]:
+    sizes = ", ".join(f"{name} = {size}" for name, size in each.sizes.items())
+    return [f"a smaller instance {does}, with {sizes}: {found}", f"  {each.command}"]
+
+
+def _seconds(outcome: Outcome) -> float:
+    cost = outcome.stats.measured
+    return outcome.stats.seconds + (0 if cost is None else cost.compile + cost.judging)
+
+
+def _notes(small: Outcome, first: Outcome) -> list[str]:
+    notes = []
+    if small.complete and (idle := [each.name for each in small.found if not each.triggered]):
+        notes.append(f"it says nothing of {', '.join(summary.few(idle))}, which never came up")
+    if not judge(first.check, small.found, small.stats, complete=small.complete)[0]:
+        notes.append("it will say NOT AS EXPECTED, since the check expects counts of its own size")
+    return notes

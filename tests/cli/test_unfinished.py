@@ -1,0 +1,164 @@
+"""What `check` adds when a limit has stopped a search: an estimate, and a smaller instance."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from pathlib import Path
+
+import pytest
+from attrs import evolve
+from click.testing import CliRunner
+
+from modelcheck import api
+from modelcheck.cli import program
+from modelcheck.combine import shrink
+from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.outcome import Outcome, Proposal
+
+SWITCHES = """protocol Switches
+sort Node
+state
+  each Node
+    on: bool = false
+let lit = count n in Node: n.on
+action flip(n in Node)
+  n.on := not n.on
+{more}
+check c
+  Node = 8
+  expect {expect}
+"""
+"""It has 2^Node states."""
+
+
+@pytest.fixture(autouse=True)
+def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def call(*words: str) -> tuple[int, str]:
+    done = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
+    return done.return_value, done.stdout
+
+
+def check(*options: str, more: str = "", expect: str = "holds") -> str:
+    """The output of a call that stays undecided."""
+    Path("s.model").write_text(SWITCHES.format(more=more, expect=expect))
+    code, out = call("check", "s.model", *options)
+    assert code == 3, out
+    return out
+
+
+def test_the_largest_instance_within_the_limit_is_proposed_and_its_command_works() -> None:
+    first, proposal, command, *_ = check("--states", "100").splitlines()
+    assert first.startswith("unfinished")
+    assert proposal.endswith("holds, with Node = 6: 64 states (7 up to renaming), depth 7")
+    code, out = call(*shlex.split(command)[1:], "--states", "100")
+    assert code == 0 and "64 states" in out
+
+
+def test_json_has_the_same() -> None:
+    (said,) = json.loads(check("--states", "100", "--format", "json"))["files"][0]["checks"]
+    fits = said["smaller"]["fits"]
+    assert said["verdict"] == "unfinished" and said["smaller"]["fails"] is None
+    assert (fits["sizes"], fits["check"]["distinct"]) == ({"Node": 6}, 64)
+    assert fits["command"] == "modelcheck check s.model c -D Node=6"
+
+
+def test_a_violation_in_a_smaller_instance_is_told_and_leaves_the_exit_code() -> None:
+    out = check("--states", "100", more="invariant SomeOff\n  exists n in Node: not n.on")
+    assert "a smaller instance FAILS, with Node = 4: SomeOff fails after 4 steps" in out
+    assert "instance holds" not in out
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    "more",
+    [
+        "action rest\n  when (count n in Node: true) >= 7\n  for n in Node\n    n.on := false",
+        "invariant Many\n  (count n in Node: true) >= 7 implies lit >= 0",
+        "reachable Seven\n  lit == 7",
+    ],
+    ids=["an action is lost", "a condition is lost", "a goal is lost"],
+)
+def test_an_instance_that_is_too_small_is_not_proposed(more: str) -> None:
+    out = check("--states", "100", more=more)
+    assert "no smaller instance to propose" in out and "FAILS" not in out
+
+
+def test_a_property_that_never_came_up_is_named() -> None:
+    out = check("--states", "100", more="invariant Late\n  lit == 8 implies lit > 0")
+    assert "with Node = 6" in out and "it says nothing of Late" in out
+
+
+def test_an_expected_failure_has_to_come_in_the_smaller_instance() -> None:
+    more, expect = "invariant Few\n  lit < {}", "Few fails"
+    out = check("--states", "100", more=more.format(6), expect=expect)
+    assert "a smaller instance fails as expected, with Node = " in out
+    assert "no smaller instance" in check("--states", "100", more=more.format(8), expect=expect)
+
+
+def test_expected_counts_do_not_bar_a_smaller_instance() -> None:
+    out = check("--states", "100", expect="holds, distinct 256")
+    assert "with Node = 6" in out and "it will say NOT AS EXPECTED" in out
+
+
+def test_a_bound_that_must_stay_is_not_lowered() -> None:
+    text = SWITCHES.replace("state\n", "param ROOM: int\nstate\n  s\n    x: 0..ROOM = 40\n")
+    Path("s.model").write_text(text.format(more="", expect="holds").replace("8", "8, ROOM = 40"))
+    assert "holds, with Node = 6:" in call("check", "s.model", "--states", "100")[1]
+
+
+def test_only_the_first_check_of_a_call_gets_the_extra_time() -> None:
+    out = check("--states", "100", more="check d like c\n  expect holds")
+    assert (out.count("unfinished"), out.count("a smaller instance")) == (2, 1)
+
+
+def test_a_limit_of_depth_is_no_reason_to_shrink() -> None:
+    assert len(check("--depth", "2").splitlines()) == 2
+
+
+def test_a_large_search_has_an_estimate() -> None:
+    out = check("-D", "Node=16", "--depth", "9", "--symmetry", "off")
+    about = out.split("estimate: about ")[1].split()[0]
+    assert 2**15 <= int(about.replace(",", "")) <= 2**17
+
+
+def test_sizes_fall_evenly_to_two_members_and_one_fault() -> None:
+    row = list(shrink.candidates({"Node": 3, "MAX": 4, "crash": 2, "Key": 1}))
+    assert row[:2] == [{"MAX": 3}, {"MAX": 2}]
+    assert row[-2:] == [{"MAX": 2, "crash": 1}, {"Node": 2, "MAX": 2, "crash": 1}]
+
+
+@pytest.fixture
+def stopped() -> Outcome:
+    Path("s.model").write_text(SWITCHES.format(more="", expect="holds"))
+    return api.check(api.load("s.model")["c"], Limits(states=100))
+
+
+def test_an_interruption_is_no_reason_to_shrink(stopped: Outcome) -> None:
+    assert shrink.is_too_large(stopped)
+    assert not shrink.is_too_large(evolve(stopped, limits=(INTERRUPTION,)))
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("limits", "took", "most"),
+    [(Limits(seconds=2), 2, 2), (Limits(memory=99), 2, 10), (Limits(memory=99), 9999, 60)],
+)
+def test_the_extra_time_is_bounded(
+    stopped: Outcome, monkeypatch: pytest.MonkeyPatch, limits: Limits, took: int, most: int
+) -> None:
+    """By a clock that each try moves as far as it may."""
+    spent: list[float] = []
+
+    def search(sizes: dict[str, int], given: Limits) -> Proposal:
+        assert given.seconds is not None and given.memory == limits.memory
+        spent.append(given.seconds)
+        return Proposal(sizes, "", stopped)
+
+    monkeypatch.setattr(shrink, "monotonic", lambda: sum(spent))
+    first = evolve(stopped, stats=evolve(stopped.stats, seconds=took))
+    assert shrink.shrink(first, limits, search).fits is None
+    assert most / 2 < sum(spent) <= most + 0.01
