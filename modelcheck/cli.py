@@ -169,6 +169,7 @@ def check(
     line is invalid, 3 if a limit left something undecided.
     """
     from modelcheck.commands.check import Checking
+    from modelcheck.commands.loader import Loader
 
     if watch:
         from modelcheck.commands.watch import watch_files
@@ -177,7 +178,7 @@ def check(
             raise click.UsageError("`--watch` shows text: leave out `--emit` and `--format`")
         watch_files(options, out, arguments)
         return
-    files = _load(out, arguments)
+    files = Loader(out).to_check(arguments)
     if emit is None and len(files) > 1 and options.allows_workers:
         from modelcheck.commands.workers import check_files
 

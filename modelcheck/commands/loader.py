@@ -57,6 +57,11 @@ class Loader:
         asked = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
         return [(file, names) for file, names in asked if names or not words]
 
+    def to_check(self, arguments: Sequence[str]) -> list[tuple[api.File, list[str]]]:
+        """As `load`, without the libraries in a directory, if there is anything else to check."""
+        asked = self.load(arguments)
+        return [(f, names) for f, names in asked if f.protocol or f not in self.inside] or asked
+
     def _names(self, *files: api.File) -> list[str]:
         return [each.name for f in files for each in (f.proofs if self.proofs else f.checks)]
 

@@ -70,7 +70,7 @@ def _round(options: Options, out: Console, arguments: Sequence[str], known: _Res
     began = time.monotonic()
     if sys.stdout.isatty():
         write(_CLEAR)
-    for file, names in Loader(out).load(arguments):
+    for file, names in Loader(out).to_check(arguments):
         Checking(options, out).check_file(file, names)
     interruption.leave()
     results = {

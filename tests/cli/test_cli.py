@@ -96,6 +96,14 @@ def test_a_file_whose_checks_come_out_as_expected_exits_0(here: Path) -> None:
     )
 
 
+def test_a_library_in_a_directory_is_passed_over_if_there_is_more_to_check(here: Path) -> None:
+    (here / "models").mkdir()
+    (here / "library.model").rename("models/library.model")
+    assert run("check", "models").code == 2
+    (here / "counter.model").rename("models/counter.model")
+    assert run("check", "models").code == 0
+
+
 def test_checks_may_be_chosen_by_name(here: Path) -> None:
     ran = run("check", "counter.model", "large")
     assert ran.code == 0
