@@ -62,6 +62,8 @@ def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> 
             arrow = "-x" if each.fate == "ignored" else "->>"
             late = f", LATE: sent in step {each.sent}" if each.late else ""
             yield f"{lanes[each.sender]}{arrow}{lanes[each.receiver]}: {_words(each.text)}{late}"
+    was_down = next((each.down for each in picture.rows if each.number == row.number - 1), row.down)
+    yield from (f"{p}-x{p}: down" for o, p in lanes.items() if o in row.down and o not in was_down)
     said = [f"{row.number} {row.label}{' (fault)' * row.fault}"]
     said += [f"{each.lane} is a zombie" for each in picture.zombies if each.since == row.number]
     said += [f"{o.text}: {o.answer or 'done'}" for o in picture.operations if o.ended == row.number]
