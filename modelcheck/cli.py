@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Output, Seconds, shared
+from modelcheck.commands.options import Output, Seconds, reports, shared
 from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
@@ -156,7 +156,8 @@ def _only(checks: Iterable[str]) -> str:
     help="Keep verdicts in DIR, and search again only what has changed.",
 )  # fmt: skip
 @click.option("--watch", is_flag=True, help="Check again after each save, and show what changed.")
-@shared()
+@reports
+@shared(but="--format")
 def check(
     options: Options, out: Console, arguments: tuple[str, ...], emit: str | None, watch: bool
 ) -> None:
@@ -171,6 +172,8 @@ def check(
     from modelcheck.commands.check import Checking
     from modelcheck.commands.loader import Loader
 
+    if (emit or watch) and out.wants_cases:
+        raise click.UsageError("`--emit` and `--watch` write no reports")
     if watch:
         from modelcheck.commands.watch import watch_files
 
@@ -457,7 +460,8 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
     "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
     help="Instead of proofs, run bounded model checking on CHECKs, to depth K.",
 )  # fmt: skip
-@shared("-D", "--without", "--faults", "-j", "--format", "--color")
+@reports
+@shared("-D", "--without", "--faults", "-j", "--color")
 def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
     """Run all proofs in the files, or only the named ones.
 

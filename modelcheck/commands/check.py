@@ -31,6 +31,7 @@ from modelcheck.commands.terminal import (
     progress,
     report_bug,
     timed,
+    worst,
 )
 from modelcheck.diagnostics import Severity
 from modelcheck.model import expectations
@@ -87,7 +88,7 @@ class Checking:
 
     def _check_one(self, file: api.File, name: str, columns: summary.Columns) -> None:
         """Run a check and show its line."""
-        outcomes = self.out.outcomes[file.path]
+        outcomes, counted = self.out.outcomes[file.path], len(self.out.codes)
         # Others want the traces; here only those of surprises are shown.
         brief = not self.out.as_json and not self.options.cross_check
         outcome = self.run(file, name, surprises=brief)
@@ -102,6 +103,12 @@ class Checking:
             elif is_too_large(outcome) and not self._has_shrunk():
                 with self.out.guarded(f"smaller instances of {name} of {file.path}"):
                     outcomes[-1] = self._shrink(file, outcomes[-1])
+            if self.out.wants_cases:
+                from modelcheck.commands.reports import of_check
+
+                with self.out.guarded(f"report of {name} of {file.path}"):
+                    code = worst(self.out.codes[counted:])
+                    self.out.record(of_check(self.options, file.path, outcomes[-1], code))
 
     def _has_shrunk(self) -> bool:
         """Only one check of a call gets the extra time, however many are too large."""

@@ -1,13 +1,14 @@
-"""What a command says, as text or as JSON, and the exit code that follows from it."""
+"""What a command says, as text, as JSON or in reports, and the exit code that follows from it."""
 
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from attrs import Factory
 
@@ -30,11 +31,18 @@ from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report import snippet
 
+if TYPE_CHECKING:
+    from modelcheck.report.ci.cases import Case
+
+_DOCUMENTS = ("json", "junit", "sarif")
+"""The formats that take the place of the log."""
+
 
 @define
 class Console:
-    """The output of one command. As JSON, nothing is printed before `close`.
+    """The output of one command. Of a document, nothing is printed before `close`.
 
+    reports   by format, the files that `close` writes
     codes     the exit codes of the results so far
     outcomes  by path, the checks in the JSON document
     files     by path, what that document has of files whose checks were not searched here
@@ -43,11 +51,13 @@ class Console:
 
     printer: Printer
     format: str = "text"
+    reports: dict[str, Path] = Factory(dict)
     codes: list[int] = Factory(list)
     outcomes: dict[str, list[Outcome]] = Factory(dict)
     files: dict[str, dict[str, Any]] = Factory(dict)
     answer: dict[str, Any] = Factory(dict)
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
+    _cases: dict[object, Case] = Factory(dict)
     _begun: bool = False
     _said: bool = False
     _apart: bool = False
@@ -55,6 +65,11 @@ class Console:
     @property
     def as_json(self) -> bool:
         return self.format == "json"
+
+    @property
+    def wants_cases(self) -> bool:
+        """Whether a report for CI is asked for."""
+        return bool(self.reports) or self.format in ("junit", "sarif", "github")
 
     @property
     def code(self) -> int:
@@ -65,8 +80,37 @@ class Console:
         codes = {True: AS_EXPECTED, False: NOT_AS_EXPECTED, None: NOT_DECIDED}
         self.codes.append(codes[outcome.as_expected])
 
+    def record(self, case: Case) -> None:
+        """Enter a case for the reports, in the place of an earlier one of the same check."""
+        self._cases[case.path, case.name, case.at.start if case.at else case.said] = case
+
+    def empty_reports(self) -> bool:
+        """Let no older report stand if this process is killed; False if one cannot be written."""
+        for path in self.reports.values():
+            with self.guarded(f"writing {path}"):
+                write_file(path, "")
+        return not self.codes
+
+    def _write_reports(self) -> None:
+        from modelcheck.commands.reports import completed, written
+
+        files = dict(self.reports)
+        if self.format == "github" and (summary := os.environ.get("GITHUB_STEP_SUMMARY")):
+            files["summary"] = Path(summary)
+        for format, path in files.items():
+            with self.guarded(f"writing {path}"):
+                text = written(format, completed(self._cases.values(), self.code))
+                write_file(path, f"{text}\n", "a" if format == "summary" else "w")
+        if self.format not in ("text", "json") and (
+            text := written(self.format, completed(self._cases.values(), self.code))
+        ):
+            self.printer.show(text)
+
     def close(self) -> None:
-        """Print the JSON document, if any work was begun: whole, even if interrupted now."""
+        """Write reports, and the JSON document if any work was begun: whole, if interrupted now."""
+        if self.wants_cases:
+            with interruption.held():
+                self._write_reports()
         if not (self.as_json and self._begun):
             return
         from modelcheck.report import json_output
@@ -78,7 +122,7 @@ class Console:
             self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
-        if not self.as_json:
+        if self.format not in _DOCUMENTS:
             self.printer.show(f"\n{text}" if self._apart else text)
         self._apart, self._said = blank_after, True
 
@@ -96,6 +140,10 @@ class Console:
             if text not in self._diagnostics:  # a wrong call is wrong for every check
                 self._diagnostics[text] = diagnostic
                 self.say_apart(text)
+                if self.wants_cases:
+                    from modelcheck.commands.reports import of_diagnostic
+
+                    self.record(of_diagnostic(diagnostic, code))
 
     def show_findings(
         self,
@@ -133,11 +181,11 @@ class Console:
             self.codes.append(report_bug(stage, error))
 
 
-def write_file(path: Path, text: str, *, replace: bool = True) -> None:
-    """Write a file, and the directories it lies in. Raises Refused."""
+def write_file(path: Path, text: str, mode: str = "w") -> None:
+    """Write a file, and the directories it lies in; `mode` is that of `open`. Raises Refused."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        with path.open("w" if replace else "x", encoding="utf-8") as file:
+        with path.open(mode, encoding="utf-8") as file:
             file.write(text)
     except OSError as error:
         reason = (error.strerror or type(error).__name__).lower()

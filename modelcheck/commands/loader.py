@@ -55,7 +55,15 @@ class Loader:
                 if w not in known
             )
         asked = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
-        return [(file, names) for file, names in asked if names or not words]
+        asked = [(file, names) for file, names in asked if names or not words]
+        if self.out.wants_cases:
+            from modelcheck.commands.reports import not_run
+
+            for file, names in asked:
+                for each in file.proofs if self.proofs else file.checks:
+                    if not names or each.name in names:
+                        self.out.record(not_run(file.path, each.name, each.span))
+        return asked
 
     def to_check(self, arguments: Sequence[str]) -> list[tuple[api.File, list[str]]]:
         """As `load`, without the libraries in a directory, if there is anything else to check."""

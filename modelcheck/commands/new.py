@@ -48,7 +48,7 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
             raise Refused(
                 [Diagnostic("unwritable-file", headline, help=(f"name another file: `{other}`",))]
             )
-        write_file(path, renamed(text_of(starter), path.stem), replace=False)
+        write_file(path, renamed(text_of(starter), path.stem), "x")
         out.say(f"wrote {name}", blank_after=True)
         out.say(f"$ {_command('check', name)}")
         loaded = api.load_file(path)

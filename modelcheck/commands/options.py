@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable
 from contextlib import closing
 from functools import wraps
+from pathlib import Path
 from typing import Any, ClassVar, TypeAlias
 
 import click
@@ -136,6 +137,25 @@ _SHARED = (
 )  # fmt: skip
 
 
+_REPORTS = {
+    "junit": "Also write the results as JUnit XML.",
+    "sarif": "Also write the problems as SARIF, for code scanning.",
+    "markdown": "Also write a summary with pictures that fits into a comment on a pull request.",
+}
+
+
+def reports(command: Command) -> Command:
+    """Give a command that has shared options, but not `--format`, the reports for CI."""
+    file = Output(dir_okay=False, path_type=Path)
+    for name, help in reversed(_REPORTS.items()):
+        click.option(f"--{name}", type=file, metavar="OUT", help=help)(command)
+    return click.option(
+        "--format", "format_", type=click.Choice(["text", "json", "junit", "sarif", "github"]),
+        default="text", show_default=True,
+        help="Output format. github is text with annotations and a summary for GitHub Actions.",
+    )(command)  # fmt: skip
+
+
 def _name(option: Callable[[Any], Any]) -> str:
     """As it is written in a call."""
     added: Any = option(lambda: None)
@@ -166,8 +186,13 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             if least and options.engine == "referee":
                 raise click.UsageError("`--trace least` is for the native engine")
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
-            with closing(Console(Printer(color if format_ == "text" else "never"), format_)) as out:
-                command(options, out, **given)
+            files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
+            if len(set(files.values())) < len(files):
+                raise click.UsageError("two reports name the same file")
+            printer = Printer(color if format_ == "text" else "never")
+            with closing(Console(printer, format_, files)) as out:
+                if out.empty_reports():
+                    command(options, out, **given)
             return out.code
 
         for option in reversed(_SHARED):

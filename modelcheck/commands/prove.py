@@ -10,6 +10,7 @@ from modelcheck import api, shipped
 from modelcheck.classes import frozen
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import Loader, instance
+from modelcheck.commands.reports import STATUS
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
@@ -25,6 +26,7 @@ from modelcheck.model.model import Check
 from modelcheck.model.outcome import VIOLATED
 from modelcheck.model.proof import Proved, Standing
 from modelcheck.report import bounded, proof, proof_json
+from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
 from modelcheck.report.words import judged
 from modelcheck.solver.queries import Settings
@@ -62,7 +64,12 @@ class Proving:
                     results.append(proof_json.record(proved))
                     say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
                     with self.out.guarded(f"report of {name} of {file.path}"):
-                        say(proof.report(proved, self._command(file, name), terminal_width()))
+                        command = self._command(file, name)
+                        say(proof.report(proved, command, terminal_width()))
+                        if self.out.wants_cases:
+                            at = next(each.span for each in file.proofs if each.name == name)
+                            status = STATUS[_CODES[proved.standing]]
+                            self.out.record(cases.of_proof(file.path, at, proved, status, command))
 
     def _proved(self, file: api.File, name: str) -> tuple[Proved, ...]:
         with self.out.guarded(f"proof {name} of {file.path}"), asking(name) as advance:
@@ -96,6 +103,10 @@ class Proving:
             found = [each for each in judged(outcome) if each.verdict in VIOLATED]
             command = self._command(file, check.name, "--bounded", str(bound))
             self.out.show_findings(outcome, found, lambda _: command)
+            if self.out.wants_cases:
+                told = f"{bounded.verdict(outcome, bound)}: {bounded.told(outcome, bound)}"
+                case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], told)
+                self.out.record(cases.with_violations(case, outcome, lambda _: command))
 
     def _settings(self) -> Settings:
         return Settings(threads=self.options.threads or api.processors(), **self.given)

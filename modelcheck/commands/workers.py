@@ -17,7 +17,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from attrs import Factory, evolve
 
@@ -32,6 +32,9 @@ from modelcheck.diagnostics import Diagnostic
 from modelcheck.model.outcome import Outcome
 from modelcheck.native.memory import available_memory
 from modelcheck.report import json_output
+
+if TYPE_CHECKING:
+    from modelcheck.report.ci.cases import Case
 
 Files: TypeAlias = Sequence[tuple[api.File, Sequence[str]]]
 """Each with the names of the checks that are asked for."""
@@ -106,6 +109,9 @@ class _Recorder(Console):
             raise _TooLarge
         super().count(outcome)
 
+    def record(self, case: Case) -> None:
+        self.calls.append(("record", case, {}))
+
     def say(self, text: str, *, blank_after: bool = False) -> None:
         self.calls.append(("say", text, {"blank_after": blank_after}))
 
@@ -126,7 +132,7 @@ def _work(options: Options, out: Console, files: Files, results: Sequence[Path])
     parent = os.getppid()
     for (file, names), result in zip(reversed(files), reversed(results), strict=True):
         if os.getppid() == parent and _claim(result):
-            recorder = _Recorder(out.printer, out.format)
+            recorder = _Recorder(out.printer, out.format, out.reports)
             with suppress(_TooLarge):
                 Checking(evolve(options, limits=limits), recorder).check_file(file, names)
                 result.with_suffix(".claim").write_bytes(_recorded(recorder, file.path))

@@ -14,7 +14,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A copy of what a clone holds, so that nothing here touches the working tree."""
     copy = tmp_path_factory.mktemp("checkout") / "modelcheck"
-    hidden = shutil.ignore_patterns("__pycache__", "*.egg-info", "*.pyc")
+    hidden = shutil.ignore_patterns("__pycache__", "*.egg-info", "*.pyc", "node_modules")
     copy.mkdir()
     for name in ("modelcheck", "protocols", "specs", "docs", "tests", ".ci"):
         if (ROOT / name).is_dir():

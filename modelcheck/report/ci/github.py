@@ -1,0 +1,122 @@
+"""For GitHub: annotations as workflow commands, and a summary in Markdown."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from modelcheck.report.ci.cases import Case, Problem, Status, path_from
+from modelcheck.text import clipped, plural, visible, visible_lines
+
+MOST_ANNOTATIONS = 10
+"""Of each kind, in one step of a job."""
+
+COMMENT_BYTES, SUMMARY_BYTES = 65_536, 1 << 20
+
+_LONGEST_MESSAGE, _LONGEST_TEXT, _LONGEST_LINE = 4000, 12_000, 500
+_MARKS: dict[Status, str] = {
+    "failed": "❌",
+    "error": "❌",
+    "not decided": "❓",
+    "warning": "⚠️",
+    "passed": "✅",
+}
+
+
+def annotate(cases: Sequence[Case], root: Path) -> Iterator[str]:
+    """A line for each problem, failures first, with paths from `root`; then how many are left."""
+    counts = Counter[str]()
+    for case in _worst_first(cases):
+        kind = "warning" if case.status == "warning" else "error"
+        for problem in case.problems:
+            counts[kind] += 1
+            if counts[kind] <= MOST_ANNOTATIONS:
+                yield _annotation(kind, problem, root)
+    for kind, count in counts.items():
+        if count > MOST_ANNOTATIONS:
+            yield f"::notice::{plural(count - MOST_ANNOTATIONS, f'more {kind}')} in the log"
+
+
+def _annotation(kind: str, problem: Problem, root: Path) -> str:
+    fields: dict[str, object] = {"title": problem.title}
+    if (at := problem.at) is not None:
+        line, column = at.source.position(at.start)
+        last, end = at.source.position(at.end)
+        fields |= {"file": path_from(root, at.source.path).as_posix()}
+        fields |= {"line": line, "endLine": last}
+        if line == last:  # GitHub takes no columns of several lines
+            fields |= {"col": column, "endColumn": end}
+    head = ",".join(f"{name}={_escaped(str(value), ':,')}" for name, value in fields.items())
+    message = clipped("\n".join(visible_lines(problem.message)), _LONGEST_MESSAGE)
+    return f"::{kind} {head}::{_escaped(message)}"
+
+
+def _escaped(text: str, also: str = "") -> str:
+    return re.sub(f"[%\r\n{also}]", lambda sign: f"%{ord(sign[0]):02X}", text)
+
+
+def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
+    """The totals, a section for each case that has not passed, and a table of those that have.
+
+    What does not fit into so many bytes of UTF-8 is counted in a last line.
+    """
+    cases = _worst_first(cases)
+    counts = Counter(each.status for each in cases)
+    totals = [
+        plural(count, status) if status in ("error", "warning") else f"{count:,} {status}"
+        for status, count in counts.items()
+    ]
+    worst: Status = next((each for each in counts if each != "warning"), "warning")
+    parts = [f"## {_MARKS[worst]} modelcheck: {', '.join(totals) or 'nothing to check'}\n"]
+    rows: list[str] = []
+    room, left = most_bytes - 1000, 0  # the rest is for the lines around them
+    for case in cases:
+        passed = case.status == "passed"
+        part = _row(case) if passed else _section(case)
+        if (size := len(part.encode()) + 1) > room:
+            left += 1
+        else:
+            room -= size
+            (rows if passed else parts).append(part)
+    if rows:
+        parts.append(f"<details><summary>{counts['passed']:,} passed</summary>\n")
+        parts += ["| file | name | result |\n|---|---|---|", *rows, "\n</details>\n"]
+    if left:
+        parts.append(f"No room for {left:,} more: see the log.\n")
+    return "\n".join(parts)
+
+
+def _worst_first(cases: Sequence[Case]) -> list[Case]:
+    return sorted(cases, key=lambda each: list(_MARKS).index(each.status))
+
+
+def _row(case: Case) -> str:
+    return f"| {' | '.join(map(_words, (case.path, case.name, case.said)))} |"
+
+
+def _section(case: Case) -> str:
+    where = f" in {_words(case.path)}" if case.path else ""
+    parts = [f"### {_MARKS[case.status]} {_words(case.name)}{where}"]
+    if case.said not in case.text:
+        parts.append("\n".join(f"- {_words(clause)}" for clause in case.said.split("; ")))
+    if drawn := next((each for each in case.problems if each.diagram), None):
+        parts += [drawn.diagram, _code(drawn.excerpt)]
+        parts += ["<details><summary>All traces as text</summary>", _code(case.text), "</details>"]
+    elif case.text:
+        parts.append(_code(case.text))
+    return "\n\n".join(parts) + "\n"
+
+
+def _code(text: str) -> str:
+    text = clipped("\n".join(visible_lines(text)), _LONGEST_TEXT)
+    fence = max(["``", *re.findall("`+", text)], key=len) + "`"
+    return f"{fence}text\n{text}\n{fence}"
+
+
+def _words(text: str) -> str:
+    """One line in which nothing is markup, but for code between backticks."""
+    pieces = re.split(r"(`[^`|]+`)", clipped(visible(text), _LONGEST_LINE))
+    pieces[::2] = [re.sub(r"[\\`*_\[\]<>|&~$#]", r"\\\g<0>", each) for each in pieces[::2]]
+    return "".join(pieces)

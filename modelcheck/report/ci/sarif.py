@@ -1,0 +1,103 @@
+"""SARIF 2.1.0, within the limits of GitHub's code scanning: a result for each problem."""
+
+from __future__ import annotations
+
+import gzip
+import hashlib
+import json
+import os
+from collections import Counter
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from modelcheck.diagnostics import Label
+from modelcheck.report import explanations
+from modelcheck.report.ci.cases import Case, Problem, path_from
+from modelcheck.source import Span
+from modelcheck.text import plural, visible_lines
+
+MOST_RESULTS, MOST_RELATED, MOST_BYTES_ZIPPED = 5000, 100, 10_000_000
+
+
+def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
+    """The document, in ASCII, with paths from `root`. Errors come before warnings.
+
+    GitHub takes no result without a place. Such a problem is a notification, and if it is an error
+    the run has not succeeded.
+    """
+    rules: dict[str, Any] = {}
+    results, notifications, seen = [], [], Counter[str]()
+    for case in sorted(cases, key=lambda each: each.status == "warning"):
+        for problem in case.problems:
+            level = "warning" if case.status == "warning" else "error"
+            said = {"level": level, "message": _message(problem.message)}
+            if problem.at is None:
+                notifications.append(said)
+                continue
+            if problem.rule not in rules:
+                rules[problem.rule] = _rule(problem)
+            seen[identity := _identity(case, problem, root)] += 1
+            prints = {"primaryLocationLineHash": f"{identity}:{seen[identity]}"}
+            said |= _places(problem.at, problem, root)
+            results.append({"ruleId": problem.rule, **said, "partialFingerprints": prints})
+    succeeded = all(each["level"] != "error" for each in notifications)
+    driver = {"name": "modelcheck", "version": version, "rules": list(rules.values())}
+    kept = MOST_RESULTS
+    while True:
+        left = len(results) - kept
+        cut = [{"message": _message(f"{plural(left, 'result')} left out")}] * (left > 0)
+        call = {"executionSuccessful": succeeded, "toolExecutionNotifications": notifications + cut}
+        run = {"tool": {"driver": driver}, "columnKind": "utf16CodeUnits", "invocations": [call]}
+        document = {"version": "2.1.0", "runs": [run | {"results": results[:kept]}]}
+        text = json.dumps(document, indent=1)
+        if kept == 1 or len(gzip.compress(text.encode(), 1)) <= MOST_BYTES_ZIPPED:
+            return text
+        kept = max(1, min(kept, len(results)) // 2)
+
+
+def _identity(case: Case, problem: Problem, root: Path) -> str:
+    """Made of names, so that an alert stays the same while its file is edited."""
+    names = [path_from(root, case.path).as_posix(), case.name, problem.rule]
+    if case.name == problem.rule and problem.at is not None:  # a diagnostic
+        names.append(problem.at.text)
+    return hashlib.sha256(json.dumps(names).encode()).hexdigest()[:16]
+
+
+def _rule(problem: Problem) -> dict[str, Any]:
+    title, page = {"text": problem.title}, explanations.page(problem.rule)
+    help = title if page is None else {"text": _escaped(page), "markdown": _escaped(page)}
+    return {"id": problem.rule, "shortDescription": title, "fullDescription": title, "help": help}
+
+
+def _places(at: Span, problem: Problem, root: Path) -> dict[str, Any]:
+    places: dict[str, Any] = {"locations": [_location(Label(at), root)]}
+    if related := [each for each in problem.related if os.path.isfile(each.span.source.path)]:
+        numbered = enumerate(related[:MOST_RELATED], 1)
+        places["relatedLocations"] = [{"id": n, **_location(each, root)} for n, each in numbered]
+    if problem.flow:
+        steps = [{"location": _location(each, root)} for each in problem.flow]
+        places["codeFlows"] = [{"threadFlows": [{"locations": steps}]}]
+    return places
+
+
+def _location(label: Label, root: Path) -> dict[str, Any]:
+    source, region = label.span.source, dict[str, int]()
+    for end, offset in (("start", label.span.start), ("end", label.span.end)):
+        line, _ = source.position(offset)
+        before = source.text[source.line_start(line) : offset].encode("utf-16-le", "surrogatepass")
+        region |= {f"{end}Line": line, f"{end}Column": len(before) // 2 + 1}
+    path = path_from(root, source.path)
+    uri = path.as_uri() if path.is_absolute() else quote(os.fsencode(path.as_posix()))
+    place = {"physicalLocation": {"artifactLocation": {"uri": uri}, "region": region}}
+    return {**place, "message": _message(label.text)} if label.text else place
+
+
+def _message(text: str) -> dict[str, str]:
+    return {"text": _escaped("\n".join(visible_lines(text)))}
+
+
+def _escaped(text: str) -> str:
+    """A single brace would begin a placeholder."""
+    return text.replace("{", "{{").replace("}", "}}")
