@@ -19,6 +19,7 @@ from typing import Any
 from attrs import astuple, evolve, fields
 
 from modelcheck.cache import load, store
+from modelcheck.model.estimate import Estimate
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Coverage, Failure, Found, Measured, Outcome, Stats, Verdict
 from modelcheck.model.trace import Process, Step, Trace
@@ -30,7 +31,7 @@ _CLASSES = {
     each.__name__: each
     for each in (
         *(Outcome, Stats, Measured, Found, Verdict, Failure, Coverage),
-        *(Trace, Step, Process, ExpectHolds),
+        *(Trace, Step, Process, ExpectHolds, Estimate),
     )
 }
 
