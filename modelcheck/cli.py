@@ -164,7 +164,8 @@ def check(
     """Run all checks in the files, or only the named ones.
 
     A FILE is a path (`.model` may be left out), a directory with all its *.model
-    files, or the name of a shipped file: fencing/fenced_leader.
+    files (not those in hidden directories and virtual environments), or the name of a
+    shipped file: fencing/fenced_leader.
 
     Exit code: 0 if all verdicts are as expected, 1 if not, 2 if a file or the command
     line is invalid, 3 if a limit left something undecided.

@@ -118,7 +118,11 @@ def files(path: str) -> list[Path]:
 
 
 def _models_in(directory: Path) -> list[Path]:
-    found = (each for each in directory.rglob(f"*{SUFFIX}") if each.is_file())
+    """Not those in hidden directories and virtual environments: one may hold the shipped files."""
+    found: list[Path] = []
+    for here, below, names in os.walk(directory):
+        below[:] = (e for e in below if e[0] != "." and not _exists(Path(here, e, "pyvenv.cfg")))
+        found += filter(is_file, (Path(here, each) for each in names if each.endswith(SUFFIX)))
     return sorted(found, key=lambda each: each.relative_to(directory).parts)
 
 
