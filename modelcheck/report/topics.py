@@ -61,6 +61,9 @@ TOPICS: Final = (
     Topic("tla", "How do I say what I know from TLA+?", "tlaplus, tlc, unchanged"),
     Topic("promela", "How do I say what I know from Promela?", "spin, chan, proctype"),
     Topic("p", "How do I say what I know from P?", "plang"),
+    Topic("ci", "GitHub Actions", "github, workflow, continuous integration, sarif", "ci.md"),
+    Topic("gitlab", "GitLab", "junit", "ci.md"),
+    Topic("jenkins", "Jenkins", "jenkinsfile", "ci.md"),
 )
 
 _FENCED: Final = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)

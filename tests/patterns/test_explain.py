@@ -37,6 +37,7 @@ def explain(phrase: str, code: int = 0) -> str:
         ("bound", "bounds"),
         ("it does not finish", "does-not-finish"),
         ("TLA+", "tla"),
+        ("GitHub Actions", "ci"),
     ],
 )
 def test_a_guess_finds_its_topic(phrase: str, topic: str) -> None:
