@@ -215,6 +215,12 @@ def _texts() -> dict[str, tuple[str, ...]]:
     return texts
 
 
+def keywords() -> frozenset[str]:
+    """All words that the grammar has. Most are names where it does not have them."""
+    texts = (text for each in _texts().values() for text in each)
+    return frozenset(text for text in texts if re.fullmatch("[a-z][a-z-]+", text))
+
+
 # --- the grammar ---------------------------------------------------------------------
 
 
