@@ -264,15 +264,22 @@ def whole_words(terminal: TerminalDef) -> None:
 
 def compose(text: str, *, strict: bool = False) -> Lark:
     """The parser for a grammar's text. With `strict`, an ambiguity of terminals is an error."""
-    return Lark(
-        text,
-        start="item",
-        parser="lalr",
-        postlex=Blocks(),
-        edit_terminals=whole_words,
-        propagate_positions=is_code,
-        strict=strict,
-    )
+    # Where interegular is installed, Lark compares all terminals, which takes two seconds. It has
+    # no option against that.
+    can_compare = lark.lexer.has_interegular
+    lark.lexer.has_interegular = can_compare and strict
+    try:
+        return Lark(
+            text,
+            start="item",
+            parser="lalr",
+            postlex=Blocks(),
+            edit_terminals=whole_words,
+            propagate_positions=is_code,
+            strict=strict,
+        )
+    finally:
+        lark.lexer.has_interegular = can_compare
 
 
 def grammar_text() -> str:

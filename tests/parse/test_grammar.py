@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from helpers import refusal
+from lark.exceptions import LexError
 
 from modelcheck.parse import parser
 from modelcheck.parse.words import DECLARATIONS, RESERVED, STATEMENTS
@@ -17,6 +18,16 @@ pytestmark = pytest.mark.slow
 def test_the_grammar_has_no_conflicts() -> None:
     pytest.importorskip("interegular")
     assert parser.compose(parser.grammar_text(), strict=True)
+
+
+def test_only_a_strict_parser_compares_its_terminals(monkeypatch: pytest.MonkeyPatch) -> None:
+    interegular = pytest.importorskip("interegular")
+    ambiguous = "item: A | B\nA: /a+/\nB: /[ab]+/\n%declare _NL\n"
+    with monkeypatch.context() as patch:
+        patch.delattr(interegular, "Comparator")
+        assert parser.compose(ambiguous)
+    with pytest.raises(LexError, match="Collision"):
+        parser.compose(ambiguous, strict=True)
 
 
 def test_the_reserved_words_of_the_grammar_are_the_ones_of_the_word_list() -> None:
