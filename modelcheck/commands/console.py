@@ -185,7 +185,7 @@ def write_file(path: Path, text: str, mode: str = "w") -> None:
     """Write a file, and the directories it lies in; `mode` is that of `open`. Raises Refused."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        with path.open(mode, encoding="utf-8") as file:
+        with path.open(mode, encoding="utf-8", newline="\n") as file:
             file.write(text)
     except OSError as error:
         reason = (error.strerror or type(error).__name__).lower()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import os
 import shutil
 import sys
@@ -47,6 +48,8 @@ def _format_input(only_check: bool) -> int:
     text = api.format_source(api.decode("<stdin>", data))
     if only_check:
         return AS_EXPECTED if text.encode() == data else NOT_AS_EXPECTED
+    if isinstance(sys.stdout, io.TextIOWrapper):  # it is a file, whatever the system prefers
+        sys.stdout.reconfigure(encoding="utf-8", newline="\n")
     write(text)
     return AS_EXPECTED
 

@@ -52,7 +52,8 @@ class Recording:
         is not decided, or comes out otherwise than the file expects, stays as it was recorded.
         """
         called = shipped.called(file.path).removesuffix(shipped.SUFFIX)
-        directory = self.into.joinpath(*(p for p in PurePath(called).parts if p not in ("..", "/")))
+        place = PurePath(called)
+        directory = self.into.joinpath(*(p for p in place.parts if p not in ("..", place.anchor)))
         left = set(file)
         written: list[Found] = []
         others: list[str] = []
