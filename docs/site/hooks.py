@@ -1,0 +1,89 @@
+"""Gives MkDocs the pages: docs/, the generated ones, and every file that they link to."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from pathlib import PurePosixPath
+
+import generated
+from colours import coloured
+from generated import ROOT
+from mkdocs.config.defaults import MkDocsConfig
+from mkdocs.structure.files import File, Files
+from mkdocs.structure.pages import Page
+
+_CODE_OR_LINK = re.compile(
+    r"^ *(?P<fence>`{3,})(?s:.*?)^ *(?P=fence)$|`[^`\n]*`|(?<=\]\()(?P<path>[^)#:\s]+)(?=[)#])",
+    re.MULTILINE,
+)
+_AS_THEY_ARE = (".md", ".svg", ".png")
+
+
+def on_config(config: MkDocsConfig) -> None:
+    fence = {"name": "model", "class": "highlight", "format": coloured}
+    config.mdx_configs["pymdownx.superfences"] = {"custom_fences": [fence]}
+
+
+def on_files(files: Files, config: MkDocsConfig) -> None:
+    made = generated.pages()
+    todo = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", *made]
+    todo += [f"docs/{path.name}" for path in (ROOT / "docs").glob("*.md")]
+    todo += generated.pictures().values()
+    while todo:
+        name = todo.pop()
+        if files.get_file_from_path(name):
+            continue
+        if not name.endswith(".md"):
+            if (ROOT / name).is_file():
+                files.append(File.generated(config, name, abs_src_path=str(ROOT / name)))
+        elif (text := made.get(name) or _page(name)) is not None:
+            text, linked = _with_links_to_pages(_from_github(text), name)
+            files.append(File.generated(config, name, content=text))
+            todo += linked
+
+
+def on_page_content(html: str, page: Page, **_: object) -> str:
+    """A click on a picture shows it in full size. The search ranks docs/ first."""
+    if page.file.src_uri.startswith("docs/"):
+        page.meta["search"] = {"boost": 4}
+    return re.sub(r'(?<=<p>)<img [^>]*src="([^"]*)"[^>]*>', r'<a href="\1">\g<0></a>', html)
+
+
+def _page(name: str) -> str | None:
+    """A page of the repository, or one that shows a file. With None, MkDocs reports the link."""
+    if (ROOT / name).is_file():
+        return (ROOT / name).read_text("utf-8")
+    shown = name.removesuffix(".md")
+    return generated.file_page(shown) if (ROOT / shown).is_file() else None
+
+
+def _from_github(text: str) -> str:
+    """Markdown as the repository has it, for Python-Markdown."""
+    text = re.sub(r"^(```\w+) .*$", r"\1", text, flags=re.MULTILINE)  # ```model file=a.model
+    return re.sub(r"^\|.*\|$", _table_row, text, flags=re.MULTILINE)
+
+
+def _table_row(row: re.Match[str]) -> str:
+    return re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), row[0])
+
+
+def _with_links_to_pages(text: str, name: str) -> tuple[str, list[str]]:
+    """The text, in which a link to a file leads to the page about it; and all that it links to."""
+    linked = []
+
+    def lead(found: re.Match[str]) -> str:
+        if not found["path"]:
+            return found[0]
+        path, anchor = PurePosixPath(found["path"]), ""
+        target = posixpath.normpath(PurePosixPath(name).parent / path)
+        if target.startswith("counterexamples/") and path.suffix == ".json":
+            path, anchor = path.parent.with_suffix(".md"), f"#{path.stem.lower()}"
+        elif (ROOT / target).is_dir():
+            path /= "README.md"
+        elif path.suffix not in _AS_THEY_ARE:
+            path = path.with_name(f"{path.name}.md")
+        linked.append(posixpath.normpath(PurePosixPath(name).parent / path))
+        return f"{path}{anchor}"
+
+    return _CODE_OR_LINK.sub(lead, text), linked
