@@ -16,10 +16,10 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
     copy = tmp_path_factory.mktemp("checkout") / "modelcheck"
     hidden = shutil.ignore_patterns("__pycache__", "*.egg-info", "*.pyc", "node_modules")
     copy.mkdir()
-    for name in ("modelcheck", "protocols", "specs", "docs", "tests", ".ci"):
+    for name in ("modelcheck", "protocols", "specs", "docs", "editors", "tests", ".ci"):
         if (ROOT / name).is_dir():
             shutil.copytree(ROOT / name, copy / name, ignore=hidden)
-    for name in ("pyproject.toml", "README.md", "CHANGELOG.md", "LICENSE", ".gitignore"):
-        if (ROOT / name).exists():
-            shutil.copy(ROOT / name, copy / name)
+    for path in ROOT.iterdir():
+        if path.is_file() and path.name != ".git":
+            shutil.copy(path, copy)
     return copy

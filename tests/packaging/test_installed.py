@@ -7,6 +7,7 @@ environment that runs the tests through a path file.
 from __future__ import annotations
 
 import os
+import re
 import site
 import subprocess
 import sys
@@ -182,8 +183,20 @@ def test_the_sdist_holds_everything_that_a_clone_needs(sdist: Path) -> None:
         "tests/conftest.py",
         "modelcheck/parse/grammar.lark",
         ".ci/run",
+        "CITATION.cff",
+        "CONTRIBUTING.md",
+        "SECURITY.md",
+        "docs/site/mkdocs.yml",
+        "editors/vscode/syntaxes/model.tmLanguage.json",
     } <= names
     assert not any("__pycache__" in name or name.startswith("dist/") for name in names)
+
+
+def test_the_page_for_a_package_index_has_no_relative_links(wheel: Path) -> None:
+    name = f"modelcheck-{PROJECT['version']}.dist-info/METADATA"
+    metadata = zipfile.ZipFile(wheel).read(name).decode()
+    assert "Description-Content-Type: text/markdown" in metadata and "\n# modelcheck\n" in metadata
+    assert not re.findall(r"\]\((?!https://)[\w./-]+[#)]", metadata)
 
 
 def test_every_dependency_has_a_lower_bound() -> None:
@@ -203,6 +216,11 @@ def test_a_shipped_protocol_is_checked_in_an_empty_directory(
     assert "1,080" in out
     assert "read_before_fence" in out
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.full
+def test_the_smoke_test_passes(from_wheel: Environment, tmp_path: Path) -> None:
+    succeed([str(from_wheel.python), str(ROOT / ".ci" / "smoke.py")], cwd=tmp_path)
 
 
 def test_the_version_is_that_of_the_project(installed: Environment, tmp_path: Path) -> None:
