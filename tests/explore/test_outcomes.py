@@ -50,6 +50,7 @@ LARGE = frozenset(
         "viewstamped-two_operations",
         "zab-correct",
         "zab-many_faults",
+        "multi_paxos-all_promise",
         "multi_paxos-all_vote",
         "weak_detector-correct",
         "weak_detector-calm_for_ever",
