@@ -19,7 +19,7 @@ from mutants.mutate import Mutant, mutants
 
 SHORT = (Limits(states=50), Limits(states=250))
 """Most mutants are noticed near the initial state. A limit never makes a verdict differ."""
-WHOLE = Limits(states=150_000)
+WHOLE = Limits(states=160_000)
 
 LARGER = "larger"
 """The check of a protocol that shows how far its instances go. It says nothing new of a mutant."""
