@@ -25,7 +25,6 @@ from lark import Lark, Token
 from lark.exceptions import UnexpectedInput
 from lark.lark import PostLex
 from lark.lexer import PatternRE, PatternStr, TerminalDef
-from lark.utils import TextSlice
 
 from modelcheck.cache import cached
 from modelcheck.diagnostics import Collector, Diagnostic, Label
@@ -44,8 +43,15 @@ def parse(source: Source) -> t.File:
 
     Raises Refused with all syntax errors, in general at most one for each declaration.
     """
-    layout = lay_out(source)
     collector = Collector()
+    file = parse_partly(source, collector)
+    collector.refuse_if_any()
+    return file
+
+
+def parse_partly(source: Source, collector: Collector) -> t.File:
+    """The tree of the declarations that have no syntax error. The errors go to the collector."""
+    layout = lay_out(source)
     for diagnostic in lexical_errors(layout):
         collector.report(diagnostic)
     damaged = [d.primary.span.start for d in collector.found if d.primary]
@@ -72,28 +78,44 @@ def parse(source: Source) -> t.File:
         help = ["begin with `protocol Name`, or let `modelcheck new` write a first file"]
         collector.error("empty-file", "the file declares nothing", Span(source, 0, 0), help=help)
     _protocol_lines(items, collector)
-    collector.refuse_if_any()
-    return _file(layout, items)
+    wrong = [d.primary.span.start for d in collector.errors if d.primary]
+    sound = [e for e in items if not any(e.span.start <= at <= e.span.end for at in wrong)]
+    return _file(layout, sound)
+
+
+def declaration(source: Source) -> t.AnyDeclaration | None:
+    """The one declaration that a text is; None if it is none. Quick, since it says no reason."""
+    try:
+        _raw(lay_out(source).masked)
+    except UnexpectedInput:
+        return None
+    return next(iter(parse_partly(source, Collector()).declarations), None)
 
 
 def _parse_piece(
     layout: Layout, piece: Piece, builder: Builder, collector: Collector
 ) -> Item | None:
     try:
-        raw = grammar().parse(TextSlice(layout.masked, piece.start, piece.end))
+        raw = _raw(layout.masked[piece.start : piece.end])
     except UnexpectedInput as error:
         stopped = _situation(layout.source, piece, error)
         found = diagnose(stopped)
         if not _told_before(found, stopped, collector):
             collector.report(found)
         return None
-    item = builder.build(raw)
+    item = builder.build(raw, piece.start)
     # A term is at most as high as its line has tokens, so that few need a look.
     if max(len(line.tokens) for line in piece.lines) > DEEPEST_TERM // 2:
         too_deep = _too_deep(item)
         if too_deep is not None:
             collector.report(too_deep)
     return item
+
+
+@functools.lru_cache(maxsize=1024)
+def _raw(piece: str) -> lark.Tree[Token]:
+    """Kept, since an edit leaves most pieces of a file as they were."""
+    return grammar().parse(piece)
 
 
 def _told_before(found: Diagnostic, stopped: situation.Situation, collector: Collector) -> bool:
@@ -150,7 +172,7 @@ def _file(layout: Layout, items: list[Item]) -> t.File:
 def _situation(source: Source, piece: Piece, error: UnexpectedInput) -> situation.Situation:
     token = getattr(error, "token", None)
     kind = token.type if isinstance(token, Token) else ""
-    offset = error.pos_in_stream if error.pos_in_stream is not None else piece.end
+    offset = piece.end if error.pos_in_stream is None else piece.start + error.pos_in_stream
     where: situation.Where = "token"
     if kind in ("_NL", "$END"):
         where = "line end"

@@ -8,7 +8,8 @@ language: `Name` is a lower-case word, `Upper` an upper-case one.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Literal, TypeAlias
+from functools import cache
+from typing import Any, Literal, TypeAlias
 
 from attrs import field, fields
 
@@ -1150,4 +1151,11 @@ def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:
             stack.extend(reversed(each))
         elif isinstance(each, Node):
             yield each
-            stack.extend(getattr(each, f.name) for f in reversed(fields(type(each))))
+            kind: Any = type(each)
+            stack += [getattr(each, name) for name in _parts(kind)]
+
+
+@cache
+def _parts(kind: Any) -> list[str]:
+    """The fields that may hold trees, the last first."""
+    return [each.name for each in reversed(fields(kind)) if each.type not in ("Span", "str")]

@@ -26,8 +26,9 @@ Item: TypeAlias = t.AnyDeclaration | Protocol
 class Builder(ClaimMaker):
     """Builds the trees of one source. What the grammar cannot refuse, it reports."""
 
-    def build(self, root: Tree[Token]) -> Item:
-        """The declaration that Lark's tree stands for."""
+    def build(self, root: Tree[Token], start: int) -> Item:
+        """The declaration that Lark's tree stands for, whose text begins at `start`."""
+        self.start = start
         order: list[Tree[Token]] = []
         stack = [root]
         while stack:
@@ -37,7 +38,9 @@ class Builder(ClaimMaker):
         built: dict[int, Any] = {}
         for tree in reversed(order):
             meta = tree.meta
-            span = None if meta.empty else Span(self.source, meta.start_pos, meta.end_pos)
+            span = None
+            if not meta.empty:
+                span = Span(self.source, start + meta.start_pos, start + meta.end_pos)
             children = [
                 built.pop(id(child)) if isinstance(child, Tree) else self._leaf(child)
                 for child in tree.children

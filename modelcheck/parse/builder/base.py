@@ -22,6 +22,7 @@ class Maker:
     def __init__(self, source: Source, docs: dict[int, str], collector: Collector) -> None:
         self.source = source
         self.docs = docs
+        self.start = 0  # of the piece from which Lark counts
         self.structure = Structure(collector)
 
     def _leaf(self, token: Token | None) -> Token | t.Identifier | None:
@@ -31,7 +32,7 @@ class Maker:
 
     def _span(self, token: Token) -> Span:
         assert token.start_pos is not None and token.end_pos is not None
-        return Span(self.source, token.start_pos, token.end_pos)
+        return Span(self.source, self.start + token.start_pos, self.start + token.end_pos)
 
     def _doc(self, span: Span) -> str | None:
         return self.docs.get(span.start)
