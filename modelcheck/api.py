@@ -31,7 +31,6 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.outcome import Outcome
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
-from modelcheck.shipped import is_file, is_same_file
 from modelcheck.source import Source
 
 if TYPE_CHECKING:
@@ -42,7 +41,8 @@ if TYPE_CHECKING:
     from modelcheck.model.sample import Sampled
     from modelcheck.native.simulation.simulate import Settings
     from modelcheck.parse import tree
-    from modelcheck.resolve.file import CheckInfo, ProofInfo, ResolvedFile
+    from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
+    from modelcheck.resolve.uses import Uses
     from modelcheck.solver.queries import Settings as ProofSettings
 
 ENGINES = ("native", "referee")
@@ -296,13 +296,21 @@ def load_file(path: Path) -> File:
     return load_source(read_source(path))
 
 
-@_refusing_long_chains()
 def load_source(source: Source) -> File:
     """A file whose text is at hand; its imports are read from disk. Raises Refused."""
     from modelcheck.parse.stored import parse
-    from modelcheck.resolve.file import resolve
 
-    return File(source.path, resolve(source, parse(source), _read_import, shipped.importable))
+    allow_deep_recursion()
+    return load_tree(source, parse(source), _read_import)
+
+
+@_refusing_long_chains()
+def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
+    """A file whose tree is at hand; the rest is as for `resolve`. Raises Refused."""
+    from modelcheck.resolve.file import resolve
+    from modelcheck.resolve.uses import UNWANTED
+
+    return File(source.path, resolve(source, parsed, read, shipped.importable, uses or UNWANTED))
 
 
 def read_source(path: Path) -> Source:
@@ -582,15 +590,10 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
 
 
 def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
-    """An imported file: beside the importing one, else among the shipped specs; None if nowhere.
-
-    The importing file itself is what was meant only if there is nothing else.
-    """
+    """An imported file; None if it is nowhere."""
     from modelcheck.parse.stored import parse
 
-    found = list(filter(is_file, shipped.import_candidates(Path(importing), path)))
-    others = [each for each in found if not is_same_file(each, importing)]
-    for candidate in others or found:
-        source = read_source(shipped.shown(candidate))
-        return source, parse(source)
-    return None
+    if (found := shipped.imported(importing, path)) is None:
+        return None
+    source = read_source(shipped.shown(found))
+    return source, parse(source)

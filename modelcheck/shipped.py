@@ -160,10 +160,16 @@ def shipped_names() -> list[str]:
     ]
 
 
-def import_candidates(importing: Path, path: str) -> list[Path]:
-    """Where the import of `path` is looked for: beside the importing file, then among the specs."""
-    directories = (importing.parent, *specs_directories())
-    return [Path(os.path.normpath(directory / path)) for directory in directories]
+def imported(importing: str, path: str) -> Path | None:
+    """What an import names: beside the importing file, else among the specs; None if nowhere.
+
+    The importing file itself is what was meant only if there is nothing else.
+    """
+    directories = (Path(importing).parent, *specs_directories())
+    candidates = [Path(os.path.normpath(directory / path)) for directory in directories]
+    found = [each for each in candidates if is_file(each)]
+    others = [each for each in found if not is_same_file(each, importing)]
+    return next(iter(others or found), None)
 
 
 def stamp(paths: Iterable[Path]) -> str:
@@ -177,8 +183,8 @@ def stamp(paths: Iterable[Path]) -> str:
             saved, data = path.stat().st_mtime_ns, read(path)
             digest.update(repr((str(path), saved, len(data))).encode() + data)
             for name in _IMPORT.findall(data):
-                candidates = import_candidates(path, name.decode(errors="replace"))
-                todo += [each for each in dict.fromkeys(candidates) if each not in todo]
+                found = imported(str(path), name.decode(errors="replace"))
+                todo += [found] if found and found not in todo else []
     return digest.hexdigest()
 
 

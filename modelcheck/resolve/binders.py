@@ -56,6 +56,7 @@ def bind(
         # Where ghosts may not be read, this one was reported: what is bound is no second mistake.
         ghost = reads.ghost is not None and scope.site.ghosts
         scope = scope.bind(name, Bound(type_, each.name.span, ghost))
+        e.uses.add(each.name.span, scope.names[name])
         where: core.Term | None = None
         lets: Lets = ()
         if each.where is not None:

@@ -54,6 +54,7 @@ def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
         )
         return e.wrong(term.span)
     entity = scope.module.find_lower(name)
+    e.uses.add(term.function.span, entity)
     match entity:
         case LetEntity():
             return apply_let(e, entity, term.arguments, term.span, scope)
@@ -311,12 +312,13 @@ def function(
         return None
     if not all(isinstance(each, tree.ValueParameter) for each in entity.parameters):
         return None  # reported where the parameters' types are found
-    names = entity.renamed or tuple(p.name.name for p in entity.parameters)
+    written = entity.renamed or tuple(p.name for p in entity.parameters)
+    names = tuple(each.name for each in written)
     scope = Scope(entity.module, Site("a `let`", ghosts=True))
     spans = [p.span for p in entity.parameters]
-    for name, type_, where in zip(names, types, spans, strict=True):
-        e.refuse_shadowing(name, where, scope)
-        scope = scope.bind(name, Bound(type_, where))
+    for each, type_, where in zip(written, types, spans, strict=True):
+        e.refuse_shadowing(each.name, where, scope)
+        scope = scope.bind(each.name, Bound(type_, where, places=(each.span,)))
     e._open_lets.append(entity)
     with e.watch(aside=True) as reads:
         if entity.result is None:
@@ -327,6 +329,7 @@ def function(
             body = e.wanted(entity.value, scope, result)
             result = narrowed(result, body.type)
     e._open_lets.pop()
+    e.uses.add(entity.span, entity, result)
     made = core.Function(
         entity.name,
         tuple(zip(names, types, strict=True)),

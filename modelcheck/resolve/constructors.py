@@ -46,6 +46,7 @@ LARGEST_DOMAIN = 1 << 20
 def upper_word(e: Elaborating, term: tree.Upper, scope: Scope, hint: Type | None) -> core.Term:
     name, span = term.name, term.span
     entity = scope.module.find_upper(name)
+    e.uses.add(span, entity)
     match entity:
         case ParameterEntity():
             return e.parameter_term(entity, span)
@@ -126,6 +127,7 @@ def too_wide(e: Elaborating, span: Span, headline: str) -> None:
 def make(e: Elaborating, term: tree.Make, scope: Scope, hint: Type | None) -> core.Term:
     name = term.form.name
     entity = scope.module.find_upper(name)
+    e.uses.add(term.form.span, entity)
     if isinstance(entity, FormEntity):
         return _make_form(
             e, _union_meant(e, entity, hint, term.span), name, term.arguments, term.span, scope
@@ -253,6 +255,7 @@ def with_fields(e: Elaborating, term: tree.With, scope: Scope) -> core.Term:
             e.term(value, scope)
             continue
         seen.add(name.name)
+        e.uses.add_field(name.span, type_)
         fields.append((name.name, e.wanted(value, scope, types[0])))
     return core.Replace(subject, tuple(fields), type=type_, span=term.span)
 

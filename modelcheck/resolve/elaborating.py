@@ -55,6 +55,7 @@ from modelcheck.resolve.scope import (
     wrap,
 )
 from modelcheck.resolve.types import TypeTable, describe, fits
+from modelcheck.resolve.uses import Uses
 from modelcheck.source import Span
 
 CLOSED = Site("a constant term", state=False)
@@ -105,6 +106,11 @@ class Elaborating(ABC):
     @abstractmethod
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
         """The term, where a condition is wanted, with what it binds and establishes."""
+
+    @property
+    def uses(self) -> Uses:
+        """Where the meaning of each name is noted."""
+        return self.types.uses
 
     @property
     def is_for_check(self) -> bool:
@@ -182,7 +188,9 @@ class Elaborating(ABC):
         scope = scope.know(condition.when_true)
         for name, value in condition.lets:
             ghost = self._is_ghost(value)
-            scope = scope.bind(name, Bound(value.type, value.span or span, ghost))
+            places = tuple(each for each in condition.places if each.text == name)
+            scope = scope.bind(name, Bound(value.type, value.span or span, ghost, places))
+            self.uses.add(next(iter(places), None), scope.names[name])
         return scope
 
     def _is_ghost(self, term: core.Term) -> bool:

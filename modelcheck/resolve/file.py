@@ -49,6 +49,7 @@ from modelcheck.resolve.refinement import refine_open
 from modelcheck.resolve.scope import Scope
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.unused import warn_of_unused
+from modelcheck.resolve.uses import UNWANTED, Uses
 from modelcheck.source import Source, Span
 
 Parsed: TypeAlias = tuple[Source, tree.File]
@@ -100,6 +101,7 @@ class ResolvedFile:
     module: Module = field(repr=False)
     table: CheckTable = field(repr=False)
     proof_table: ProofTable = field(repr=False)
+    uses: Uses = field(repr=False)
 
     @property
     def unset(self) -> dict[str, bool]:
@@ -114,15 +116,18 @@ class ResolvedFile:
 
 
 def resolve(
-    source: Source, file: tree.File, read: Read, names: Names | None = None
+    source: Source, file: tree.File, read: Read, names: Names | None = None, uses: Uses = UNWANTED
 ) -> ResolvedFile:
-    """The file with everything it imports. Raises Refused with all that is wrong."""
+    """The file with everything it imports. Raises Refused with all that is wrong.
+
+    uses  gets the meaning of each name, as far as it is found, also if the file is refused
+    """
     collector = Collector()
-    loader = _Loader(collector, read, names)
+    loader = _Loader(collector, read, names, uses)
     module = loader.module(source, file)
     _judge_shape(file, collector)
     collector.refuse_if_any()
-    warn_of_unused(elaborate_open(module, collector))
+    warn_of_unused(elaborate_open(module, collector, uses))
     table = CheckTable(module, collector)
     table.judge()
     proofs = ProofTable(table, collector)
@@ -149,6 +154,7 @@ def resolve(
         module,
         table,
         proofs,
+        uses,
     )
 
 
@@ -172,9 +178,9 @@ def _proof_info(proof: tree.Proof) -> ProofInfo:
     )
 
 
-def elaborate_open(module: Module, collector: Collector) -> Protocol:
+def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol:
     """Type everything in the module with parameters open."""
-    terms = open_elaborator(collector)
+    terms = open_elaborator(collector, uses)
     protocol = Protocol(
         module, terms, collector, refine=lambda p, declared: refine_open(p, declared)
     )
@@ -191,7 +197,7 @@ def elaborate_open(module: Module, collector: Collector) -> Protocol:
     return protocol
 
 
-def open_elaborator(collector: Collector) -> Elaborator:
+def open_elaborator(collector: Collector, uses: Uses = UNWANTED) -> Elaborator:
     """An elaborator for which parameters and sorts stand for anything."""
 
     def sort(entity: SortEntity) -> Type:
@@ -206,6 +212,7 @@ def open_elaborator(collector: Collector) -> Elaborator:
 
     judged: set[ParameterEntity] = set()
     elaborator = Elaborator(collector, False, sort, parameter, lambda term: None)
+    elaborator.types.uses = uses
     return elaborator
 
 
@@ -304,6 +311,7 @@ class _Loader:
     collector: Collector
     read: Read
     names: Names | None
+    uses: Uses
     done: dict[str, Module] = Factory(dict)
     open: list[str] = Factory(list)
     broken: set[str] = Factory(set)
@@ -311,6 +319,7 @@ class _Loader:
 
     def module(self, source: Source, file: tree.File) -> Module:
         module = declare(file, source, self.collector)
+        self.uses.enter(module)
         self.open.append(source.path)
         for each in file.declarations:
             if isinstance(each, tree.Import):
@@ -357,7 +366,7 @@ class _Loader:
             imported = self.module(source, file)
             _judge_shape(file, self.collector)
             if not self.collector.errors:
-                elaborate_open(imported, self.collector)
+                elaborate_open(imported, self.collector, self.uses)
         for name in declared.names:
             self._name(name, declared, imported, module)
 

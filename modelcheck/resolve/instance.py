@@ -57,6 +57,7 @@ def instantiate(
     known = [e for e in overrides.settings if file.table.judge_setting_name(e.name, collector)]
     settings = changed(file.table.settings(declared), known)
     closing = Closing(file.module, declared, settings, collector)
+    closing.terms.types.uses = file.uses.of_check(name)
     used = closing.terms.types.capacities = {} if capacities is None else capacities
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)

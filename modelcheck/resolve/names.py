@@ -148,7 +148,7 @@ class LetEntity:
     result: tree.TypeRef | None
     value: tree.Term
     span: Span = field(repr=False)
-    renamed: tuple[str, ...] | None = None
+    renamed: tuple[tree.Identifier, ...] | None = None
     signature: Module | None = field(default=None, repr=False)
 
 

@@ -21,6 +21,7 @@ from modelcheck.resolve.builtins import literal, size_interval
 from modelcheck.resolve.intervals import is_number
 from modelcheck.resolve.scope import Condition
 from modelcheck.resolve.types import describe
+from modelcheck.resolve.uses import Uses
 from modelcheck.source import Span
 
 
@@ -41,13 +42,14 @@ def match_pattern(
     span: Span,
     collector: Collector,
     parameter: Callable[[str, Span], core.Term | None],
+    uses: Uses,
 ) -> tuple[Condition, list[tuple[str, core.Term, Span]]]:
     """The condition that `subject` has the pattern's form, and the names that are bound.
 
     parameter  what a parameter's name stands for; None if it is not one
     """
     matched = Matched()
-    matcher = _Matcher(matched, collector, parameter)
+    matcher = _Matcher(matched, collector, parameter, uses)
     matcher.match(pattern, subject)
     tests = tuple(matched.tests)
     term: core.Term
@@ -72,6 +74,7 @@ class _Matcher:
     matched: Matched
     collector: Collector
     parameter: Callable[[str, Span], core.Term | None]
+    uses: Uses
 
     def match(self, pattern: tree.Pattern, subject: core.Term) -> None:
         match pattern:
@@ -205,6 +208,7 @@ class _Matcher:
             return
         assert isinstance(type_, Union)
         form = type_.forms[index]
+        self.uses.add(pattern.name.span, form)
         # A union with one form needs no test, but the first test is what reports show.
         if len(type_.forms) > 1 or not self.matched.tests:
             self.test(core.IsForm(subject, index, span=pattern.span))

@@ -344,6 +344,7 @@ def bind_parameters(
             )
             open_parameters((parameter,), instance, terms)
             continue
+        terms.uses.add(found.name.span, parameter.name.span)
         _bind_one(parameter, found, instance, user, terms, collector, site)
 
 
@@ -394,7 +395,7 @@ def _bind_one(
                 parameter.type,
                 binding.value,
                 span,
-                renamed=tuple(each.name for each in binding.parameters),
+                renamed=binding.parameters,
                 signature=instance,
             )
         case _:

@@ -57,6 +57,7 @@ def lower_word(e: Elaborating, term: tree.Name, scope: Scope) -> core.Term:
     name = term.name
     bound = scope.names.get(name)
     if bound is not None:
+        e.uses.add(term.span, bound)
         if bound.ghost:
             e.ghost_read(term.span, scope, f"`{name}`, which comes from a ghost, is read")
         return core.Name(name, type=bound.type, span=term.span)
@@ -67,6 +68,7 @@ def lower_word(e: Elaborating, term: tree.Name, scope: Scope) -> core.Term:
     if variable is not None:
         return read(e, variable, None, term.span, scope)
     entity = scope.module.find_lower(name)
+    e.uses.add(term.span, entity)
     match entity:
         case LetEntity():
             return apply_let(e, entity, (), term.span, scope)
@@ -93,6 +95,7 @@ def unknown_name(
     e: Elaborating, name: str, span: Span, scope: Scope, matching: str | None = None
 ) -> None:
     """Report a name without a meaning; `matching` is a term by which `is` would bind it."""
+    e.uses.miss(name, scope)
     if name == "result":
         e.collector.error(
             "result-outside-step",
@@ -164,6 +167,7 @@ def read(
     e: Elaborating, variable: Variable, index: core.Term | None, span: Span, scope: Scope
 ) -> core.Term:
     e.note(Reads(state=span))
+    e.uses.add(span, variable)
     if not scope.site.state:
         state_in_constant(e, f"{written(variable)}.{variable.name}", span, scope)
         return e.wrong(span)
@@ -188,6 +192,7 @@ def get(e: Elaborating, term: tree.Get, scope: Scope) -> core.Term:
     subject_tree = bare(term.subject)
     if isinstance(subject_tree, tree.Name) and subject_tree.name not in scope.names:
         entity = scope.module.find_lower(subject_tree.name)
+        e.uses.add(subject_tree.span, entity)
         if isinstance(entity, GroupEntity) and scope.module.find_lower(
             of_part := f"{entity.name}.{name}"
         ):
@@ -214,6 +219,7 @@ def _group_variable(e: Elaborating, entity: GroupEntity, term: tree.Get, scope: 
     for variable in all_variables(scope.module):
         if variable.owner.kind != "each" and variable.full_name == full_name:
             return read(e, variable, None, term.span, scope)
+    e.uses.miss(term.field.name, scope, entity)
     names = [variable.name.name for variable in entity.declaration.variables]
     if term.field.name in names and not scope.site.state:
         # Constants are elaborated before the variables.
@@ -237,6 +243,7 @@ def _field(
     e: Elaborating, subject: core.Term, type_: Union, term: tree.Get, scope: Scope
 ) -> core.Term:
     name = term.field.name
+    e.uses.add_field(term.field.span, type_)
     possible = scope.facts.get(subject, frozenset(range(len(type_.forms))))
     lacking = [type_.forms[i] for i in sorted(possible) if type_.forms[i].position(name) is None]
     having = [form for form in type_.forms if form.position(name) is not None]
@@ -285,6 +292,7 @@ def _field(
 
 def _no_field(e: Elaborating, type_: Type, term: tree.Get, scope: Scope) -> None:
     name = term.field.name
+    e.uses.miss(name, scope, type_)
     if isinstance(type_, Option):
         e.collector.error(
             "field-of-option",

@@ -108,6 +108,9 @@ def _abstract(
 
     elaborator = Elaborator(collector, terms.closed, sort, parameter, constant_value)
     known = [n for n, e in module.upper.items() if isinstance(e, SortEntity | ParameterEntity)]
+    for name in known:  # what is not mapped stands for what is called alike
+        place = given[name].name if name in given else concrete.module.find_upper(name)
+        terms.uses.add(None if place is None else place.span, module.upper[name])
     for each in declared.mappings:
         if each.field is None and not isinstance(
             module.upper.get(each.name.name), SortEntity | ParameterEntity
@@ -222,6 +225,9 @@ def _variables(
             )
             continue
         first[variable] = mapping.name.span.to(mapping.field.span)
+        concrete.terms.uses.add(mapping.field.span, variable)
+        if variable.owner.kind != "each":
+            concrete.terms.uses.add(mapping.name.span, variable.owner.span)
         found[variable] = _mapped(mapping, variable, concrete)
     missing = [v for v in wanted if v not in found]
     if missing and not unknown:
@@ -266,6 +272,7 @@ def _mapped(
         member = mapping.name.name
         concrete.terms.refuse_shadowing(member, mapping.name.span, scope)
         scope = scope.bind(member, Bound(variable.owner.key, mapping.name.span))
+        concrete.terms.uses.add(mapping.name.span, scope.names[member])
     term = concrete.terms.term(mapping.value, scope, variable.type)
     if not fits(term.type, variable.type):
         concrete.collector.error(

@@ -22,11 +22,15 @@ Lets: TypeAlias = tuple[tuple[str, Term], ...]
 
 @frozen
 class Bound:
-    """A bound name. `ghost` says that its value comes from a ghost variable."""
+    """A bound name. `ghost` says that its value comes from a ghost variable.
+
+    places  where the name itself is bound, if `span` does not begin with it
+    """
 
     type: Type
     span: Span = field(repr=False)
     ghost: bool = False
+    places: tuple[Span, ...] = field(default=(), repr=False)
 
 
 @frozen
@@ -89,12 +93,14 @@ class Condition:
 
     lets                   the names it binds
     when_true, when_false  what is known of forms in either case
+    places                 where the names are bound
     """
 
     term: Term
     lets: Lets = ()
     when_true: Facts = field(factory=dict)
     when_false: Facts = field(factory=dict)
+    places: tuple[Span, ...] = ()
 
 
 def wrap(lets: Lets, body: Term) -> Term:

@@ -145,6 +145,7 @@ class StateBlock:
                 doc=each.doc,
                 span=name.span,
             )
+            self.terms.uses.add(name.span, variable)
             self.module.variables.append(variable)
             self.module.initial.append(Initial())
             self._waiting.append((each, variable, member))

@@ -352,6 +352,7 @@ class Statements:
         module = scope.module
         if isinstance(owner, tree.Name) and owner.name not in scope.names:
             group = module.find_lower(owner.name)
+            self.terms.uses.add(owner.span, group)
             if isinstance(group, GroupEntity):
                 owners = [o for o in module.owners if o.name == group.name and o.kind != "each"]
                 return self._lose_owners(
@@ -417,6 +418,7 @@ class Statements:
     ) -> list[stmt.Statement]:
         name = call.effect.name
         entity = scope.module.find_lower(name)
+        self.terms.uses.add(call.effect.span, entity)
         if not isinstance(entity, EffectEntity):
             for argument in call.arguments:
                 self.terms.term(argument, scope)

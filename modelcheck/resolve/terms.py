@@ -181,7 +181,8 @@ class Elaborator(Elaborating):
         right = self.condition(term.right, self.after(left, scope, term.left.span))
         first = left.term.operands if isinstance(left.term, core.And) else (left.term,)
         conjunction = core.And((*first, wrap(left.lets, right.term)), span=term.span)
-        return Condition(conjunction, left.lets + right.lets, both(left.when_true, right.when_true))
+        known, places = both(left.when_true, right.when_true), left.places + right.places
+        return Condition(conjunction, left.lets + right.lets, known, places=places)
 
     def _alternative(self, term: tree.Term, scope: Scope) -> Condition:
         if self.leaves_out(bare(term), scope.module):
@@ -193,11 +194,13 @@ class Elaborator(Elaborating):
         right = self._alternative(term.right, scope.know(left.when_false))
         first = left.term.operands if isinstance(left.term, core.Or) else (left.term,)
         disjunction = core.Or((*first, right.term), span=term.span)
+        lets = bound_by_both(left, right)
         return Condition(
             disjunction,
-            bound_by_both(left, right),
+            lets,
             either(left.when_true, right.when_true),
             both(left.when_false, right.when_false),
+            tuple(each for each in left.places + right.places if each.text in dict(lets)),
         )
 
     def _is(self, term: tree.Is, scope: Scope) -> Condition:
@@ -208,6 +211,7 @@ class Elaborator(Elaborating):
             term.span,
             self.collector,
             lambda name, span: self._parameter_named(name, span, scope),
+            self.uses,
         )
         # Each name evaluates the subject again, which would overwrite one that it binds itself.
         parts = walk(subject, called=False) if len(bound) > 1 else ()
@@ -219,7 +223,7 @@ class Elaborator(Elaborating):
         if isinstance(subject.type, Nothing):
             whole = self.wrong(term.span)
         if not term.negated:
-            return evolve(condition, term=whole)
+            return evolve(condition, term=whole, places=tuple(span for _, _, span in bound))
         if bound:
             name, _, span = bound[0]
             self.collector.error(
@@ -234,6 +238,7 @@ class Elaborator(Elaborating):
 
     def _parameter_named(self, name: str, span: Span, scope: Scope) -> core.Term | None:
         entity = scope.module.find_upper(name)
+        self.uses.add(span, entity)
         match entity:
             case ParameterEntity():
                 return self.parameter_term(entity, span)

@@ -53,6 +53,7 @@ from modelcheck.resolve.names import (
     TemplateEntity,
     TypeEntity,
 )
+from modelcheck.resolve.uses import UNWANTED, Uses
 from modelcheck.source import Span
 
 ConstantBound: TypeAlias = Callable[[tree.Term, Module], int | None]
@@ -91,6 +92,7 @@ class TypeTable:
     """By identity: one whose bound a proof leaves open is equal to it."""
     capacities: dict[Inferred, int] | None = None
     """The sizes of what the file leaves to the run; the missing are added. None: no run."""
+    uses: Uses = UNWANTED
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
         """The type that `ref` denotes; after an error `NOTHING`."""
@@ -223,6 +225,7 @@ class TypeTable:
     def named(self, name: str, span: Span, module: Module) -> Type:
         """The type that an upper-case name denotes."""
         entity = module.find_upper(name)
+        self.uses.add(span, entity)
         help_ = "write a type here: `bool`, a range, a `sort` or a declared `type`"
         match entity:
             case SortEntity():
@@ -289,6 +292,7 @@ class TypeTable:
             )
             parts, result = 1, NOTHING
         self._done[entity] = result
+        self.uses.add(entity.span, entity, result)
         self._sizes[id(result)] = parts
         return result
 
@@ -317,7 +321,8 @@ class TypeTable:
                 if isinstance(ref, tree.NamedType) and not ref.optional:
                     form = entity.module.find_upper(ref.name)
                     if isinstance(form, FormEntity) and form.type is entity:
-                        return Union(entity.name, (Form(ref.name),))
+                        self.uses.declare(only := Form(ref.name), ref.span)
+                        return Union(entity.name, (only,))
                 type_ = self.of(ref, entity.module)
                 if isinstance(ref, tree.RangeType) and is_number(type_):
                     return evolve(type_, declared=DeclaredRange(entity.name, type_))
@@ -347,7 +352,9 @@ class TypeTable:
             fields.append(
                 Field(name, self.sized(self.of(each.type, entity.module), form.name.name, name))
             )
-        return Form(form.name.name, tuple(fields))
+            self.uses.declare(fields[-1], each.name.span)
+        self.uses.declare(made := Form(form.name.name, tuple(fields)), form.name.span)
+        return made
 
 
 def _near_types(name: str, module: Module) -> tuple[str, ...]:
