@@ -20,13 +20,13 @@ from modelcheck.model.outcome import Found, Grown, Needs, Outcome, Proposal, Sma
 from modelcheck.model.settings import left_out
 from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
-from modelcheck.report import timeline
+from modelcheck.report import summary, timeline
 from modelcheck.report.cells import member_name
 from modelcheck.report.itf import encode, encode_state
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.unfinished import estimate_of
-from modelcheck.report.violation import timeline_of
-from modelcheck.report.words import expectation, mismatch
+from modelcheck.report.violation import explained, timeline_of
+from modelcheck.report.words import expectation, mismatch, surprises
 from modelcheck.source import Span
 
 SCHEMA = 1
@@ -84,6 +84,8 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "name": outcome.check.name,
         "verdict": outcome.verdict,
         "as_expected": outcome.as_expected,
+        "summary": summary.told(outcome),
+        "surprises": [_surprise(model, each) for each in surprises(outcome)],
         "expected": [expectation(expected) for expected in outcome.check.expectations],
         "unmet": [mismatch(expected, came) for expected, came in outcome.unmet],
         "settings": dict(model.settings),
@@ -109,6 +111,13 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "estimate": _estimate(outcome),
         "smaller": outcome.smaller and _smaller(outcome.smaller),
     }
+
+
+def _surprise(model: Model, found: Found) -> dict[str, Any]:
+    """A violation that was not expected, as the text report heads and places it."""
+    told = explained(model, found)
+    at = told.at or next((each.span for each in told.marks if each.primary), None)
+    return {"headline": told.headline, "place": at and place(at), "notes": list(told.notes)}
 
 
 def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:

@@ -70,6 +70,8 @@ def test_a_document_has_the_whole_trace() -> None:
         "name",
         "verdict",
         "as_expected",
+        "summary",
+        "surprises",
         "expected",
         "unmet",
         "settings",
