@@ -532,6 +532,21 @@ def tour(chapter: str | None, language: str) -> int:
     )
 
 
+# --- lsp -------------------------------------------------------------------------------
+
+
+@program.command()
+def lsp() -> int:
+    """Run the language server, for an editor.
+
+    The editor starts it, and talks to it on the standard streams. It needs the extra `lsp`.
+    """
+    import modelcheck
+    from modelcheck.commands.lsp import serve
+
+    return serve(modelcheck.__version__)
+
+
 # --- format, explain, list -------------------------------------------------------------
 
 

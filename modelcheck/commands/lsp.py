@@ -1,0 +1,27 @@
+"""`modelcheck lsp`: the language server, if its library is installed."""
+
+from __future__ import annotations
+
+from importlib.util import find_spec
+
+from modelcheck.commands.terminal import AS_EXPECTED, REFUSED, complain
+from modelcheck.diagnostics import Diagnostic
+from modelcheck.report import snippet
+
+
+def serve(version: str) -> int:
+    """The exit code."""
+    if find_spec("pygls") is None:
+        missing = Diagnostic(
+            "missing-extra",
+            "the language server needs pygls, which is not installed",
+            help=(
+                "install modelcheck with the extra `lsp`; in its folder: `pip install '.[lsp]'`",
+            ),
+        )
+        complain(snippet.diagnostic(missing))
+        return REFUSED
+    from modelcheck.lsp import server
+
+    server.serve(version)
+    return AS_EXPECTED

@@ -1,0 +1,1 @@
+"""The language server. docs/editors.md says what it does."""

@@ -1,0 +1,208 @@
+"""What may be written at a place.
+
+A line that is being typed seldom parses. So the declaration is ended by force behind a name that
+nobody uses, and the resolver, which then misses that name, tells what it knows there.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from attrs import evolve
+
+from modelcheck import api, shipped
+from modelcheck.diagnostics import Collector, Refused
+from modelcheck.lsp.hover import written
+from modelcheck.lsp.index import declared_by
+from modelcheck.lsp.workspace import Analysis, Workspace
+from modelcheck.model.types import Type, Union
+from modelcheck.parse import tree
+from modelcheck.parse.parser import declaration
+from modelcheck.parse.tokens import scan
+from modelcheck.parse.words import CLOSERS, DECLARATIONS, OPENERS, RESERVED, STATEMENTS, words
+from modelcheck.resolve import names
+from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.resolve.checks import CheckTable
+from modelcheck.resolve.scope import Scope
+from modelcheck.resolve.uses import Uses
+from modelcheck.resolve.variables import member_variables
+from modelcheck.source import Source
+
+_PROBE: Final = "name_being_completed"
+_ENDINGS: Final = ("", " := 0", "\n{}  lose x", ": true", " then 0 else 0", " else 0", " ~> true")
+_DECLARATION: Final = re.compile(rf"^(?:\w+: *)?({'|'.join(DECLARATIONS)})\b", re.MULTILINE)
+_GIVES_NAMES: Final = (
+    *(tree.Import, tree.Parameter, tree.Sort, tree.Alias, tree.Union, tree.State, tree.Let),
+    *(tree.Effect, tree.Template, tree.Object, tree.Use),
+)
+_KINDS: Final[dict[type, str]] = {
+    names.SortEntity: "sort",
+    names.TypeEntity: "type",
+    names.BoundType: "type",
+    names.FormEntity: "form",
+    names.TemplateEntity: "template",
+    names.ObjectEntity: "object",
+    names.ProtocolEntity: "protocol",
+    names.GroupEntity: "group",
+    names.LetEntity: "let",
+    names.OpaqueFunction: "let",
+    names.EffectEntity: "effect",
+}
+
+
+class Item(NamedTuple):
+    """A word on offer, the kind of thing that it is, and its type if it has one."""
+
+    text: str
+    kind: str
+    type: str = ""
+
+
+def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[Item]]:
+    """Where the word at the offset begins, and what may stand there; the editor filters it.
+
+    It does not wait for the analysis of the last keystroke: an earlier one has the names too.
+    """
+    text = workspace.source(path).text
+    analysis = workspace.latest.get(path) or workspace.analysis(path)
+    line = text[text.rfind("\n", 0, offset) + 1 : offset]
+    if typed := re.fullmatch(r'import +"([^"]*)', line):
+        files = shipped.importable(path, typed[1])
+        return offset - len(typed[1]), [Item(each, "file") for each in files]
+    head = re.sub(r"\w+$", "", line)
+    start = offset - len(line) + len(head)
+    begun = [each for each in _DECLARATION.finditer(text) if each.start() < start]
+    items: Iterable[Item] | None
+    if "#" in line:
+        items = ()
+    elif not head or not begun:
+        items = _keywords(DECLARATIONS)
+    elif typed := re.match(r'import +"([^"]*)" *\(', head):
+        items = _importable(workspace, path, typed[1])
+    elif (items := _listed(analysis.module, begun[-1][1], head)) is None:
+        following = _DECLARATION.search(text, offset)
+        after = re.sub(r"^\w+", "", text[offset : following.start() if following else None])
+        known = _probe(workspace, analysis, text[begun[-1].start() : start], after)
+        items = _in_term(analysis.module, head, *known)
+    return start, list({each.text: each for each in items}.values())
+
+
+def _keywords(texts: Iterable[str]) -> list[Item]:
+    return [Item(text, "keyword") for text in sorted(texts)]
+
+
+def _importable(workspace: Workspace, path: str, imported: str) -> Iterator[Item]:
+    with suppress(Refused):
+        if parsed := workspace.read_import(path, imported):
+            giving = (e for e in parsed[1].declarations if isinstance(e, _GIVES_NAMES))
+            for node in (parsed[1], *giving):
+                yield from (
+                    Item(e.name.text, e.kind) for e in declared_by(node) if e.kind != "instance"
+                )
+
+
+def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
+    """What may stand in a list of names, in this kind of declaration; None where a term stands."""
+    table, first = CheckTable(module, Collector()), next(iter(head.split()), "")
+    settable = [Item(each, "parameter") for each in table.settable()]
+    properties = [Item(each, "property") for each in table.properties]
+    if re.fullmatch(r"check +\w+ +like +", head):
+        items = [Item(each, "check") for each in table.checks]
+    elif inside in ("step", "fair", "strongly") and re.search(r" (on|one of) (?!.*\([^)]*$)", head):
+        items = [Item(each, "action") for each in module.actions]
+    elif inside not in ("check", "proof") or first in ("init", "constraint") or head[-2:] == "= ":
+        return None
+    elif inside == "proof":
+        items = [*properties, *settable, *_keywords(words("for any with by induction pdr using"))]
+    elif first in ("with", "without"):
+        items = [Item(each, "rule") for each in table.rules]
+    elif first == "faults":
+        items = [Item(name, "action") for name, action in module.actions.items() if action.fault]
+        items += _keywords(words("none only"))
+    elif first == "expect":
+        items = [*properties, *_keywords(words("holds fails blocks livelocks deadlock distinct"))]
+    else:
+        items = settable + _keywords(
+            words("" if first else "expect faults without init constraint")
+        )
+    dotted = re.search(r"\w+\.$", head)
+    return _after(dotted[0], items) if dotted else items
+
+
+def _after(prefix: str, items: Iterable[Item]) -> list[Item]:
+    return [
+        e._replace(text=e.text.removeprefix(prefix)) for e in items if e.text.startswith(prefix)
+    ]
+
+
+def _probe(
+    workspace: Workspace, analysis: Analysis, before: str, after: str
+) -> tuple[Scope | None, Type | names.GroupEntity | None]:
+    """The scope between these parts of a declaration, and what stands before the dot."""
+    trees = (declaration(Source(analysis.source.path, text)) for text in _ended(before, after))
+    typed = next(filter(None, trees), None)
+    if typed is None:
+        return None, None
+    needed = (*_GIVES_NAMES, tree.Action) if isinstance(typed, tree.Step) else _GIVES_NAMES
+    others = (each for each in analysis.parsed.declarations if isinstance(each, needed))
+    declarations = (typed, *(each for each in others if _identity(each) != _identity(typed)))
+    uses = Uses()
+    with suppress(Refused):
+        file = evolve(analysis.parsed, declarations=declarations)
+        api.load_tree(analysis.source, file, workspace.read_import, uses)
+    return uses.unknown.get(_PROBE, (None, None))
+
+
+def _identity(declared: tree.AnyDeclaration) -> tuple[type, list[str]]:
+    """What is the same for two versions of a declaration."""
+    return type(declared), [each.name.text for each in declared_by(declared)]
+
+
+def _ended(before: str, after: str) -> Iterator[str]:
+    """Texts of the declaration with the probe in it, of which one may parse."""
+    yield before + _PROBE + after
+    closers = ""
+    for token in scan(before):
+        closers = closers[1:] if token.text in CLOSERS else OPENERS.get(token.text, "") + closers
+    last = before.rpartition("\n")[2]
+    endings = [each.format(last[: len(last) - len(last.lstrip())]) for each in _ENDINGS]
+    yield from (before + _PROBE + closers + ending for ending in endings)
+    if closers:
+        yield from (before + _PROBE + ending + closers for ending in endings[3:6])
+
+
+def _in_term(
+    module: names.Module, head: str, scope: Scope | None, subject: Type | names.GroupEntity | None
+) -> Iterator[Item]:
+    """Without a scope it is a type, a pattern, or a term that could not be read."""
+    module = scope.module if scope else module
+    if isinstance(subject, names.GroupEntity):
+        for variable in subject.declaration.variables:
+            yield Item(variable.name.name, "variable", variable.type.span.text)
+        yield from _after(f"{subject.name}.", _names(module))
+    elif subject is not None:
+        for form in subject.forms if isinstance(subject, Union) else ():
+            yield from (Item(each.name, "field", written(each.type)) for each in form.fields)
+        for each in member_variables(module, subject, None):
+            yield Item(each.name, "variable", written(each.type))
+    elif re.search(r"\bis (not )?$", head):
+        yield from (each for each in _names(module) if each.kind == "form")
+        yield from _keywords(words("some none not"))
+    elif not re.search(r"[^.]\.$", head):
+        for name, bound in scope.names.items() if scope else ():
+            yield Item(name, "bound name", written(bound.type))
+        for name, each in module.object_variables.items():
+            yield Item(name, "variable", written(each.type))
+        yield from (each for each in _names(module) if "." not in each.text)
+        yield from (Item(name, "let", each.example) for name, each in BUILTINS.items())
+        yield from _keywords(RESERVED if scope else RESERVED | words("int bool set bag seq map"))
+        yield from _keywords(() if head.strip() else STATEMENTS | {"limit"})
+
+
+def _names(module: names.Module) -> Iterator[Item]:
+    for name in (*module.lower_names(), *module.upper_names()):
+        entity = module.find_lower(name) or module.find_upper(name)
+        yield Item(name, _KINDS.get(type(entity), "parameter"))

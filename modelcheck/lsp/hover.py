@@ -1,0 +1,125 @@
+"""What is said of a name: its declaration or type, its doc comment, its range in each check."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import assert_never
+
+from modelcheck.diagnostics import listing
+from modelcheck.lsp.index import BOUND, Declared, Symbol, word_at
+from modelcheck.lsp.workspace import Analysis
+from modelcheck.model import types
+from modelcheck.model.subtypes import join
+from modelcheck.parse import tree
+from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.source import Span, one_line
+
+_MOST_CHECKS = 3
+
+
+def hover(analysis: Analysis, offset: int) -> tuple[Span, str] | None:
+    """The name at the offset, and Markdown about it."""
+    symbol = analysis.index.at(analysis.source, offset)
+    if symbol is None or not symbol.declared:
+        word = word_at(analysis.source, offset)
+        if word and word.text in BUILTINS and analysis.source.text.startswith("(", word.end):
+            return word, f"```model\n{BUILTINS[word.text].example}\n```\n\na built-in function"
+        return None
+    first = symbol.declared[0]
+    parts = [f"```model\n{_heading(first, symbol.type)}\n```", _comment(first)]
+    checks: dict[str, list[str]] = {}
+    for check, value in _values(analysis, symbol, first.kind):
+        checks.setdefault(value, []).append(check)
+    parts.append("\n".join(f"- `{value}` in {_some(names)}" for value, names in checks.items()))
+    return symbol.name, "\n\n".join(filter(None, parts))
+
+
+def _heading(declared: Declared, type_: types.Type | None) -> str:
+    node, name = declared.node, declared.name.text
+    typed = "" if type_ is None else f": {written(type_)}"
+    match node:
+        case _ if declared.kind == BOUND:
+            return name + typed
+        case _ if declared.kind == "rule":
+            return f"{name}: {one_line(node.span).text}"
+        case tree.File():
+            return f"protocol {name}"
+        case tree.Let(type=None):
+            return f"{_head(node)}{typed}"
+        case tree.Let():
+            return _head(node)
+        case tree.Union():
+            return node.span.text
+    return one_line(node.span).text.partition("#")[0].rstrip()
+
+
+def _head(let: tree.Let) -> str:
+    return let.span.source.text[let.span.start : let.value.span.start].rpartition("=")[0].rstrip()
+
+
+def _comment(declared: Declared) -> str:
+    """The doc comment, or else the comment at the end of the line."""
+    if declared.kind in (BOUND, "argument"):
+        return ""
+    if declared.kind != "rule" and (doc := getattr(declared.node, "doc", None)):
+        return str(doc)
+    if declared.kind in ("field", "type") and "\n" in declared.node.span.text:
+        return ""  # the heading has all its lines
+    line = declared.name.source.line(declared.name.line)
+    return "" if declared.kind == "field" else line.partition("#")[2].strip()
+
+
+def _values(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[tuple[str, str]]:
+    """For each check what it sets the name to, or the range of its numbers."""
+    name = symbol.name.text
+    for check in analysis.file.checks if analysis.file else ():
+        if kind in ("parameter", "sort"):
+            yield from ((check.name, f"{name} = {v}") for n, v in check.settings if n == name)
+        elif model := analysis.models.get(check.name):
+            starts = {at for _, at in symbol.places}
+            found = {
+                type_: None
+                for _, to, type_ in analysis.uses.checks[check.name].found
+                if to.start in starts and type_ and (to.source.path, to.start) in symbol.places
+            }
+            whole: types.Type = types.NOTHING
+            for type_ in found:  # a `let` is made for each kind of argument
+                whole = join(whole, type_) or whole
+            # The range of an `int` is a guess that the search corrects.
+            guessed = any(each.kind == "range" for each in model.inferred)
+            if ".." in (text := written(whole, "declared" if guessed else "all")):
+                yield check.name, text
+
+
+def _some(names: list[str]) -> str:
+    if len(names) <= _MOST_CHECKS + 1:
+        return listing(names)
+    shown = ", ".join(f"`{name}`" for name in names[:_MOST_CHECKS])
+    return f"{shown} and {len(names) - _MOST_CHECKS} more checks"
+
+
+def written(type_: types.Type, ranges: str = "") -> str:
+    """The type as a file writes it, capacities aside.
+
+    ranges  which are given by their bounds, not by a name: "all", those "declared", or none
+    """
+    match type_:
+        case types.Bool():
+            return "bool"
+        case types.Range(low, high) if ranges == "all" or bool(ranges) == bool(type_.declared):
+            return f"{low}..{high}"
+        case types.Range() | types.Int():
+            return type_.declared.name if type_.declared else "int"
+        case types.Sort(name) | types.Union(name):
+            return name
+        case types.Option(item):
+            inner = written(item, ranges)
+            return f"({inner})?" if ".." in inner else f"{inner}?"
+        case types.Set(element) | types.Bag(element) | types.Seq(element):
+            return f"{type(type_).__name__.lower()} of {written(element, ranges)}"
+        case types.Map(key, value):
+            return f"map {written(key, ranges)} to {written(value, ranges)}"
+        case types.Nothing():
+            return "_"
+        case _:
+            assert_never(type_)

@@ -1,0 +1,303 @@
+"""Which names of a file and its imports mean the same.
+
+The resolver has noted what the names in terms and types mean (`resolve/uses.py`). This adds the
+declarations, and the names that are only looked up in a table: those in checks, proofs and heads.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import Any, Final, TypeAlias
+
+from attrs import Factory
+
+from modelcheck.classes import define, frozen
+from modelcheck.diagnostics import Collector
+from modelcheck.model.types import Type
+from modelcheck.parse import tree
+from modelcheck.resolve.closing import SETTING
+from modelcheck.resolve.file import open_elaborator
+from modelcheck.resolve.names import Module, ObjectEntity, ProtocolEntity, TemplateEntity
+from modelcheck.resolve.scope import Scope
+from modelcheck.resolve.uses import Uses
+from modelcheck.source import Source, Span
+
+Place: TypeAlias = tuple[str, int]
+"""Where a name begins: a path and an offset."""
+
+WORD: Final = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
+BOUND: Final = "bound name"
+
+_KINDS: Final[dict[type, str]] = {
+    tree.Alias: "type",
+    tree.Union: "type",
+    tree.Form: "form",
+    tree.FieldDeclaration: "field",
+    tree.Variable: "variable",
+    tree.Let: "let",
+    tree.Action: "action",
+    tree.Effect: "effect",
+    tree.Operation: "operation",
+    tree.Object: "object",
+    tree.Template: "template",
+    tree.Check: "check",
+    tree.Proof: "proof",
+    **dict.fromkeys([tree.Binder, tree.LocalLet], BOUND),
+    **dict.fromkeys([*tree.HeadParameter.__args__], "argument"),
+    **dict.fromkeys([*tree.Property.__args__, *tree.Claim.__args__, tree.Axiom], "property"),
+}
+"""What the trees declare that have one `name`."""
+
+
+@frozen
+class Declared:
+    """A name where it is declared, and the tree that declares it."""
+
+    kind: str
+    name: Span
+    node: tree.Node
+
+
+def declared_by(node: Any) -> Iterator[Declared]:
+    """The names that this very tree declares."""
+    names: Iterable[tree.Node | None]
+    match node:
+        case _ if type(node) in _KINDS:
+            kind, names = _KINDS[type(node)], [node.name]
+        case tree.File():
+            kind, names = "protocol", [node.protocol]
+        case tree.Parameter():
+            kind, names = "parameter", node.names
+        case tree.Sort():
+            kind, names = "sort", node.names
+        case tree.Group():
+            kind, names = (BOUND, [node.member]) if node.kind == "each" else ("group", [node.name])
+        case tree.Use():
+            kind, names = "instance", [node.alias]
+        case tree.BindPattern():
+            kind, names = BOUND, [node]
+        case tree.Event(_, bound) | tree.ValueBinding(_, bound):
+            kind, names = BOUND, bound or ()
+        case _:
+            kind, names = "", ()
+    yield from (Declared(kind, e.span, node) for e in names if e and e.span.text != "_")
+    if isinstance(node, tree.MayBeRule) and node.rule:
+        yield Declared("rule", node.rule.span, node)
+
+
+@frozen
+class Symbol:
+    """The name at one place, with all that means the same.
+
+    declared  several for a rule, a field of several forms, a name that both sides of `or` bind
+    type      with parameters open; None where it has none
+    """
+
+    name: Span
+    places: frozenset[Place]
+    declared: tuple[Declared, ...]
+    type: Type | None
+
+
+@define
+class Index:
+    """`same` has for each name all those that mean the same, itself among them."""
+
+    same: dict[Place, set[Place]] = Factory(dict)
+    declared: dict[Place, Declared] = Factory(dict)
+    types: dict[Place, Type] = Factory(dict)
+
+    def at(self, source: Source, offset: int) -> Symbol | None:
+        """The name that the offset touches; None if there is none that has a meaning."""
+        name = word_at(source, offset)
+        if name is None or (here := (source.path, name.start)) not in self.same:
+            return None
+        places = sorted(self.same[here], key=lambda each: (each[0] != source.path, each))
+        declared = tuple(self.declared[each] for each in places if each in self.declared)
+        types = (self.types[each] for each in (here, *places) if each in self.types)
+        return Symbol(name, frozenset(places), declared, next(types, None))
+
+    def join(self, use: Span, declared: Span | None, type_: Type | None = None) -> None:
+        """The last name of `use` means what the first one of `declared` does."""
+        name = None if declared is None else WORD.match(declared.source.text, declared.start)
+        if declared is None or name is None:
+            return
+        # What the resolver looks up on behalf of another name is not written anywhere.
+        if (written := word_at(use.source, use.end - use.text.endswith("?"))) is None:
+            return
+        if written.text != name[0]:
+            return
+        one, other = (use.source.path, written.start), (declared.source.path, declared.start)
+        fewer, more = sorted((self.same.setdefault(e, {e}) for e in (one, other)), key=len)
+        if fewer is not more:
+            more |= fewer
+            self.same.update(dict.fromkeys(fewer, more))
+        if type_ is not None:
+            self.types.setdefault(one, type_)
+
+
+def word_at(source: Source, offset: int) -> Span | None:
+    """The word that the offset lies in, or at one end of."""
+    start, text = offset, source.text
+    while start > 0 and (text[start - 1].isalnum() or text[start - 1] == "_"):
+        start -= 1
+    word = WORD.match(text, start)
+    return word and Span(source, start, word.end())
+
+
+def index_of(uses: Uses) -> Index:
+    """Of all the files that the resolver has read."""
+    index = Index()
+    for module in uses.modules.values():
+        _Tables(index, module, uses).read()
+    once = {
+        (id(at.source), at.end, id(to.source), to.start): (at, to, t) for at, to, t in uses.found
+    }
+    for at, declared, type_ in once.values():
+        index.join(at, declared, type_)
+        if at is declared and (place := (at.source.path, at.start)) not in index.declared:
+            # No tree tells: the `A` of `type T = A`, and the `n` of a mapping `n.x = ...`.
+            kind = "form" if at.text[0].isupper() else BOUND
+            index.declared[place] = Declared(kind, at, tree.Node(span=at))
+    return index
+
+
+@define
+class _Tables:
+    """Enters the declarations of one file, and the names that refer to them outside terms."""
+
+    index: Index
+    module: Module
+    uses: Uses
+
+    def read(self) -> None:
+        file = self.module.file
+        assert file is not None
+        self._declare([file])
+        parts = [e for e in file.declarations if isinstance(e, tree.Template) and e.members]
+        own = tuple(e for e in file.declarations if not any(e is part for part in parts))
+        # A part has its own actions, rules and forms.
+        for nodes in (list(tree.nodes(each)) for each in (own, *((part,) for part in parts))):
+            names = self._declare(nodes)
+            for node in nodes:
+                self._refer(node, names)
+
+    def _declare(self, nodes: Iterable[tree.Node]) -> dict[tuple[str, str], Declared]:
+        """Enter what the trees declare. The first of each kind and name."""
+        names: dict[tuple[str, str], Declared] = {}
+        for each in (each for node in nodes for each in declared_by(node)):
+            first = names.setdefault((each.kind, each.name.text), each)
+            self.index.declared.setdefault((each.name.source.path, each.name.start), each)
+            self.index.join(each.name, first.name if each.kind in ("rule", "form") else each.name)
+        return names
+
+    def _refer(self, node: tree.Node, names: dict[tuple[str, str], Declared]) -> None:
+        match node:
+            case tree.Identifier(name) if "." in name:
+                if part := self.module.lower.get(name.partition(".")[0]):
+                    self._join(word_at(node.span.source, node.span.start), part.span)
+            case tree.Import(_, imported):
+                self._upper(*imported)
+                for each in imported:
+                    self._join(each.span, getattr(self.module.lower.get(each.name), "span", None))
+            case tree.Use(name) | tree.Refines(name):
+                self._upper(name)
+            case tree.Linearizable(_, name) | tree.SequentiallyConsistent(_, name):
+                self._upper(name)
+            case tree.CallMarker(name, operation):
+                claim = self._named(name, "property", names)
+                entity = isinstance(claim, tree.Claim) and self.module.upper.get(claim.object.name)
+                if isinstance(entity, ObjectEntity):
+                    self._among(operation, (each.name for each in entity.declaration.operations))
+            case tree.Action(fairness=tree.Fairness(per=per)):
+                for each in per or ():
+                    self._among(each, (binder.name for binder in node.binders))
+            case tree.FairGroup(fairness, actions):
+                for action in (self._named(each, "action", names) for each in actions):
+                    for each in fairness.per or () if isinstance(action, tree.Action) else ():
+                        self._among(each, (e.name for e in getattr(action, "binders", ())))
+            case tree.Step(_, events):
+                bound = [each for event in events or () for each in event.names or ()]
+                for each in bound:
+                    self._among(each, bound if each.name != "_" else ())
+            case tree.Event(action) | tree.Budget(action):
+                self._named(action, "action", names)
+            case tree.RuleAxis(rules):
+                for each in rules:
+                    self._named(each, "rule", names)
+            case tree.Check(_, tree.Identifier() as like):
+                self._named(like, "check", names)
+            case tree.Setting(name) if name.name[0].isupper():
+                self._upper(name)
+            case tree.Setting(name):
+                self._named(name, "rule", names)
+            case tree.Proof(_, general):
+                self._upper(*general)
+            case tree.ExpectProperty(path):
+                self._property(path)
+            case tree.Goal(paths, using=using):
+                for path in (*paths, *((each,) for each in using)):
+                    self._property(path)
+        self._value(node)
+
+    def _value(self, node: tree.Node) -> None:
+        """The resolver reads the value of a setting only when it closes the check."""
+        value = (
+            node.value if isinstance(node, tree.Setting) and node.name.name[0].isupper() else None
+        )
+        value = node.bound if isinstance(node, tree.Budget) else value
+        if value is not None and not isinstance(value, tree.IntLiteral | tree.BoolLiteral):
+            open_elaborator(Collector(), self.uses).term(value, Scope(self.module, SETTING))
+
+    def _join(self, use: Span | None, declared: Span | None) -> None:
+        if use is not None:
+            self.index.join(use, declared)
+
+    def _among(self, name: tree.Identifier, declared: Iterable[tree.Identifier]) -> None:
+        for each in declared:
+            self.index.join(name.span, each.span)
+
+    def _upper(self, *names: tree.Identifier) -> None:
+        for name in names:
+            entity = self.module.upper.get(name.name)
+            if isinstance(entity, ProtocolEntity) and entity.module.file:
+                self._among(name, filter(None, [entity.module.file.protocol]))
+            elif entity is not None:
+                self.index.join(name.span, entity.span)
+
+    def _named(
+        self, name: tree.Identifier, kind: str, names: dict[tuple[str, str], Declared]
+    ) -> tree.Node | None:
+        """Look up `name`, or `part.name`. The tree that declares it."""
+        part, _, last = name.name.rpartition(".")
+        found = [names.get((kind, last))]
+        if part:
+            templates = (template for _, template in self._instances(part))
+            found = [each for node in tree.nodes(tuple(templates)) for each in declared_by(node)]
+        for each in found:
+            if each and (each.kind, each.name.text) == (kind, last):
+                self.index.join(name.span, each.name)
+                return each.node
+        return None
+
+    def _instances(self, name: str) -> Iterator[tuple[tree.Identifier, tree.Template]]:
+        """The uses of templates that go by this name."""
+        for each in self.module.file.declarations if self.module.file else ():
+            if isinstance(each, tree.Use) and (called := each.alias or each.template).name == name:
+                entity = self.module.upper.get(each.template.name)
+                if isinstance(entity, TemplateEntity):
+                    yield called, entity.declaration
+
+    def _property(self, path: tuple[tree.Identifier, ...]) -> None:
+        """`Name` of the file, or `Instance.Name`."""
+        if len(path) == 2:
+            for called, template in self._instances(path[0].name):
+                self._among(path[0], [called])
+                self._among(path[1], (each.name for each in template.properties))
+            return
+        for each in self.module.file.declarations if self.module.file else ():
+            if isinstance(each, tree.Refines):
+                self._among(path[0], [each.protocol])
+            elif isinstance(each, tree.Property | tree.Claim | tree.Axiom):
+                self._among(path[0], [each.name])

@@ -1,0 +1,94 @@
+"""All places of a name, also in the files that import it; and another name for them.
+
+A rename is tried before it is offered: the renamed files must have no error, and in them the same
+names must mean the same as before.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Collection
+from pathlib import Path
+
+from modelcheck import shipped
+from modelcheck.lsp.index import BOUND, WORD, Place, Symbol
+from modelcheck.lsp.workspace import Analysis, Workspace
+from modelcheck.parse.words import RESERVED
+from modelcheck.source import Span
+
+
+class NotRenamed(Exception):
+    """Its text says why not."""
+
+
+def references(workspace: Workspace, analysis: Analysis, symbol: Symbol) -> list[Span]:
+    """Where the name stands with this meaning, declarations included, sorted."""
+    return _everywhere(workspace, analysis, symbol, symbol.name.text)[1]
+
+
+def _everywhere(
+    workspace: Workspace, analysis: Analysis, symbol: Symbol, containing: str
+) -> tuple[list[Analysis], list[Span]]:
+    """The files that can see the name and contain a text, and the places of the name."""
+    files, places = {analysis.source.path: analysis}, set(symbol.places)
+    local = any(each.kind in (BOUND, "check", "proof") for each in symbol.declared)
+    searched = set[str]()
+    while not local and (paths := {path for path, _ in places} - searched):
+        searched |= paths
+        for path in sorted(paths | workspace.importers(paths)):
+            if path not in files and containing in workspace.source(path).text:
+                files[path] = workspace.analysis(path)
+        for each in files.values():
+            places = places.union(*(each.index.same.get(place, ()) for place in places))
+    sources = {path: source for each in files.values() for path, source in each.sources.items()}
+    length = len(symbol.name.text)
+    return [*files.values()], [Span(sources[p], at, at + length) for p, at in sorted(places)]
+
+
+def refuse_shipped(symbol: Symbol, places: Collection[Place]) -> None:
+    """Raises NotRenamed if a place is in a shipped file, unless that is the protocol at hand."""
+    for path in sorted({Path(path) for path, _ in places}):
+        another = path != Path(symbol.name.source.path)
+        if path.is_relative_to(shipped.specs_directory()) or (
+            another and path.is_relative_to(shipped.protocols_directory())
+        ):
+            raise NotRenamed(f"`{symbol.name.text}` belongs to the shipped file {path.name}")
+
+
+def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -> list[Span]:
+    """The places at which to write `new`. Raises NotRenamed."""
+    old = symbol.name.text
+    if not WORD.fullmatch(new) or new in {*RESERVED, "_"}:
+        raise NotRenamed(f"`{new}` cannot be a name")
+    if new[0].isupper() != old[0].isupper():
+        case = "an upper" if old[0].isupper() else "a lower"
+        raise NotRenamed(f"the new name must begin with {case}-case letter, as `{old}` does")
+    refuse_shipped(symbol, symbol.places)
+    files, spans = _everywhere(workspace, analysis, symbol, "")
+    refuse_shipped(symbol, [(each.source.path, each.start) for each in spans])
+    starts: dict[str, list[int]] = {}
+    trial = Workspace(dict(workspace.buffers))
+    for each in reversed(spans):
+        path = each.source.path
+        text = trial.buffers[path] if path in starts else each.source.text
+        trial.buffers[path] = text[: each.start] + new + text[each.end :]
+        starts.setdefault(path, []).insert(0, each.start)
+
+    def moved(place: Place) -> Place:
+        path, at = place
+        return path, at + bisect_left(starts.get(path, ()), at) * (len(new) - len(old))
+
+    for before in files:
+        name = Path(before.source.path).name
+        if before.file is None:
+            raise NotRenamed(f"{name} has errors: correct them first")
+        after = trial.analysis(before.source.path)
+        if after.file is None:
+            raise NotRenamed(f"with `{new}`, in {name}: {after.errors[0].headline}")
+        if {frozenset(map(moved, each)) for each in _groups(before)} != _groups(after):
+            raise NotRenamed(f"`{new}` already has a meaning in {name}")
+    return spans
+
+
+def _groups(analysis: Analysis) -> set[frozenset[Place]]:
+    return set(map(frozenset, {id(each): each for each in analysis.index.same.values()}.values()))

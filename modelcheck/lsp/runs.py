@@ -1,0 +1,170 @@
+"""Checks and proofs, run by the command line in a process of its own.
+
+A verdict belongs to the texts of one analysis, and goes when one of them changes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from pathlib import Path
+from tempfile import mkdtemp
+from typing import Any, Final
+
+from attrs import Factory
+
+from modelcheck import api
+from modelcheck.classes import define
+from modelcheck.diagnostics import Diagnostic, Label, Refused, Severity
+from modelcheck.lsp.workspace import Analysis
+from modelcheck.source import Span
+
+ALL: Final = ""
+"""In place of the name of a check: all of the file."""
+
+_MARKS: Final = {True: "✓", False: "✗", None: "?"}
+
+
+@define(eq=False)
+class Runs:
+    """What runs, and what has come out, for one analysis; all by the name of a check or proof.
+
+    folder    where pages are written
+    verdicts  a line each
+    traced    the checks that have a trace to show
+    pages     the files that show them, once they are written
+    """
+
+    analysis: Analysis
+    folder: str
+    running: dict[str, asyncio.subprocess.Process | None] = Factory(dict)
+    verdicts: dict[str, str] = Factory(dict)
+    traced: set[str] = Factory(set)
+    pages: dict[str, Path] = Factory(dict)
+    diagnostics: dict[str, list[Diagnostic]] = Factory(dict)
+    violations: dict[str, list[Diagnostic]] = Factory(dict)
+
+    def found(self) -> list[Diagnostic]:
+        """What the command line has told, and the violations that no check expects."""
+        lists = (*self.diagnostics.values(), *self.violations.values())
+        return [each for some in lists for each in some]
+
+    def unsaved(self) -> list[str]:
+        """The files of which the command line would read another text."""
+        sources = self.analysis.sources.items()
+        return [path for path, source in sources if _saved(path) != source.text.splitlines()]
+
+    async def run(self, name: str, begun: Callable[[], None]) -> tuple[bool, str]:
+        """Whether all is as expected, and a line that says what came out."""
+        path = self.analysis.source.path
+        page = Path(mkdtemp(dir=self.folder), f"{name}.html")
+        if name == ALL:
+            command = ["check", path]
+        elif name[0].isupper():
+            command = ["prove", path, name]
+        else:
+            command = ["trace", path, name, "--html", str(page)]
+        code, output, complaint = await self._call(name, command, begun)
+        if self.unsaved():
+            return False, "the file has changed on disk since the run began"
+        try:
+            document = json.loads(output)
+        except ValueError:
+            return False, f"{Path(path).name}: no verdict; {complaint.strip() or 'stopped'}"
+        if page.exists():
+            self.pages[name] = page
+        self.diagnostics[name] = list(map(self._diagnostic, document["diagnostics"]))
+        lines = list(self._note(document, code))
+        if name == ALL:
+            checks = self.analysis.file.checks if self.analysis.file else ()
+            good = sum(line.startswith(_MARKS[True]) for line in lines)
+            lines = [f"{good} of {len(checks)} checks as expected"]
+        errors = [e.headline for e in self.diagnostics[name] if e.severity is Severity.ERROR]
+        said = "; ".join(lines or errors[:1] or [complaint.strip() or "no verdict"])
+        return code == 0, f"{name or Path(path).name}: {said}"
+
+    async def _call(
+        self, name: str, command: list[str], begun: Callable[[], None]
+    ) -> tuple[int | None, bytes, str]:
+        """The exit code, the output and the standard error."""
+        self.running[name] = process = None
+        self.verdicts.pop(name, None)
+        try:
+            # -P: a Python file in the user's folder must not take the place of a module.
+            self.running[name] = process = await asyncio.create_subprocess_exec(
+                *(sys.executable, "-P", "-m", "modelcheck", *command, "--format", "json"),
+                stdin=asyncio.subprocess.DEVNULL,
+                stdout=asyncio.subprocess.PIPE,
+                stderr=asyncio.subprocess.PIPE,
+            )
+            begun()
+            output, complaint = await process.communicate()
+        finally:
+            del self.running[name]
+            if process is not None and process.returncode is None:
+                process.kill()
+        return process.returncode, output, complaint.decode(errors="replace")
+
+    def stop(self, *names: str) -> None:
+        """End these runs, or all. They tell what they have found by then."""
+        for name in names or list(self.running):
+            if process := self.running.get(name):
+                with suppress(ProcessLookupError):
+                    process.terminate()
+
+    def _note(self, document: dict[str, Any], code: int | None) -> Iterator[str]:
+        """Keep the verdicts of a JSON document (docs/json.md), and give their lines."""
+        for file in document["files"]:
+            for proof in file.get("proofs", ()):
+                mark = _MARKS[{0: True, 1: False}.get(-1 if code is None else code)]
+                self.verdicts[proof["name"]] = f"{mark} {proof['verdict']}"
+                yield self.verdicts[proof["name"]]
+            for check in file.get("checks", ()):
+                name, mark = check["name"], _MARKS[check["as_expected"]]
+                self.verdicts[name] = f"{mark} {check['verdict']}: {check['summary']}"
+                if any(each["trace"] for each in check["properties"]):
+                    self.traced.add(name)
+                self.violations[name] = [self._violation(name, each) for each in check["surprises"]]
+                yield self.verdicts[name]
+
+    def _violation(self, check: str, surprise: dict[str, Any]) -> Diagnostic:
+        kind, headline = re.findall(r"\[(.*?)\]: (.*)", surprise["headline"])[0]
+        place = self._label(surprise["place"]) or self._check(check)
+        return Diagnostic(
+            kind, headline, place, notes=(f"in the check `{check}`", *surprise["notes"])
+        )
+
+    def _check(self, name: str) -> Label | None:
+        checks = self.analysis.file.checks if self.analysis.file else ()
+        return next((Label(each.span) for each in checks if each.name == name), None)
+
+    def _diagnostic(self, data: dict[str, Any]) -> Diagnostic:
+        labels = tuple(filter(None, map(self._label, data["labels"])))
+        notes, help_, severity = (
+            tuple(data["notes"]),
+            tuple(data["help"]),
+            Severity(data["severity"]),
+        )
+        id_, primary = data["id"], self._label(data["primary"])
+        return Diagnostic(id_, data["headline"], primary, labels, notes, help_, severity)
+
+    def _label(self, place: dict[str, Any] | None) -> Label | None:
+        source = place and self.analysis.sources.get(os.path.abspath(place["file"]))
+        if not place or not source:
+            return None
+        start, end = (
+            source.line_start(min(at["line"], source.line_count)) + at["column"] - 1
+            for at in (place, place["end"])
+        )
+        return Label(Span(source, start, end), place.get("text", ""))
+
+
+def _saved(path: str) -> list[str] | None:
+    with suppress(Refused):
+        return api.read_source(Path(path)).text.splitlines()
+    return None

@@ -1,0 +1,447 @@
+"""The protocol: requests in, answers out.
+
+Requests are answered on the event loop. After an edit a thread analyses the open files and closes
+their checks, which may take long; it gives up when the next edit comes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import shutil
+import signal
+import threading
+import time
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, Final
+
+from lsprotocol import types as lsp
+from pygls.exceptions import FeatureNotificationError, JsonRpcException
+from pygls.lsp.server import LanguageServer
+from pygls.uris import from_fs_path, to_fs_path
+
+from modelcheck import api
+from modelcheck.diagnostics import Diagnostic, Refused, Severity
+from modelcheck.lsp import positions, rename
+from modelcheck.lsp.completion import complete
+from modelcheck.lsp.hover import hover
+from modelcheck.lsp.index import BOUND, Symbol, declared_by
+from modelcheck.lsp.runs import ALL, Runs
+from modelcheck.lsp.workspace import Analysis, Workspace, imported
+from modelcheck.parse import tree
+from modelcheck.source import Source, Span, one_line
+
+RUN, STOP, SHOW = "modelcheck.run", "modelcheck.stop", "modelcheck.show"
+"""The commands. Each takes the URI of a file and the name of a check or proof, "" for all."""
+
+_PAUSE_SECONDS: Final = 0.02
+"""Between a keystroke and its analysis: a request for completion goes first."""
+
+_LONG_PAUSE_SECONDS: Final = 0.15
+"""Before the checks are closed, which takes several times as long and slows down requests."""
+
+_KINDS: Final = {
+    kind: (lsp.SymbolKind[symbol], lsp.CompletionItemKind[item])
+    for kinds, symbol, item in [
+        (["protocol", "group", "instance"], "Module", "Module"),
+        (["parameter"], "Constant", "Constant"),
+        (["sort", "type"], "Struct", "Struct"),
+        (["template", "object"], "Class", "Class"),
+        (["form"], "EnumMember", "EnumMember"),
+        (["field", "variable"], "Field", "Field"),
+        ([BOUND, "argument"], "Variable", "Variable"),
+        (["let", "effect", "operation"], "Function", "Function"),
+        (["action"], "Event", "Event"),
+        (["property", "rule"], "Property", "Property"),
+        (["check", "proof"], "Method", "Method"),
+        (["keyword"], "Key", "Keyword"),
+        (["file"], "File", "File"),
+    ]
+    for kind in kinds
+}
+
+
+class Server(LanguageServer):
+    """`uris` has those of the open files as the client spells them, by path."""
+
+    def __init__(self, version: str, folder: str) -> None:
+        # pygls would apply parts of edits to lines that end at a form feed too.
+        super().__init__("modelcheck", version, lsp.TextDocumentSyncKind.Full)
+        self.files, self.folder = Workspace(), folder
+        self.uris: dict[str, str] = {}
+        self.runs: dict[str, Runs] = {}
+        self._edits = 0
+        self._published: dict[str, list[lsp.Diagnostic]] = {}
+
+    def report_server_error(self, error: Exception, source: Any) -> None:
+        """A refused request has its answer; anything else is a bug."""
+        if not isinstance(error, _Failed):
+            super().report_server_error(error, source)
+
+    def die(self, number: int, _: object) -> None:
+        """End by a signal, with the runs. pygls would wait for the next line of input."""
+        for runs in self.runs.values():
+            runs.stop()
+        shutil.rmtree(self.folder, ignore_errors=True)
+        signal.signal(number, signal.SIG_DFL)
+        signal.raise_signal(number)
+
+    # --- places ---------------------------------------------------------------------
+
+    @property
+    def encoding(self) -> str:
+        agreed = self.workspace.position_encoding or "utf-16"
+        return str(getattr(agreed, "value", agreed))
+
+    def uri(self, path: str) -> str:
+        return self.uris.get(path) or from_fs_path(path) or path
+
+    def range(self, span: Span) -> lsp.Range:
+        return positions.range_of(span, self.encoding)
+
+    def location(self, span: Span) -> lsp.Location:
+        return lsp.Location(self.uri(span.source.path), self.range(span))
+
+    def analysis(self, uri: str) -> Analysis:
+        try:
+            return self.files.analysis(_path(uri))
+        except Refused as refused:
+            raise _Failed(str(refused)) from None
+
+    def pointed(self, params: Any) -> tuple[Analysis, int]:
+        """The file and the offset that a request is about."""
+        analysis = self.analysis(params.text_document.uri)
+        return analysis, positions.offset_of(analysis.source.text, params.position, self.encoding)
+
+    def symbol(self, params: Any) -> tuple[Analysis, Symbol | None]:
+        analysis, offset = self.pointed(params)
+        return analysis, analysis.index.at(analysis.source, offset)
+
+    # --- diagnostics ----------------------------------------------------------------
+
+    def changed(self, first: str | None = None) -> None:
+        """A text has changed: drop what is no longer true, and analyse the open files."""
+        for path, runs in list(self.runs.items()):
+            if path not in self.uris or not self.files.is_current(runs.analysis):
+                self.runs.pop(path).stop()
+                self.refresh_lenses()
+        self._edits += 1
+        paths = sorted(self.uris, key=lambda path: path != first)
+        arguments = (asyncio.get_running_loop(), self._edits, paths)
+        threading.Thread(target=self._analyse, args=arguments, daemon=True).start()
+
+    def _analyse(self, loop: asyncio.AbstractEventLoop, edit: int, paths: list[str]) -> None:
+        def wanted() -> bool:
+            return edit == self._edits
+
+        def soon(call: Callable[..., None], *arguments: object) -> None:
+            with suppress(RuntimeError):  # the server has ended
+                loop.call_soon_threadsafe(call, *arguments)
+
+        time.sleep(_PAUSE_SECONDS)
+        try:
+            analyses = [self.files.analysis(path) for path in paths if wanted()]
+            soon(self.publish)
+            time.sleep(_LONG_PAUSE_SECONDS)
+            for each in analyses:
+                if wanted():
+                    _ = each.index  # ready for the next request
+                each.close_checks(wanted)
+                soon(self.publish)
+        except Refused:
+            pass  # the file was closed meanwhile, and is not on disk
+        except Exception as error:
+            soon(self.report_server_error, error, FeatureNotificationError)
+
+    def publish(self) -> None:
+        """Send the diagnostics of each file for which they have changed."""
+        found: dict[str, dict[object, lsp.Diagnostic]] = {path: {} for path in self.uris}
+        for path in self.uris:
+            if (analysis := self.files.latest.get(path)) is None:
+                del found[path]
+                continue
+            searched = self.runs[path].found() if path in self.runs else ()
+            for each in (*analysis.diagnostics, *searched):
+                span = each.primary.span if each.primary else Span(analysis.source, 0, 0)
+                known = found.setdefault(span.source.path, {})
+                known.setdefault(each.order, self._diagnostic(each, span))
+        for path in {*found, *self._published}:
+            items = list(found.get(path, {}).values())
+            if items != self._published.get(path):
+                params = lsp.PublishDiagnosticsParams(self.uri(path), items)
+                self.text_document_publish_diagnostics(params)
+        self._published = {path: list(items.values()) for path, items in found.items()}
+
+    def _diagnostic(self, item: Diagnostic, span: Span) -> lsp.Diagnostic:
+        lines = [item.headline, *(f"note: {each}" for each in item.notes)]
+        related = (
+            lsp.DiagnosticRelatedInformation(self.location(each.span), each.text or "here")
+            for each in item.labels
+        )
+        return lsp.Diagnostic(
+            self.range(span),
+            "\n".join([*lines, *(f"help: {each}" for each in item.help)]),
+            lsp.DiagnosticSeverity["Error" if item.severity is Severity.ERROR else "Warning"],
+            code=item.id,
+            source="modelcheck",
+            related_information=list(related) or None,
+        )
+
+    # --- runs -----------------------------------------------------------------------
+
+    def runs_of(self, analysis: Analysis) -> Runs:
+        path = analysis.source.path
+        if path in self.runs and self.runs[path].analysis is not analysis:
+            self.runs.pop(path).stop()
+        return self.runs.setdefault(path, Runs(analysis, self.folder))
+
+    def offers(self, uri: str) -> Iterator[tuple[Span, lsp.Command]]:
+        """What can be done with each check and proof, and with the file."""
+        analysis = self.analysis(uri)
+        runs, file = self.runs_of(analysis), analysis.parsed
+        named = [e for e in file.declarations if isinstance(e, tree.Check | tree.Proof)]
+        places = [(each.name.name, each.span) for each in named]
+        if file.protocol and any(isinstance(each, tree.Check) for each in named):
+            places.insert(0, (ALL, file.protocol.span))
+        for name, span in places:
+            verb = "Run all checks" if name == ALL else "Prove" if name[0].isupper() else "Run"
+            if name in runs.running:
+                yield span, lsp.Command("Running: stop", STOP, arguments=[uri, name])
+            else:
+                yield span, lsp.Command(runs.verdicts.get(name, verb), RUN, arguments=[uri, name])
+            if name in runs.traced:
+                yield span, lsp.Command("Show the picture", SHOW, arguments=[uri, name])
+
+    def refresh_lenses(self) -> None:
+        able = self.client_capabilities.workspace
+        if able and able.code_lens and able.code_lens.refresh_support:
+            self.workspace_code_lens_refresh(None)
+
+    def say(self, text: str, good: bool = False) -> None:
+        kind = lsp.MessageType.Info if good else lsp.MessageType.Warning
+        self.window_show_message(lsp.ShowMessageParams(kind, text))
+
+
+class _Failed(JsonRpcException):
+    """A request that is refused, with the reason."""
+
+    CODE = lsp.LSPErrorCodes.RequestFailed.value
+
+
+def _path(uri: str) -> str:
+    """A buffer that was never saved goes by its URI."""
+    path = to_fs_path(uri)
+    return uri if path is None else os.path.abspath(path)
+
+
+# --- what the client tells -------------------------------------------------------------
+
+
+def _opened(ls: Server, params: lsp.DidOpenTextDocumentParams) -> None:
+    ls.uris[_path(params.text_document.uri)] = params.text_document.uri
+    _edited(ls, params)
+
+
+def _edited(ls: Server, params: Any) -> None:
+    uri = params.text_document.uri
+    ls.files.buffers[_path(uri)] = ls.workspace.get_text_document(uri).source
+    ls.changed(_path(uri))
+
+
+def _closed(ls: Server, params: lsp.DidCloseTextDocumentParams) -> None:
+    path = _path(params.text_document.uri)
+    for table in (ls.uris, ls.files.buffers, ls.files.latest):
+        table.pop(path, None)
+    ls.changed()
+
+
+def _saved(ls: Server, _: Any) -> None:
+    ls.changed()
+
+
+# --- what it asks ----------------------------------------------------------------------
+
+
+def _hover(ls: Server, params: lsp.HoverParams) -> lsp.Hover | None:
+    said = hover(*ls.pointed(params))
+    return said and lsp.Hover(
+        lsp.MarkupContent(lsp.MarkupKind.Markdown, said[1]), ls.range(said[0])
+    )
+
+
+def _definition(ls: Server, params: lsp.DefinitionParams) -> list[lsp.Location]:
+    analysis, offset = ls.pointed(params)
+    for each in analysis.parsed.declarations:
+        if isinstance(each, tree.Import) and each.path_span.start <= offset < each.path_span.end:
+            path = imported(analysis.source.path, each.path)
+            return [ls.location(Span(Source(path, ""), 0, 0))] if path else []
+    symbol = analysis.index.at(analysis.source, offset)
+    return [ls.location(each.name) for each in symbol.declared] if symbol else []
+
+
+def _references(ls: Server, params: lsp.ReferenceParams) -> list[lsp.Location]:
+    analysis, symbol = ls.symbol(params)
+    if symbol is None:
+        return []
+    declared = [] if params.context.include_declaration else [e.name for e in symbol.declared]
+    left_out = list(map(ls.location, declared))
+    found = map(ls.location, rename.references(_with_folders(ls), analysis, symbol))
+    return [each for each in found if each not in left_out]
+
+
+def _with_folders(ls: Server) -> Workspace:
+    uris = [*ls.workspace.folders] or filter(None, [ls.workspace.root_uri])
+    ls.files.folders = list(map(_path, uris))
+    return ls.files
+
+
+def _prepare_rename(ls: Server, params: lsp.PrepareRenameParams) -> lsp.Range | None:
+    _, symbol = ls.symbol(params)
+    if symbol is None:
+        return None
+    try:
+        rename.refuse_shipped(symbol, symbol.places)
+    except rename.NotRenamed as refusal:
+        raise _Failed(str(refusal)) from None
+    return ls.range(symbol.name)
+
+
+def _rename(ls: Server, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
+    analysis, symbol = ls.symbol(params)
+    if symbol is None:
+        raise _Failed("there is no name here that has a meaning")
+    try:
+        spans = rename.rename(_with_folders(ls), analysis, symbol, params.new_name)
+    except (rename.NotRenamed, Refused) as refusal:
+        raise _Failed(str(refusal)) from None
+    edits: dict[str, list[lsp.TextEdit]] = {}
+    for each in map(ls.location, spans):
+        edits.setdefault(each.uri, []).append(lsp.TextEdit(each.range, params.new_name))
+    return lsp.WorkspaceEdit(edits)
+
+
+def _completion(ls: Server, params: lsp.CompletionParams) -> list[lsp.CompletionItem]:
+    source = ls.files.source(_path(params.text_document.uri))
+    offset = positions.offset_of(source.text, params.position, ls.encoding)
+    start, items = complete(ls.files, source.path, offset)
+    typed = ls.range(Span(source, start, offset))
+    return [
+        lsp.CompletionItem(
+            each.text,
+            kind=_KINDS[each.kind][1],
+            detail=each.type or each.kind,
+            # A path is more than the word that an editor replaces by itself.
+            text_edit=lsp.TextEdit(typed, each.text) if each.kind == "file" else None,
+        )
+        for each in items
+    ]
+
+
+def _format(ls: Server, params: lsp.DocumentFormattingParams) -> list[lsp.TextEdit]:
+    source = ls.files.source(_path(params.text_document.uri))
+    try:
+        text = api.format_source(source).replace("\n", "\r\n" if "\r\n" in source.text else "\n")
+    except Refused:
+        return []  # its diagnostics say why
+    whole = ls.range(Span(source, 0, len(source.text)))
+    return [] if text == source.text else [lsp.TextEdit(whole, text)]
+
+
+def _symbols(ls: Server, params: lsp.DocumentSymbolParams) -> list[lsp.DocumentSymbol]:
+    return list(_outline(ls, ls.analysis(params.text_document.uri).parsed.declarations))
+
+
+def _outline(ls: Server, nodes: Iterable[tree.Node]) -> Iterator[lsp.DocumentSymbol]:
+    for node in sorted(nodes, key=lambda each: each.span.start):
+        parts = ("groups", "variables", "forms", "operations", "members", "properties")
+        inner = list(_outline(ls, (each for part in parts for each in getattr(node, part, ()))))
+        names = [(e.kind, e.name) for e in declared_by(node) if e.kind != "rule"]
+        match node:
+            case tree.State():
+                yield from inner
+            case tree.Group(_, name) | tree.Use(name, _, None):
+                names = [("group", name.span)]
+            case tree.Union(name, [only]) if only.name == name:
+                inner = []
+        for kind, span in names:
+            word = one_line(node.span).text.split()[0] if kind in ("property", "action") else kind
+            whole, named = ls.range(node.span), ls.range(span)
+            yield lsp.DocumentSymbol(span.text, _KINDS[kind][0], whole, named, word, children=inner)
+
+
+def _lenses(ls: Server, params: lsp.CodeLensParams) -> list[lsp.CodeLens]:
+    offers = ls.offers(params.text_document.uri)
+    return [lsp.CodeLens(ls.range(one_line(span)), command) for span, command in offers]
+
+
+def _actions(ls: Server, params: lsp.CodeActionParams) -> list[lsp.Command]:
+    """The lenses of the declaration at hand, for editors that show none."""
+    line = params.range.start.line
+    offers = [(ls.range(span), command) for span, command in ls.offers(params.text_document.uri)]
+    return [command for at, command in offers if at.start.line <= line <= at.end.line]
+
+
+async def _run(ls: Server, uri: str, name: str) -> None:
+    runs = ls.runs_of(ls.analysis(uri))
+    if unsaved := runs.unsaved():
+        ls.say(f"save {Path(unsaved[0]).name} first: a check runs what is on disk")
+    elif name not in runs.running:
+        good, line = await runs.run(name, ls.refresh_lenses)
+        if ls.runs.get(_path(uri)) is runs:
+            ls.publish()
+            ls.say(line, good)
+        ls.refresh_lenses()
+
+
+def _stop(ls: Server, uri: str, name: str) -> None:
+    ls.runs_of(ls.analysis(uri)).stop(name)
+
+
+async def _show(ls: Server, uri: str, name: str) -> None:
+    if name not in ls.runs_of(ls.analysis(uri)).pages:
+        await _run(ls, uri, name)
+    if page := ls.runs_of(ls.analysis(uri)).pages.get(name):
+        able = ls.client_capabilities.window
+        if able and able.show_document and able.show_document.support:
+            ls.window_show_document(lsp.ShowDocumentParams(page.as_uri(), external=True))
+        else:
+            ls.say(f"open {page.as_uri()}", good=True)
+
+
+_FEATURES: Final[dict[str, Any]] = {
+    lsp.TEXT_DOCUMENT_DID_OPEN: _opened,
+    lsp.TEXT_DOCUMENT_DID_CHANGE: _edited,
+    lsp.TEXT_DOCUMENT_DID_CLOSE: _closed,
+    lsp.TEXT_DOCUMENT_DID_SAVE: _saved,
+    lsp.WORKSPACE_DID_CHANGE_WATCHED_FILES: _saved,
+    lsp.TEXT_DOCUMENT_HOVER: _hover,
+    lsp.TEXT_DOCUMENT_DEFINITION: _definition,
+    lsp.TEXT_DOCUMENT_REFERENCES: _references,
+    lsp.TEXT_DOCUMENT_PREPARE_RENAME: _prepare_rename,
+    lsp.TEXT_DOCUMENT_RENAME: _rename,
+    lsp.TEXT_DOCUMENT_COMPLETION: _completion,
+    lsp.TEXT_DOCUMENT_FORMATTING: _format,
+    lsp.TEXT_DOCUMENT_DOCUMENT_SYMBOL: _symbols,
+    lsp.TEXT_DOCUMENT_CODE_LENS: _lenses,
+    lsp.TEXT_DOCUMENT_CODE_ACTION: _actions,
+}
+
+
+def serve(version: str) -> None:
+    """Answer on the standard streams until the client says `exit`, or goes away."""
+    api.allow_deep_recursion()
+    threading.stack_size(64 << 20)  # as deep as the main thread, on any system
+    with TemporaryDirectory(prefix="modelcheck-", ignore_cleanup_errors=True) as folder:
+        server = Server(version, folder)
+        options = {lsp.TEXT_DOCUMENT_COMPLETION: lsp.CompletionOptions([".", '"'])}
+        for method, handler in _FEATURES.items():
+            server.feature(method, options.get(method))(handler)
+        server.command(RUN)(_run)
+        server.command(STOP)(_stop)
+        server.command(SHOW)(_show)
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, server.die)
+        server.start_io()

@@ -1,0 +1,195 @@
+"""The files as the editor has them, saved or not, and what the stages make of each."""
+
+from __future__ import annotations
+
+import os
+import re
+import threading
+from collections.abc import Callable, Collection, Iterator
+from contextlib import suppress
+from functools import cached_property, lru_cache
+from pathlib import Path
+
+from attrs import Factory
+
+from modelcheck import api, shipped
+from modelcheck.classes import define
+from modelcheck.diagnostics import Collector, Diagnostic, Refused, Severity
+from modelcheck.lsp.index import Index, index_of
+from modelcheck.model.model import Model
+from modelcheck.parse import tree
+from modelcheck.parse.parser import parse, parse_partly
+from modelcheck.resolve.file import Parsed
+from modelcheck.resolve.names import Module
+from modelcheck.resolve.uses import Uses
+from modelcheck.source import Source
+from modelcheck.why.lint import no_fairness
+
+_IMPORT = re.compile(r'^import\s+"([^"\n]*)"', re.MULTILINE)
+
+
+@define(eq=False)
+class Analysis:
+    """One text of a file, with the texts of its imports.
+
+    parsed       the declarations that have no syntax error
+    file         None if it is refused
+    imports      what each import led to, by the importing file and the path as written
+    models       those of the checks that `close_checks` has closed so far
+    diagnostics  all that is known without a search; `close_checks` adds to them
+    """
+
+    source: Source
+    parsed: tree.File
+    uses: Uses = Factory(Uses)
+    file: api.File | None = None
+    imports: dict[tuple[str, str], Source | None] = Factory(dict)
+    models: dict[str, Model | None] = Factory(dict)
+    diagnostics: tuple[Diagnostic, ...] = ()
+    _closing: threading.Lock = Factory(threading.Lock)
+
+    @property
+    def module(self) -> Module:
+        """The names that the file declares and imports."""
+        return self.uses.modules.get(self.source.path) or Module(self.source, self.parsed)
+
+    @property
+    def sources(self) -> dict[str, Source]:
+        """The file and all that it imports, by path."""
+        return {each.path: each for each in (*self.imports.values(), self.source) if each}
+
+    @property
+    def errors(self) -> list[Diagnostic]:
+        return [each for each in self.diagnostics if each.severity is Severity.ERROR]
+
+    @cached_property
+    def index(self) -> Index:
+        return index_of(self.uses)
+
+    def close_checks(self, wanted: Callable[[], bool] = lambda: True) -> None:
+        """Find what the settings of each check make wrong, as long as that is wanted."""
+        if self.file is None:
+            return
+        with self._closing:
+            for name in self.file:
+                if name in self.models or not wanted():
+                    continue
+                try:
+                    check = self.file[name]
+                except Refused as refused:
+                    self.models[name] = None
+                    self.diagnostics += refused.diagnostics
+                else:
+                    self.models[name] = check.model
+                    self.diagnostics += tuple(filter(None, [no_fairness(check)]))
+
+
+@define(eq=False)
+class Workspace:
+    """Paths are absolute. Several threads may ask at once.
+
+    buffers  the texts of the open files; they count instead of what is on disk
+    folders  where to look for the files that import a file
+    """
+
+    buffers: dict[str, str] = Factory(dict)
+    folders: list[str] = Factory(list)
+    latest: dict[str, Analysis] = Factory(dict)
+    _analysing: threading.Lock = Factory(threading.Lock)
+
+    def source(self, path: str) -> Source:
+        """Raises Refused."""
+        text = self.buffers.get(path)
+        return Source(path, api.read_source(Path(path)).text if text is None else text)
+
+    def analysis(self, path: str) -> Analysis:
+        """Of the present texts; the same object while none changes. Raises Refused if unread."""
+        with self._analysing:
+            if path not in self.latest or not self.is_current(self.latest[path]):
+                self.latest[path] = self._analyse(self.source(path))
+            return self.latest[path]
+
+    def is_current(self, analysis: Analysis) -> bool:
+        """Whether it is of the texts that there are now."""
+        pairs = ((old, self._text(imported(*key))) for key, old in analysis.imports.items())
+        return self._text(analysis.source.path) == analysis.source.text and all(
+            (old and old.text) == new for old, new in pairs
+        )
+
+    def _text(self, path: str | None) -> str | None:
+        with suppress(Refused):
+            return None if path is None else self.source(path).text
+        return None
+
+    def read_import(self, importing: str, written: str) -> Parsed | None:
+        """What an import leads to. Raises Refused."""
+        path = imported(importing, written)
+        return None if path is None else _parsed(path, self.source(path).text)
+
+    def _analyse(self, source: Source) -> Analysis:
+        syntax = Collector()
+        made = Analysis(source, parse_partly(source, syntax))
+
+        def read(importing: str, written: str) -> Parsed | None:
+            path = imported(importing, written)
+            text = self._text(path)
+            made.imports[importing, written] = None if text is None else Source(path or "", text)
+            return self.read_import(importing, written)
+
+        # What parses is resolved for the sake of its names, even if the rest does not.
+        try:
+            made.file = api.load_tree(source, made.parsed, read, made.uses)
+            made.diagnostics = made.file.warnings
+        except Refused as refused:
+            made.diagnostics = refused.diagnostics
+        if syntax.errors:
+            made.file, made.diagnostics = None, tuple(syntax.errors)
+        return made
+
+    def importers(self, paths: Collection[str]) -> set[str]:
+        """The files that import one of these, directly or not."""
+        written = {path: _saved_imports(path) for path in set(self._files(paths))}
+        written |= {path: _IMPORT.findall(text) for path, text in self.buffers.items()}
+        found, last = set[str](), set(paths)
+        while last:
+            names = tuple(map(os.path.basename, last))
+            last = {
+                path
+                for path, imports in written.items()
+                if any(each.endswith(names) and imported(path, each) in last for each in imports)
+            } - found
+            found |= last
+        return found
+
+    def _files(self, beside: Collection[str]) -> Iterator[str]:
+        for folder in {os.path.dirname(path) for path in beside}:
+            yield from map(str, Path(folder).glob(f"*{shipped.SUFFIX}"))
+        for root in self.folders:
+            for folder, inner, names in os.walk(root):
+                inner[:] = [e for e in inner if e[0] not in "._" and e != "node_modules"]
+                yield from (os.path.join(folder, e) for e in names if e.endswith(shipped.SUFFIX))
+
+
+def imported(importing: str, written: str) -> str | None:
+    """The path of the file that an import names; None if there is none."""
+    found = shipped.imported(importing, written)
+    return None if found is None else os.path.abspath(found)
+
+
+@lru_cache(maxsize=64)
+def _parsed(path: str, text: str) -> Parsed:
+    source = Source(path, text)
+    return source, parse(source)
+
+
+def _saved_imports(path: str) -> list[str]:
+    """The paths that a file on disk imports, as written."""
+    with suppress(OSError, Refused):
+        status = os.stat(path)
+        return _imports(path, status.st_mtime_ns, status.st_size)
+    return []
+
+
+@lru_cache(maxsize=4096)
+def _imports(path: str, *_version: int) -> list[str]:
+    return _IMPORT.findall(api.read_source(Path(path)).text)

@@ -1,0 +1,176 @@
+"""A rename reaches every use of a name and nothing else, or is refused."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import Any
+
+import attrs
+import pytest
+
+from modelcheck import api, shipped
+from modelcheck.lsp.index import WORD
+from modelcheck.lsp.rename import NotRenamed, rename
+from modelcheck.lsp.workspace import Workspace
+from modelcheck.parse import tree
+from modelcheck.resolve.builtins import BUILTINS
+
+VARIED = ("fenced_leader", "two_phase", "quorum_register", "raft")
+SHIPPED = [
+    pytest.param(path, id=path.stem, marks=() if path.stem in VARIED else pytest.mark.full)
+    for path in sorted(shipped.protocols_directory().rglob("*.model"))
+]
+
+
+def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
+    """That two models are equal, but for the endings of names."""
+    if isinstance(old, str):
+        assert old == re.sub(r"_renamed\d+", "", new)
+    elif isinstance(old, tuple):
+        for pair in zip(old, new, strict=True):
+            assert_alike(*pair, seen)
+    elif not attrs.has(type(old)):
+        assert old == new
+    elif (id(old), id(new)) not in seen:
+        seen.add((id(old), id(new)))
+        assert type(old) is type(new)
+        for name in (
+            each.name for each in attrs.fields(type(old)) if each.eq or each.name == "type"
+        ):
+            assert_alike(getattr(old, name), getattr(new, name), seen)
+
+
+@pytest.mark.parametrize("path", SHIPPED)
+def test_a_shipped_file_means_the_same_with_all_its_names_renamed(path: Path) -> None:
+    api.allow_deep_recursion()
+    old = Workspace().analysis(str(path))
+    source, named = old.source, (tree.Identifier, tree.Name, tree.Upper, tree.NamedType)
+    # Types of two protocols agree by the names of their forms and fields; `rename` refuses those.
+    refines = any(isinstance(each, tree.Refines) for each in old.parsed.declarations)
+    endings: dict[int, str] = {}
+    for node in (each for each in tree.nodes(old.parsed) if isinstance(each, named)):
+        for word in WORD.finditer(source.text, node.span.start, node.span.end):
+            symbol = old.index.at(source, word.start())
+            if symbol is None:
+                assert word[0] in (*BUILTINS, "_", "with", "without", "result"), node.span.line
+                continue
+            first = symbol.declared[0]
+            agrees = first.kind in ("form", "field") or isinstance(first.node, tree.Union)
+            if {file for file, _ in symbol.places} == {source.path} and not (refines and agrees):
+                ending = f"_renamed{min(symbol.places)[1]}"
+                endings |= {at + len(word[0]): ending for _, at in symbol.places}
+    assert len(endings) > 10
+    text = "".join(endings.get(at, "") + each for at, each in enumerate(source.text))
+    new = Workspace({source.path: text}).analysis(source.path)
+    assert old.file and new.file, new.errors
+    for before, after in list(zip(old.file, new.file, strict=True))[:2]:
+        assert_alike(old.file[before], new.file[after], set())
+
+
+TEXT = """\
+protocol P
+import "abstract.model" (Abstract)
+param LIMIT: int = 2
+param OTHER: int = 3
+type Msg = Ask(n: 0..1) | Tell(n: 0..1) | Done(m: 0..1)
+type Ack(n: 0..1)
+type Mode = On | Off
+state
+  a
+    n: Msg = Ask(0)
+    mode: Mode = On
+  b
+    n: Ack = Ack(0)
+let zero = 0
+effect reset(to: 0..1)
+  b.n := Ack(to)
+fair per k action one(k in 0..LIMIT)
+  when a.n is Ask(x) or a.n is Tell(x)
+  early: when x == k and a.n.n < OTHER
+  late: reset(zero)
+action two(k in 0..1)
+  when (exists j in 0..1: a.n is Ask(x) and x == j) and a.n is Done(x) and x == k
+  early: b.n := b.n with (n = k)
+step S on one(k), two(k)
+  k >= b.n.n
+refines Abstract with (s.mode = a.mode)
+check c
+  without early
+  expect S holds
+"""
+ABSTRACT = """\
+protocol Abstract
+param LIMIT: int = 1
+param SPARE: int = 1
+type Mode = On | Off
+state
+  s
+    mode: Mode = On
+"""
+
+
+def renamed(folder: Path, at: str, new: str, text: str = TEXT) -> list[str]:
+    """The lines that change, with `@` for the name."""
+    (folder / "abstract.model").write_text(ABSTRACT)
+    workspace = Workspace({(path := str(folder / "p.model")): text})
+    analysis = workspace.analysis(path)
+    symbol = analysis.index.at(analysis.source, text.index(at.replace("^", "")) + at.index("^"))
+    assert symbol is not None
+    lines: dict[tuple[str, int], str] = {}
+    for span in reversed(rename(workspace, analysis, symbol, new)):
+        line, column = span.source.position(span.start)
+        old = lines.get((span.source.path, line), span.source.line(line))
+        lines[span.source.path, line] = f"{old[: column - 1]}@{old[column - 1 + len(span.text) :]}"
+    return [line.strip() for line in reversed(lines.values())]
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("at", "lines"),
+    [
+        ("Tell(^x)", ["when a.n is Ask(@) or a.n is Tell(@)",
+                      "early: when @ == k and a.n.n < OTHER"]),
+        ("Done(^x)", ["when (exists j in 0..1: a.n is Ask(x) and x == j) "
+                      "and a.n is Done(@) and @ == k"]),
+        ("per ^k", ["fair per @ action one(@ in 0..LIMIT)",
+                    "early: when x == @ and a.n.n < OTHER"]),
+        ("^k >=", ["step S on one(@), two(@)", "@ >= b.n.n"]),
+        ("Ack(^n", ["type Ack(@: 0..1)", "early: b.n := b.n with (@ = k)", "k >= b.n.@"]),
+        ("a.n.^n", ["type Msg = Ask(@: 0..1) | Tell(@: 0..1) | Done(m: 0..1)",
+                    "early: when x == k and a.n.@ < OTHER"]),
+        ("out ^early", ["@: when x == k and a.n.n < OTHER",
+                        "@: b.n := b.n with (n = k)", "without @"]),
+        ("..^LIMIT", ["param @: int = 1", "param @: int = 2", "fair per k action one(k in 0..@)"]),
+    ],
+)  # fmt: skip
+def test_a_rename_changes_exactly_these_lines(tmp_path: Path, at: str, lines: list[str]) -> None:
+    assert renamed(tmp_path, at, "Fresh" if "LIMIT" in at else "fresh") == lines
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("at", "new", "reason"),
+    [
+        ("Tell(^x)", "k", "already has a meaning"),
+        ("^late", "early", "already has a meaning"),  # no error: `without early` would take both
+        ("^OTHER", "SPARE", "already has a meaning"),  # nor here: it would set the abstract one
+        ("Done(^m", "n", "already has a meaning"),
+        ("^reset", "lose", "in p.model"),
+        ("^zero", "size", "a function of the language"),
+        ("^Off", "Out", "mapped to"),
+        ("^zero", "Zero", "lower-case"),
+        ("^zero", "forall", "cannot be a name"),
+        ("^zero", "a b", "cannot be a name"),
+    ],
+)
+def test_a_rename_that_would_change_the_meaning_is_refused(
+    tmp_path: Path, at: str, new: str, reason: str
+) -> None:
+    with pytest.raises(NotRenamed, match=reason):
+        renamed(tmp_path, at, new)
+
+
+def test_nothing_is_renamed_while_a_use_may_hide_in_a_syntax_error(tmp_path: Path) -> None:
+    with pytest.raises(NotRenamed, match="has errors"):
+        renamed(tmp_path, "^zero", "nought", f"{TEXT}let more = zero +\n")

@@ -1,0 +1,38 @@
+"""Whatever the text is while someone types, no request ends in an exception."""
+
+from __future__ import annotations
+
+import random
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api, shipped
+from modelcheck.lsp.completion import complete
+from modelcheck.lsp.hover import hover
+from modelcheck.lsp.workspace import Workspace
+
+
+@pytest.mark.parametrize(
+    "rounds", [pytest.param(30, marks=pytest.mark.slow), pytest.param(300, marks=pytest.mark.full)]
+)
+def test_a_line_may_end_anywhere(rounds: int) -> None:
+    api.allow_deep_recursion()
+    chance = random.Random(rounds)
+    paths = sorted(
+        [*shipped.specs_directory().glob("*.model"), *map(Path.absolute, shipped.protocols())]
+    )
+    for path in chance.choices(paths, k=rounds):
+        text = path.read_text("utf-8")
+        at = chance.choice([at for at in range(len(text) - 1) if "#" not in _line(text, at)])
+        text = text[:at] + text[text.index("\n", at) :]
+        workspace = Workspace({str(path): text})
+        start, _ = complete(workspace, str(path), at)
+        assert start <= at
+        for offset in chance.choices(range(len(text)), k=30):
+            said = hover(workspace.analysis(str(path)), offset)
+            assert said is None or said[0].start <= offset <= said[0].end
+
+
+def _line(text: str, at: int) -> str:
+    return text[text.rfind("\n", 0, at) + 1 : at]
