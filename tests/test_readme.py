@@ -3,7 +3,7 @@
 A ```console block holds commands (`$ ...`), each with its output below it. A line `...` in the
 output stands for any number of lines; durations may differ; `$ echo $?` shows the exit code of the
 command before it, which otherwise must be 0. The ```pycon blocks of a document are one Python
-session. A ```model block of the README is an excerpt of a shipped file.
+session.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ def blocks(kind: str, documents: list[Path] = DOCUMENTS) -> list[tuple[Path, int
 def commands() -> list[Command]:
     found: list[Command] = []
     for path, first_line, text in blocks("console"):
-        if path.name == "tutorial.md":  # test_tutorial.py follows it in an empty folder
+        if path.name in ("README.md", "tutorial.md"):  # test_tutorial.py follows these
             continue
         name = path.relative_to(ROOT).as_posix()
         assert text.startswith("$ "), f"{name}:{first_line}: a block begins with a command"
@@ -143,29 +143,6 @@ def test_a_python_session_runs_as_shown(path: Path, monkeypatch: pytest.MonkeyPa
         names = test.globs
         assert tried
         assert not failed, "".join(report)
-
-
-def test_the_excerpt_in_the_readme_is_from_the_shipped_file() -> None:
-    shipped = (ROOT / "protocols" / "fencing" / "fenced_leader.model").read_text("utf-8")
-    excerpts = blocks("model", [ROOT / "README.md"])
-    assert excerpts
-    for _, _, text in excerpts:
-        for piece in text.strip("\n").split("\n\n"):
-            assert f"\n{piece}\n" in shipped
-
-
-def test_the_change_in_the_readme_breaks_the_protocol(tmp_path: Path) -> None:
-    """In a copy of the repository, beside which modelcheck is installed with files of its own."""
-    ((_, _, change),) = blocks("diff", [ROOT / "README.md"])
-    old, new = (line[1:] for line in change.splitlines(keepends=True))
-    name = "protocols/fencing/fenced_leader.model"
-    text = (ROOT / name).read_text("utf-8")
-    assert text.count(old) == 1
-    (tmp_path / name).parent.mkdir(parents=True)
-    (tmp_path / name).write_text(text.replace(old, new), "utf-8")
-    call = [sys.executable, "-m", "modelcheck", "check", "fencing/fenced_leader", "fenced"]
-    done = subprocess.run(call, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert done.returncode == 1 and "NOT AS EXPECTED" in done.stdout
 
 
 def test_every_link_leads_somewhere() -> None:

@@ -1,7 +1,7 @@
-"""The tutorial is followed from top to bottom, in an empty folder.
+"""The README and the tutorial are followed from top to bottom, each in an empty folder.
 
-A ```model block is added at the end of the file. A ```diff block changes it; an empty line
-separates its changes. A ```console block is run, and read as in `test_readme.py`.
+A ```model block is added at the end of the file, unless it is there. A ```diff block changes it;
+an empty line separates its changes. A ```console block is run, and read as in `test_readme.py`.
 `pytest --accept` writes the outputs that differ, the picture and the whole file anew.
 """
 
@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 import shlex
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,8 @@ from modelcheck.cli import program
 PAGE = ROOT / "docs" / "tutorial.md"
 FILE = Path("payment.model")
 COMMAND = re.compile(
-    r"^\$ modelcheck (?P<words>.*)\n(?P<output>(?:(?!\$ ).*\n)*)(?:\$ echo \$\?\n(?P<code>\d+)\n)?",
+    r"^(?P<call>\$ (?:.* && )?modelcheck (?P<words>.*)\n)(?P<output>(?:(?!\$ ).*\n)*)"
+    r"(?:\$ echo \$\?\n\d+\n)?",
     re.MULTILINE,
 )
 
@@ -42,17 +44,19 @@ def run(command: re.Match[str]) -> str:
     done = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
     output = command["output"] if same(command["output"], done.output) else done.output
     code = f"$ echo $?\n{done.return_value}\n" if done.return_value else ""
-    return f"$ modelcheck {command['words']}\n{output}{code}"
+    return f"{command['call']}{output}{code}"
 
 
-def follow(block: re.Match[str]) -> str:
+def follow(file: Path, block: re.Match[str]) -> str:
     """Do what the block says; the block as the page should show it."""
     kind, text = block["kind"], block["text"]
     if kind == "console":
-        return f"```console\n{''.join(map(run, COMMAND.finditer(text)))}```"
-    before = FILE.read_text("utf-8") if FILE.exists() else ""
-    after = f"{before}\n{text}".lstrip() if kind == "model" else changed(before, text)
-    FILE.write_text(after, "utf-8")
+        return f"```console\n{COMMAND.sub(run, text)}```"
+    before = file.read_text("utf-8") if file.exists() else ""
+    if kind == "diff":
+        file.write_text(changed(before, text), "utf-8")
+    elif not all(piece in before for piece in text.split("\n\n")):
+        file.write_text(f"{before}\n{text}".lstrip(), "utf-8")
     return block[0]
 
 
@@ -61,10 +65,21 @@ def test_a_reader_who_follows_the_tutorial_sees_what_it_shows(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    made = {PAGE: BLOCK.sub(follow, PAGE.read_text("utf-8"))}
+    made = {PAGE: BLOCK.sub(partial(follow, FILE), PAGE.read_text("utf-8"))}
     for name in (FILE, Path("charged_twice.svg")):
         made[PAGE.with_suffix("") / name] = name.read_text("utf-8")
     for path, text in made.items():
         if accept:
             path.write_text(text, "utf-8")
         assert path.read_text("utf-8") == text
+
+
+def test_a_reader_who_follows_the_readme_sees_what_it_shows(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    readme = ROOT / "README.md"
+    text = BLOCK.sub(partial(follow, Path("lease.model")), readme.read_text("utf-8"))
+    if accept:
+        readme.write_text(text, "utf-8")
+    assert readme.read_text("utf-8") == text

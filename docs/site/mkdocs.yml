@@ -13,8 +13,8 @@ watch: [.., ../../README.md]
 nav:
   - Start:
       - Home: README.md
-      # - Tutorial: docs/tutorial.md
-      # - Patterns: docs/patterns.md
+      - Tutorial: docs/tutorial.md
+      - Patterns: docs/patterns.md
       - Reading a report: docs/reports.md
       - What a verdict means: docs/guarantees.md
   - Language:
@@ -24,8 +24,8 @@ nav:
       - Histories: docs/histories.md
   - How to:
       - Install: docs/install.md
-      # - Set up an editor: docs/editors.md
-      # - Check on every save: docs/watch.md
+      - Set up an editor: docs/editors.md
+      - Check on every save: docs/watch.md
       - Draw a trace: docs/pictures.md
       - Ask why a step is disabled: docs/why-not.md
       - Find vacuous properties: docs/vacuity.md
@@ -35,8 +35,8 @@ nav:
       - Prove for every size: docs/prove.md
       - Record counterexamples: docs/counterexamples.md
       - Run with pytest: docs/pytest.md
-      # - Run in CI: docs/ci.md
-      # - Skip unchanged checks: docs/cache.md
+      - Run in CI: docs/ci.md
+      - Skip unchanged checks: docs/cache.md
   - Tour:
       - The tour: docs/tour.md
       - 导览 (Chinese): docs/tour.zh.md

@@ -50,7 +50,6 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
             )
         write_file(path, renamed(text_of(starter), path.stem), "x")
         out.say(f"wrote {name}", blank_after=True)
-        out.say(f"$ {_command('check', name)}")
         loaded = api.load_file(path)
         Checking(options, out).check_file(loaded)
         out.say(_next_steps(name, loaded.checks[-1].name, STARTERS[starter]))

@@ -110,7 +110,7 @@ def test_one_leaves_the_run_shows_a_term_and_runs_another_instance(tab, address)
     tab.fill("[name=set]", "Node = 3")
     tab.fill("[name=faults]", "crash = 1")
     tab.click("text=Run the check")
-    assert "2,379 states" in tab.text_content("#status:has-text('holds')")  # as in the README
+    assert "2,379 states" in tab.text_content("#status:has-text('holds')")
 
 
 @pytest.mark.slow

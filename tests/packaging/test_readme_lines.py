@@ -21,7 +21,7 @@ def lines() -> list[str]:
 
 def test_one_line_installs_and_runs_the_main_job_and_another_the_tests() -> None:
     use, test = lines()
-    assert use.endswith("activate && pip install . && modelcheck check fencing/fenced_leader")
+    assert use.endswith("activate && pip install . && modelcheck new lease")
     assert test.endswith("-e '.[test]' && .venv/bin/pytest")
 
 
@@ -34,4 +34,4 @@ def test_the_line_that_installs_and_runs_the_main_job_does_so(checkout: Path) ->
         ["sh", "-c", line], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, check=False
     )
     assert done.returncode == 0, done.stderr.decode()
-    assert b"1,080" in done.stdout
+    assert b"2 of 2 checks as expected" in done.stdout
