@@ -594,15 +594,6 @@ def list_(files: tuple[str, ...]) -> int:
 
     Without FILE, lists the shipped files under the names that `check` and `trace` accept.
     """
-    from modelcheck import shipped
-    from modelcheck.commands.console import Console
-    from modelcheck.report.overview import overview
+    from modelcheck.commands.list import list_files
 
-    out = Console(Printer("never"))
-    # One by one: after another file, the name of a library could be taken for that of a check.
-    calls = [files] if files else [(name,) for name in shipped.shipped_names()]
-    for file, _ in (loaded for each in calls for loaded in _load(out, each)):
-        checks = [(each.name, each.expectations, each.settings) for each in file.checks]
-        proofs = [(each.name, each.general, each.settings) for each in file.proofs]
-        out.printer.show(overview(shipped.called(file.path), file.protocol, checks, proofs))
-    return out.code
+    return list_files(files)
