@@ -19,6 +19,7 @@ from typing import Any
 from attrs import astuple, evolve, fields
 
 from modelcheck.cache import load, store
+from modelcheck.model.conclude import ENDED_EARLY
 from modelcheck.model.estimate import Estimate
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Coverage, Failure, Found, Measured, Outcome, Stats, Verdict
@@ -55,9 +56,9 @@ def cached_search(
 
 
 def _is_final(outcome: Outcome) -> bool:
-    """Whether no limit had a part in it. One may also stop the passes after a complete search."""
-    left_open = any(each.verdict is Verdict.UNDECIDED for each in outcome.found)
-    return not (outcome.limits or (outcome.complete and left_open))
+    """Whether no limit had a part in it. One may also stop the passes after a search."""
+    left_open = (each for each in outcome.found if each.verdict is Verdict.UNDECIDED)
+    return not outcome.limits and all(each.reason == ENDED_EARLY for each in left_open)
 
 
 def _restored(outcome: Outcome) -> Outcome:

@@ -190,3 +190,24 @@ def test_a_protocol_with_a_new_comment_is_shown_as_if_it_were_searched(
         assert kept.stats.cached
         assert shown(kept) == shown(api.check(after.instance(check)))
         assert not any(replay(kept.check.model, e.trace) for e in kept.found if e.trace)
+
+
+def test_a_pass_that_was_stopped_after_an_early_end_is_not_kept(tmp_path: Path) -> None:
+    """The search has what the check expects; `refines` is judged afterwards."""
+    text = """protocol R
+import "consensus.model" (Consensus)
+type V = 0..2
+state
+  w
+    chosen: set of V = {}
+action choose(v in V)
+  w.chosen += v
+invariant Few
+  size(w.chosen) < 2
+refines Consensus with (Value = V, outcome.chosen = w.chosen)
+check c
+  expect Few fails
+"""
+    (stopped,) = run(text, tmp_path, progress=lambda so_far: so_far.judging is not None)
+    assert "interruption" in stopped["Consensus"].reason
+    assert run(text, tmp_path)[0]["Consensus"].steps == 2

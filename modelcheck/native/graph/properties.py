@@ -272,7 +272,7 @@ class GraphChecker:
 
         reason = self._within_limits(each.name, judge)
         if reason is not None:
-            self._undecided(each, run.why_open or reason)
+            self._undecided(each, reason)
 
     # --- liveness ---
 
