@@ -164,7 +164,7 @@ def check(
     """Run all checks in the files, or only the named ones.
 
     A FILE is a path (`.model` may be left out), a directory with all its *.model
-    files (not those in hidden directories and virtual environments), or the name of a
+    files (but for hidden ones and those in virtual environments), or the name of a
     shipped file: fencing/fenced_leader.
 
     Exit code: 0 if all verdicts are as expected, 1 if not, 2 if a file or the command

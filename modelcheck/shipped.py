@@ -118,11 +118,23 @@ def files(path: str) -> list[Path]:
 
 
 def _models_in(directory: Path) -> list[Path]:
-    """Not those in hidden directories and virtual environments: one may hold the shipped files."""
+    """Not the hidden ones, nor those in a virtual environment, which may hold the shipped files.
+
+    A broken link is among them, so that reading it fails. Raises Refused.
+    """
+
+    def refuse(error: OSError) -> None:
+        raise _unreadable(error.filename, error)
+
     found: list[Path] = []
-    for here, below, names in os.walk(directory):
-        below[:] = (e for e in below if e[0] != "." and not _exists(Path(here, e, "pyvenv.cfg")))
-        found += filter(is_file, (Path(here, each) for each in names if each.endswith(SUFFIX)))
+    seen: set[str] = set()
+    for here, below, names in os.walk(directory, onerror=refuse, followlinks=True):
+        if (real := os.path.realpath(here)) in seen or (seen and "pyvenv.cfg" in names):
+            below.clear()
+            continue
+        seen.add(real)
+        below[:] = sorted(each for each in below if each[0] != ".")
+        found += (Path(here, each) for each in names if each.endswith(SUFFIX) and each[0] != ".")
     return sorted(found, key=lambda each: each.relative_to(directory).parts)
 
 
@@ -137,8 +149,7 @@ def read(path: Path) -> bytes:
     except FileNotFoundError:
         raise _refused("no-such-file", f"no file `{name}`") from None
     except OSError as error:
-        reason = (error.strerror or type(error).__name__).lower()
-        raise _refused("unreadable-file", f"cannot read `{name}`: {reason}") from None
+        raise _unreadable(name, error) from None
     if len(data) > LARGEST_FILE:
         limit = f"a specification has at most {LARGEST_FILE:,} bytes"
         raise _refused("file-too-large", f"`{name}` is too large", notes=(limit,))
@@ -215,6 +226,11 @@ def siblings(path: str) -> list[str]:
         ]
     except (OSError, ValueError):
         return []
+
+
+def _unreadable(name: str, error: OSError) -> Refused:
+    reason = (error.strerror or type(error).__name__).lower()
+    return _refused("unreadable-file", f"cannot read `{name}`: {reason}")
 
 
 def _refused(

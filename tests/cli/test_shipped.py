@@ -113,3 +113,13 @@ def test_a_directory_does_not_stand_for_what_tools_keep_in_it(tmp_path: Path) ->
     (project / "env" / "pyvenv.cfg").touch()
     assert [each.stem for each in shipped.files(str(project))] == ["a", "b"]
     assert [each.stem for each in shipped.files(str(project / ".git"))] == ["c"]
+
+
+def test_a_directory_passes_over_no_link_in_silence(tmp_path: Path) -> None:
+    for name in ("project", "elsewhere"):
+        (tmp_path / name).mkdir()
+    (tmp_path / "elsewhere" / "a.model").touch()
+    links = {"linked": "../elsewhere", "loop": ".", "gone.model": "no", ".#lock.model": "emacs"}
+    for name, target in links.items():
+        (tmp_path / "project" / name).symlink_to(target)
+    assert [each.stem for each in shipped.files(str(tmp_path / "project"))] == ["gone", "a"]
