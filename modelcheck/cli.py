@@ -228,8 +228,6 @@ def trace(options: Options, out: Console, file: str, check: str | None, **how: A
     """
     from modelcheck.commands.trace import Tracing
 
-    if how["svg"] and how["svg"] == how["html"]:
-        raise click.UsageError("`--svg` and `--html` name the same file")
     properties = how.pop("properties")
     for each in _single(out, file, "a trace is of one file"):
         Tracing(options, out, **how).trace(each, check or _only(each), properties)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 import re
 from collections.abc import Callable
 from contextlib import closing
@@ -46,7 +47,7 @@ class Output(click.Path):
     """A file to be written, which is no specification."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        if str(value).endswith(".model"):
+        if str(value).endswith(".model") or os.path.realpath(value).endswith(".model"):
             self.fail(f"{value!r} is the name of a specification.", param, ctx)
         return super().convert(value, param, ctx)
 
@@ -164,6 +165,16 @@ def _name(option: Callable[[Any], Any]) -> str:
     return name
 
 
+def _refuse_same_files(given: dict[str, Any]) -> None:
+    """No output may replace another, or a file that is to be read."""
+    read = filter(None, (given.get("file"), *given.get("arguments", ())))
+    named = {os.path.realpath(each): "FILE" for each in read if os.path.isfile(each)}
+    for name in filter(given.get, (*_REPORTS, "svg", "html")):
+        option = f"`--{name}`"
+        if (other := named.setdefault(os.path.realpath(given[name]), option)) != option:
+            raise click.UsageError(f"{other} and {option} name the same file")
+
+
 def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
     """Give a command the shared options of these names, or all but one.
 
@@ -186,9 +197,8 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             if least and options.engine == "referee":
                 raise click.UsageError("`--trace least` is for the native engine")
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
+            _refuse_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
-            if len(set(files.values())) < len(files):
-                raise click.UsageError("two reports name the same file")
             printer = Printer(color if format_ == "text" else "never")
             with closing(Console(printer, format_, files)) as out:
                 if out.empty_reports():
