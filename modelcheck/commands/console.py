@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
@@ -122,6 +123,8 @@ class Console:
             self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
+        if self.format == "github":  # a quoted line or a file's name must be no workflow command
+            text = re.sub(r"(?m)^\s*:(?=:\w)|##(?=\[)", r"\g<0> ", text)
         if self.format not in _DOCUMENTS:
             self.printer.show(f"\n{text}" if self._apart else text)
         self._apart, self._said = blank_after, True

@@ -310,3 +310,32 @@ def test_the_summary_is_added_to_that_of_the_step(monkeypatch):
     assert Path("step.md").read_text("utf-8") == f"before\n{made.summary}"
     page = cmarkgfm.github_flavored_markdown_to_html(made.summary)
     assert '<pre lang="mermaid"><code>sequenceDiagram' in page and "<td>small</td>" in page
+
+
+def test_a_link_in_a_name_lets_no_html_through():
+    case = case_at(" www.a.b`<img src=x>`.model", "x", "x")
+    unsafe = cmarkgfm.Options.CMARK_OPT_UNSAFE
+    assert "<img" not in cmarkgfm.github_flavored_markdown_to_html(github.markdown([case]), unsafe)
+
+
+def test_a_quoted_line_is_no_workflow_command():
+    log = reports(WRONG.replace("ticks <= 2", "ticks <= 2  ##[stop-commands]x")).log
+    assert "## [stop-commands]" in log
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    "call",
+    [
+        "a.model --junit a.model/",
+        "a.model --junit link.xml",
+        "a.txt --junit ./a.txt",
+        "a.model --junit r --sarif ./r",
+    ],
+)
+def test_a_report_replaces_no_specification_and_no_other_report(call):
+    for name in ("a.model", "a.txt"):
+        Path(name).write_text(COUNTER)
+    Path("link.xml").symlink_to("a.model")
+    assert cli._run(["check", *call.split()]) == 2
+    assert Path("a.model").read_text() == Path("a.txt").read_text() == COUNTER

@@ -16,6 +16,7 @@ MOST_ANNOTATIONS = 10
 COMMENT_BYTES, SUMMARY_BYTES = 65_536, 1 << 20
 
 _LONGEST_MESSAGE, _LONGEST_TEXT, _LONGEST_LINE = 4000, 12_000, 500
+_MARKUP = re.compile(r"[\\`*\[\]<>|&~$#]|(?<![a-z0-9])_|_(?![a-z0-9])")
 _MARKS: dict[Status, str] = {
     "failed": "❌",
     "error": "❌",
@@ -117,6 +118,8 @@ def _code(text: str) -> str:
 
 def _words(text: str) -> str:
     """One line in which nothing is markup, but for code between backticks."""
-    pieces = re.split(r"(`[^`|]+`)", clipped(visible(text), _LONGEST_LINE))
-    pieces[::2] = [re.sub(r"[\\`*_\[\]<>|&~$#]", r"\\\g<0>", each) for each in pieces[::2]]
+    pieces = re.split(r"`([^`]+)`", clipped(visible(text), _LONGEST_LINE))
+    # Entities: a link that GitHub makes of `www.` would swallow a backslash or a backtick.
+    pieces = [_MARKUP.sub(lambda sign: f"&#{ord(sign[0])};", each) for each in pieces]
+    pieces[1::2] = [f"<code>{each}</code>" for each in pieces[1::2]]
     return "".join(pieces)
