@@ -70,15 +70,9 @@ def _refusing_long_chains() -> Iterator[None]:
     try:
         yield
     except RecursionError:
-        raise Refused(
-            [
-                Diagnostic(
-                    "too-deep",
-                    "names stand for other names in a chain that is too long to follow",
-                    help=("let fewer `let`s, types or parameters build on one another",),
-                )
-            ]
-        ) from None
+        from modelcheck.report.refusals import long_chain
+
+        raise Refused([long_chain()]) from None
 
 
 @frozen
@@ -307,10 +301,17 @@ def load_source(source: Source) -> File:
 @_refusing_long_chains()
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
     """A file whose tree is at hand; the rest is as for `resolve`. Raises Refused."""
+    from modelcheck.parse.tree import Import
     from modelcheck.resolve.file import resolve
     from modelcheck.resolve.uses import UNWANTED
 
-    return File(source.path, resolve(source, parsed, read, shipped.importable, uses or UNWANTED))
+    try:
+        resolved = resolve(source, parsed, read, shipped.importable, uses or UNWANTED)
+    except Refused as refused:
+        imports = (each for each in parsed.declarations if isinstance(each, Import))
+        origins = {name.name: each.path for each in imports for name in each.names}
+        raise shipped.noting_hidden(refused, source.path, origins) from None
+    return File(source.path, resolved)
 
 
 def read_source(path: Path) -> Source:

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from hashlib import sha256
 from pathlib import Path
+
+from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 
@@ -56,6 +58,8 @@ def find(path: str) -> Path:
         return found
     names = [*siblings(path), *shipped_names()]
     help = (f"did you mean {listing(close, 'or')}?",) if (close := near(path, names)) else ()
+    if re.fullmatch(r"[A-Z]\w*=.+", path):
+        help = (f"to set it, write `-D {path}`",)
     raise _refused("no-such-file", f"no file `{path}`", help=help)
 
 
@@ -181,6 +185,22 @@ def imported(importing: str, path: str) -> Path | None:
     found = [each for each in candidates if is_file(each)]
     others = [each for each in found if not is_same_file(each, importing)]
     return next(iter(others or found), None)
+
+
+def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) -> Refused:
+    """With a note where an error is about a name from a file that hides a shipped one.
+
+    origins  for each imported name, the path as it is written
+    """
+    diagnostics = list(refused.diagnostics)
+    for name, path in origins.items():
+        found, spec = imported(importing, path), specs_directory() / path
+        if found and is_file(spec) and not is_same_file(found, str(spec)):
+            note = f"your own `{path}` hides the shipped file of that name; rename it to get that"
+            for i, each in enumerate(diagnostics):
+                if f"`{name}`" in each.headline and note not in each.notes:
+                    diagnostics[i] = evolve(each, notes=(*each.notes, note))
+    return Refused(diagnostics)
 
 
 def stamp(paths: Iterable[Path]) -> str:

@@ -10,6 +10,15 @@ from modelcheck.model.outcome import Outcome
 from modelcheck.report.cells import lane_names
 
 
+def long_chain() -> Diagnostic:
+    """That Python's recursion has reached its limit."""
+    return Diagnostic(
+        "too-deep",
+        "names stand for other names in a chain that is too long to follow",
+        help=("let fewer `let`s, types or parameters build on one another",),
+    )
+
+
 def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = None) -> Diagnostic:
     """That there is nothing to check in a file.
 

@@ -167,7 +167,7 @@ class CheckTable:
     def judge_setting_name(self, name: tree.Identifier, collector: Collector) -> bool:
         """Whether a name can be set; if not, that is reported."""
         if not name.name[0].isupper():
-            return judge_rule_name(name, self.rules, collector)
+            return judge_rule_name(name, self.rules, self.module, collector)
         entity = self.module.upper.get(name.name)
         if isinstance(entity, ParameterEntity | SortEntity):
             return True

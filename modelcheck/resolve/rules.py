@@ -26,15 +26,18 @@ def rules_of(module: Module) -> list[str]:
     return list(dict.fromkeys(each.name for each in names))
 
 
-def judge_rule_name(name: tree.Identifier, rules: Sequence[str], collector: Collector) -> bool:
+def judge_rule_name(
+    name: tree.Identifier, rules: Sequence[str], module: Module, collector: Collector
+) -> bool:
     """Whether it is one of the rules; if not, that is reported."""
     if name.name not in rules:
-        collector.error(
-            "unknown-rule",
-            f"no rule `{name.name}`",
-            name.span,
-            help=(hint(name.name, rules, f"give a line this name: `{name.name}: when ...`"),),
-        )
+        help = hint(name.name, rules, f"give a line this name: `{name.name}: when ...`")
+        for each in module.file.declarations if module.file else ():
+            if isinstance(each, tree.Action) and each.name.name == name.name:
+                help = f"a rule is a name in front of a line: `some_name: action {name.name}`"
+                if each.fault:
+                    help = f"to leave the fault out, give it no budget: `faults {name.name} = 0`"
+        collector.error("unknown-rule", f"no rule `{name.name}`", name.span, help=(help,))
     return name.name in rules
 
 

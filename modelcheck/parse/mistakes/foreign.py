@@ -48,6 +48,11 @@ def foreign(s: Situation) -> Diagnostic | None:
     is_statement = s.in_body and s.index == 1 and s.accepted >= UPDATES
     if is_statement and (s.word() or s.found.isdigit()) and pattern_for(s.head):
         return _answer(s, 0, f"`{s.head}`", pattern_for(s.head))
+    if s.found in ("subseteq", "issubset") and "subset" in s.accepted:
+        return _answer(s, s.index, f"`{s.found}`", "write `subset`; it allows equal sets")
+    if s.declaration == "proof" and s.before == "without" and s.word():
+        way = f"leave the rule out for one call: `modelcheck prove FILE --without {s.found}`"
+        return _answer(s, s.index - 1, "`without` in a proof", way)
     if (s.before, s.found) == ("else", "if"):
         return _answer(s, s.index - 1, "`else if`", "write `elif`")
     return None

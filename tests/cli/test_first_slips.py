@@ -1,0 +1,37 @@
+"""What newcomers have typed, and the way on that they are shown."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from modelcheck.cli import program
+from modelcheck.commands.new import text_of
+
+LEASE = text_of("lease")
+FAULT = "fault pause\n  store.token := 0\n"
+USES = 'protocol P\nimport "lease.model" (Lease)\nsort N\nuse Lease(Holder = N, TERM = 2) as l\n'
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("text", "more", "said"),
+    [
+        (USES, "", "your own `lease.model` hides the shipped file"),
+        (LEASE + FAULT, "--without pause", "`faults pause = 0`"),
+        (LEASE, "--without renew", "`some_name: action renew`"),
+        (LEASE, "correct Node=3", "write `-D Node=3`"),
+        (LEASE + "proof P\n  without fenced\n", "", "prove FILE --without fenced"),
+        (LEASE + "invariant I\n  network.writes subseteq {}\n", "", "write `subset`"),
+    ],
+    ids=["hidden", "fault", "action", "setting", "proof", "subseteq"],
+)
+def test_a_slip_is_answered(
+    text: str, more: str, said: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("lease.model").write_text(LEASE, "utf-8")
+    Path("a.model").write_text(text, "utf-8")
+    assert said in CliRunner().invoke(program, ["check", "a.model", *more.split()]).output
