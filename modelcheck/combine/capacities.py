@@ -92,6 +92,9 @@ def _settled(
     check = evolve(outcome.check, model=evolve(outcome.check.model, inferred=()))
     warnings = (*outcome.warnings, *(grown if outcome.limits or doubtful else ()))
     outcome = evolve(outcome, check=check, warnings=warnings)
+    if grown and outcome.stats.measured:  # the estimate is of this capacity only
+        measured = evolve(outcome.stats.measured, estimate=None)
+        outcome = evolve(outcome, stats=evolve(outcome.stats, measured=measured))
     if not (real or doubtful):
         return outcome
     reason = _HIDDEN if real else why_open(False, outcome.limits or ("capacities",))

@@ -107,6 +107,12 @@ def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
     assert api.bounded(api.load("t.model")["c"], 4).as_expected
 
 
+def test_a_search_that_was_still_growing_has_no_estimate() -> None:
+    text = "state\n  s\n    n: int = 0\naction up\n  s.n += 1\ncheck c\n  expect holds\n"
+    outcome = api.check(load(text)["c"], api.Limits(states=100))
+    assert "still growing" in outcome.warnings[-1] and outcome.stats.measured.estimate is None
+
+
 def test_a_violation_is_shown_although_a_number_never_ends() -> None:
     text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ninvariant Low\n  s.n < 3\n"
     outcome = api.check(load(f"{text}check c\n  expect holds\n")["c"])
