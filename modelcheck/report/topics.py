@@ -61,6 +61,9 @@ TOPICS: Final = (
     Topic("tla", "How do I say what I know from TLA+?", "tlaplus, tlc, unchanged"),
     Topic("promela", "How do I say what I know from Promela?", "spin, chan, proctype"),
     Topic("p", "How do I say what I know from P?", "plang"),
+    Topic("rules", "Rules", "without, leave out", "language.md"),
+    Topic("watch", "Check on every save", "save", "watch.md"),
+    Topic("cache", "Search only what has changed", "cached", "cache.md"),
     Topic("ci", "GitHub Actions", "github, workflow, continuous integration, sarif", "ci.md"),
     Topic("gitlab", "GitLab", "junit", "ci.md"),
     Topic("jenkins", "Jenkins", "jenkinsfile", "ci.md"),
@@ -96,7 +99,7 @@ def overview() -> str:
 def section(topic: Topic, page: str, width: int) -> str:
     """The topic's part of the Markdown `page`, with prose in lines of `width` columns.
 
-    Code is not broken, so that it can be copied. The heading is of the second level.
+    Code is not broken, so that it can be copied. It ends at a heading of the second level.
     """
     blocks = [
         block
@@ -104,7 +107,7 @@ def section(topic: Topic, page: str, width: int) -> str:
         for block in ([part] if part.startswith("```") else part.strip("\n").split("\n\n"))
         if block
     ]
-    start = blocks.index(f"## {topic.heading}")
+    start = next(i for i, e in enumerate(blocks) if e.lstrip("#") == f" {topic.heading}")
     shown = [f"# {topic.heading}"]
     for block in blocks[start + 1 :]:
         if block.startswith("## "):
