@@ -28,6 +28,8 @@ from tests.generate.drawn import draft
 from .corpus import FILES
 
 MOST_STEPS = 4
+HARD = ("two_sinks", "zab")
+"""Their fourth step takes the solver minutes, and a question may run out of time."""
 FIRST = 1
 QUICK_MODELS, FULL_MODELS, IN_A_TEST = 6, 1_000, 20
 
@@ -70,7 +72,7 @@ def test_the_first_check_of_a_file(path: Path) -> None:
 def test_the_first_checks_of_a_file(path: Path) -> None:
     file = api.load(path)
     for name in list(file)[:3]:
-        compare(file[name])
+        compare(file[name], MOST_STEPS - (path.stem in HARD))
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + QUICK_MODELS))
