@@ -42,6 +42,12 @@ def watching(folder: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
             process.terminate()
 
 
+def save(path: Path, text: str) -> None:
+    """As editors do: aside, and then into place."""
+    path.with_suffix(".new").write_text(text, "utf-8")
+    path.with_suffix(".new").replace(path)
+
+
 def answer(process: subprocess.Popen[str]) -> str:
     """All that is printed up to the end of the next round."""
     assert process.stdout is not None
@@ -65,7 +71,7 @@ def measure(*checks: str, edits: int = EDITS) -> list[float]:
                 broken = number % 2 == 0
                 kept = "when true" if broken else GUARD
                 began = time.perf_counter()
-                path.write_text(text.replace(GUARD, f"{kept} and w.token != {number + 9}"), "utf-8")
+                save(path, text.replace(GUARD, f"{kept} and w.token != {number + 9}"))
                 said = answer(process)
                 seconds.append(time.perf_counter() - began)
                 wanted = "-> NoLostUpdate fails" if broken else "-> holds in 1,080 states"

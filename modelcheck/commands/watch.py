@@ -35,7 +35,7 @@ from modelcheck.diagnostics import Refused
 from modelcheck.report.summary import result
 from modelcheck.text import visible
 
-_POLL_SECONDS = 0.02
+_POLL_SECONDS, _LONGEST_SAVE_SECONDS = 0.01, 0.5
 _CLEAR = "\x1b[H\x1b[2J"
 _BY_CODE = {
     AS_EXPECTED: "all as expected",
@@ -112,14 +112,26 @@ class _Files:
         while (stamp := self._stamp()) != self._checked:
             self._checked = stamp
             _pause()
+            patience = time.monotonic() + _LONGEST_SAVE_SECONDS
+            while any(map(_is_empty, self._paths())) and time.monotonic() < patience:
+                _pause()
         self._saved = False
 
     def _stamp(self) -> str:
+        return shipped.stamp(self._paths())
+
+    def _paths(self) -> list[Path]:
         paths: list[Path] = []
         for argument in filter(shipped.look_up, self.arguments):
             with suppress(Refused, OSError):
                 paths += shipped.files(argument)
-        return shipped.stamp(paths)
+        return paths
+
+
+def _is_empty(path: Path) -> bool:
+    with suppress(OSError):
+        return path.stat().st_size == 0
+    return False
 
 
 def _pause() -> None:

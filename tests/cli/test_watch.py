@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from benchmarks.watch import GUARD, PROTOCOL, answer, measure, watching
+from benchmarks.watch import GUARD, PROTOCOL, answer, measure, save, watching
 from modelcheck import shipped
 from modelcheck.cli import main
 
@@ -28,12 +28,6 @@ invariant Low
 check safe
   expect holds
 """
-
-
-def save(path: Path, text: str) -> None:
-    """As editors do: aside, and then into place."""
-    path.with_suffix(".new").write_text(text, "utf-8")
-    path.with_suffix(".new").replace(path)
 
 
 @pytest.mark.usefixtures("interruptible")
