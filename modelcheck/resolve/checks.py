@@ -93,8 +93,7 @@ class CheckTable:
     def judge(self) -> None:
         """Report what is wrong with the checks, whatever their values."""
         circles: set[str] = set()
-        assert self.module.file is not None
-        judge_rules(self.module.file, self.rules, self.collector)
+        judge_rules(self.module, self.rules, self.collector)
         for check in self.checks.values():
             self._like(check, circles)
             self.judge_settings(check.settings)

@@ -41,13 +41,14 @@ def judge_rule_name(
     return name.name in rules
 
 
-def judge_rules(file: tree.File, rules: Sequence[str], collector: Collector) -> None:
+def judge_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:
     """Report names that no check could use."""
-    for each in tree.nodes(file):
+    assert module.file is not None
+    for each in tree.nodes(module.file):
         match each:
             case tree.RuleAxis(names):
                 for name in names:
-                    judge_rule_name(name, rules, collector)
+                    judge_rule_name(name, rules, module, collector)
             case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
                 _refuse(rule, "a ghost is no rule", "name its updates instead", collector)
             case tree.Not(tree.Parenthesized(rule=tree.Identifier() as rule)):
