@@ -188,17 +188,19 @@ def imported(importing: str, path: str) -> Path | None:
 
 
 def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) -> Refused:
-    """With a note where an error is about a name from a file that hides a shipped one.
+    """With a note where a name is missing since the user's file hides a shipped one.
 
     origins  for each imported name, the path as it is written
     """
     diagnostics = list(refused.diagnostics)
     for name, path in origins.items():
         found, spec = imported(importing, path), specs_directory() / path
-        if found and is_file(spec) and not is_same_file(found, str(spec)):
+        hidden = found and is_file(spec) and not is_same_file(found, str(spec))
+        if hidden and name in re.findall(r"\w+", spec.read_text("utf-8")):
             note = f"your own `{path}` hides the shipped file of that name; rename it to get that"
             for i, each in enumerate(diagnostics):
-                if f"`{name}`" in each.headline and note not in each.notes:
+                is_missing = each.id in ("unknown-import", "unknown-template")
+                if is_missing and f"`{name}`" in each.headline:
                     diagnostics[i] = evolve(each, notes=(*each.notes, note))
     return Refused(diagnostics)
 
