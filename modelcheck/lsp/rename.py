@@ -13,6 +13,7 @@ from pathlib import Path
 from modelcheck import shipped
 from modelcheck.lsp.index import BOUND, WORD, Place, Symbol
 from modelcheck.lsp.workspace import Analysis, Workspace
+from modelcheck.parse import tree
 from modelcheck.parse.words import RESERVED
 from modelcheck.source import Span
 
@@ -66,6 +67,8 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
     refuse_shipped(symbol, symbol.places)
     files, spans = _everywhere(workspace, analysis, symbol, "")
     refuse_shipped(symbol, [(each.source.path, each.start) for each in spans])
+    if link := workspace.link_among({each.source.path for each in spans}):
+        raise NotRenamed(f"{link} is a link to a file with `{old}`: a rename cannot follow links")
     starts: dict[str, list[int]] = {}
     trial = Workspace(dict(workspace.buffers))
     for each in reversed(spans):
@@ -83,11 +86,19 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
         if before.file is None:
             raise NotRenamed(f"{name} has errors: correct them first")
         after = trial.analysis(before.source.path)
-        if after.file is None:
+        if any(_is_in_a_check(before, at) for at in starts.get(before.source.path, ())):
+            before.close_checks()  # only then are the names in their settings judged
+            after.close_checks()
+        if after.file is None or len(after.errors) > len(before.errors):
             raise NotRenamed(f"with `{new}`, in {name}: {after.errors[0].headline}")
         if {frozenset(map(moved, each)) for each in _groups(before)} != _groups(after):
             raise NotRenamed(f"`{new}` already has a meaning in {name}")
     return spans
+
+
+def _is_in_a_check(analysis: Analysis, at: int) -> bool:
+    checks = (each.span for each in analysis.parsed.declarations if isinstance(each, tree.Check))
+    return any(span.start <= at < span.end for span in checks)
 
 
 def _groups(analysis: Analysis) -> set[frozenset[Place]]:

@@ -25,7 +25,7 @@ from modelcheck.resolve.uses import Uses
 from modelcheck.source import Source
 from modelcheck.why.lint import no_fairness
 
-_IMPORT = re.compile(r'^import\s+"([^"\n]*)"', re.MULTILINE)
+_IMPORT = re.compile(r'^import\s*"([^"\n]*)"', re.MULTILINE)
 
 
 @define(eq=False)
@@ -161,12 +161,18 @@ class Workspace:
             found |= last
         return found
 
+    def link_among(self, paths: Collection[str]) -> str | None:
+        """A symbolic link by which one of the files has a second name."""
+        real = set(map(os.path.realpath, paths))
+        links = filter(os.path.islink, self._files(paths))
+        return next((each for each in links if os.path.realpath(each) in real), None)
+
     def _files(self, beside: Collection[str]) -> Iterator[str]:
         for folder in {os.path.dirname(path) for path in beside}:
             yield from map(str, Path(folder).glob(f"*{shipped.SUFFIX}"))
         for root in self.folders:
             for folder, inner, names in os.walk(root):
-                inner[:] = [e for e in inner if e[0] not in "._" and e != "node_modules"]
+                inner[:] = [e for e in inner if e[0] != "." and e != "node_modules"]
                 yield from (os.path.join(folder, e) for e in names if e.endswith(shipped.SUFFIX))
 
 

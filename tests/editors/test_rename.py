@@ -174,3 +174,25 @@ def test_a_rename_that_would_change_the_meaning_is_refused(
 def test_nothing_is_renamed_while_a_use_may_hide_in_a_syntax_error(tmp_path: Path) -> None:
     with pytest.raises(NotRenamed, match="has errors"):
         renamed(tmp_path, "^zero", "nought", f"{TEXT}let more = zero +\n")
+
+
+def test_a_rename_that_only_a_setting_makes_wrong_is_refused(tmp_path: Path) -> None:
+    text = (
+        "protocol P\nparam S: set of 0..2\nlet z = 1\nstate\n  v\n    n: 0..2 = z\n"
+        "check c\n  S = {x | x in 0..1}\n  expect holds\n"
+    )
+    with pytest.raises(NotRenamed, match="already has a meaning"):
+        renamed(tmp_path, "{^x", "z", text)
+
+
+def test_every_importer_is_found_and_no_file_is_edited_by_two_names(tmp_path: Path) -> None:
+    (library := tmp_path / "lib.model").write_text("let one = 1\n")
+    (tmp_path / "_x").mkdir()
+    (tmp_path / "_x" / "u.model").write_text('import"../lib.model" (one)\nlet two = one + 1\n')
+    workspace = Workspace(folders=[str(tmp_path)])
+    analysis = workspace.analysis(str(library))
+    symbol = analysis.index.at(analysis.source, 5)
+    assert len(rename(workspace, analysis, symbol, "unit")) == 3
+    (tmp_path / "_x" / "alias.model").symlink_to("u.model")
+    with pytest.raises(NotRenamed, match="cannot follow links"):
+        rename(workspace, analysis, symbol, "unit")
