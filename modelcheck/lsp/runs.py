@@ -57,7 +57,8 @@ class Runs:
     def unsaved(self) -> list[str]:
         """The files of which the command line would read another text."""
         sources = self.analysis.sources.items()
-        return [path for path, source in sources if _saved(path) != source.text.splitlines()]
+        lines = {path: source.text.removeprefix("\ufeff").splitlines() for path, source in sources}
+        return [path for path in lines if _saved(path) != lines[path]]
 
     async def run(self, name: str, begun: Callable[[], None]) -> tuple[bool, str]:
         """Whether all is as expected, and a line that says what came out."""

@@ -442,6 +442,6 @@ def serve(version: str) -> None:
         server.command(RUN)(_run)
         server.command(STOP)(_stop)
         server.command(SHOW)(_show)
-        for number in (signal.SIGINT, signal.SIGTERM):
+        for number in (signal.SIGINT, signal.SIGTERM, getattr(signal, "SIGHUP", signal.SIGTERM)):
             signal.signal(number, server.die)
         server.start_io()
