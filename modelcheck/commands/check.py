@@ -52,6 +52,8 @@ from modelcheck.why.lint import no_fairness
 if TYPE_CHECKING:
     from modelcheck.model.proof import Proved
 
+_BYTES_TO_COMPILE = 64 << 20
+
 
 class _Disagree(Exception):
     """Search, bounded search and proofs do not say the same."""
@@ -100,7 +102,7 @@ class Checking:
             if self.options.grow is not None and outcome.verdict == "holds":
                 with self.out.guarded(f"larger instances of {name} of {file.path}"):
                     outcomes[-1] = self._grow(file, outcomes[-1], self.options.grow)
-            elif is_too_large(outcome) and not self._has_shrunk():
+            elif is_too_large(outcome) and self._may_shrink():
                 with self.out.guarded(f"smaller instances of {name} of {file.path}"):
                     outcomes[-1] = self._shrink(file, outcomes[-1])
             if self.out.wants_cases:
@@ -110,9 +112,12 @@ class Checking:
                     code = worst(self.out.codes[counted:])
                     self.out.record(of_check(self.options, file.path, outcomes[-1], code))
 
-    def _has_shrunk(self) -> bool:
-        """Only one check of a call gets the extra time, however many are too large."""
-        return any(each.smaller for ran in self.out.outcomes.values() for each in ran)
+    def _may_shrink(self) -> bool:
+        """Only one check of a call gets the extra time; and none, if memory is too scarce."""
+        from modelcheck.native.memory import available_memory
+
+        done = any(each.smaller for ran in self.out.outcomes.values() for each in ran)
+        return not done and available_memory() >= _BYTES_TO_COMPILE
 
     def _shrink(self, file: api.File, first: Outcome) -> Outcome:
         """Search smaller instances, and show the largest that finishes."""

@@ -75,6 +75,7 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
     code, out, err = run(*LARGE, "-j", threads, addresses=most)
     assert code == 3, (out, err)
     assert "holds" not in out.split("\n")[0].split()[:1]
+    assert "smaller instance" not in out + err  # there is no room to compile one
     code, out, err = run(*SMALL, "-j", threads, addresses=most)
     assert code == 0, (out, err)
 
