@@ -41,20 +41,26 @@ def test_the_words_that_begin_declarations_and_statements_are_in_the_grammar() -
     assert words >= DECLARATIONS | STATEMENTS
 
 
+def unload() -> None:
+    """Forget the grammar, and the pieces that it has parsed: they would not need it again."""
+    parser.grammar.cache_clear()
+    parser._raw.cache_clear()
+
+
 @pytest.fixture
 def fresh(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
     """An empty cache folder, and a grammar that is not loaded yet."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    parser.grammar.cache_clear()
+    unload()
     yield tmp_path  # type: ignore[misc]
-    parser.grammar.cache_clear()
+    unload()
 
 
 def test_the_tables_are_kept_and_read_back(fresh: Path) -> None:
     assert not refusal("sort A\n")
     (kept,) = (fresh / "modelcheck").iterdir()
     written = kept.stat().st_ino
-    parser.grammar.cache_clear()
+    unload()
     assert not refusal("sort A\n")
     assert [d.id for d in refusal("sort a\n")] == ["case-of-name"]
     assert kept.stat().st_ino == written
@@ -64,7 +70,7 @@ def test_a_spoilt_cache_is_replaced(fresh: Path) -> None:
     assert not refusal("sort A\n")
     (kept,) = (fresh / "modelcheck").iterdir()
     kept.write_bytes(b"not a table")
-    parser.grammar.cache_clear()
+    unload()
     assert not refusal("sort A\n")
     assert len(kept.read_bytes()) > 1_000
 
