@@ -119,7 +119,12 @@ def _plain(line: str) -> str:
 
 @pytest.mark.parametrize(
     "command",
-    [c for c in commands() if not c.text.startswith(ELSEWHERE)],
+    [
+        # Commands that share a cache run in their order, in one worker.
+        pytest.param(c, marks=[pytest.mark.xdist_group("cache")] if "--cache" in c.text else [])
+        for c in commands()
+        if not c.text.startswith(ELSEWHERE)
+    ],
     ids=lambda c: f"{c.document}:{c.line}",
 )
 def test_a_command_prints_what_the_document_shows(command: Command) -> None:
