@@ -22,7 +22,7 @@ from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
 _COPIES = Path("protocols")
-_IMPORT = re.compile(rb'\bimport\s*"([^"\n]*)"')
+_IMPORT = re.compile(r'\bimport\s*"([^"\n]*)"')
 _PACKAGE = Path(__file__).resolve().parent
 
 
@@ -205,18 +205,20 @@ def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) 
     return Refused(diagnostics)
 
 
-def stamp(paths: Iterable[Path]) -> str:
-    """A text that changes whenever one of the files, or one that it imports, is saved.
+def imports_in(text: str) -> list[str]:
+    """The paths as they are written. It parses nothing: a file with a mistake has imports too."""
+    return _IMPORT.findall(text)
 
-    It parses nothing: a file with a mistake has imports too, and the mistake may be in one.
-    """
+
+def stamp(paths: Iterable[Path]) -> str:
+    """A text that changes whenever one of the files, or one that it imports, is saved."""
     digest, todo = sha256(), list(paths)
     for path in todo:  # which grows
         with suppress(Refused, OSError, ValueError):
             saved, data = path.stat().st_mtime_ns, read(path)
             digest.update(repr((str(path), saved, len(data))).encode() + data)
-            for name in _IMPORT.findall(data):
-                found = imported(str(path), name.decode(errors="replace"))
+            for name in imports_in(data.decode(errors="replace")):
+                found = imported(str(path), name)
                 todo += [found] if found and found not in todo else []
     return digest.hexdigest()
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import threading
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
@@ -24,8 +23,6 @@ from modelcheck.resolve.names import Module
 from modelcheck.resolve.uses import Uses
 from modelcheck.source import Source
 from modelcheck.why.lint import no_fairness
-
-_IMPORT = re.compile(r'^import\s*"([^"\n]*)"', re.MULTILINE)
 
 
 @define(eq=False)
@@ -149,7 +146,7 @@ class Workspace:
     def importers(self, paths: Collection[str]) -> set[str]:
         """The files that import one of these, directly or not."""
         written = {path: _saved_imports(path) for path in set(self._files(paths))}
-        written |= {path: _IMPORT.findall(text) for path, text in self.buffers.items()}
+        written |= {path: shipped.imports_in(text) for path, text in self.buffers.items()}
         found, last = set[str](), set(paths)
         while last:
             names = tuple(map(os.path.basename, last))
@@ -198,4 +195,4 @@ def _saved_imports(path: str) -> list[str]:
 
 @lru_cache(maxsize=4096)
 def _imports(path: str, *_version: int) -> list[str]:
-    return _IMPORT.findall(api.read_source(Path(path)).text)
+    return shipped.imports_in(api.read_source(Path(path)).text)
