@@ -244,7 +244,7 @@ def siblings(path: str) -> list[str]:
     """The specifications beside the file that is not there, named as the user would have."""
     parent = Path(path).parent
     try:
-        beside = sorted(parent.glob(f"*{SUFFIX}"))
+        beside = sorted(filter(is_file, parent.glob(f"*{SUFFIX}")))
         return [
             (each if path.endswith(SUFFIX) else each.with_suffix("")).as_posix() for each in beside
         ]

@@ -123,3 +123,10 @@ def test_a_directory_passes_over_no_link_in_silence(tmp_path: Path) -> None:
     for name, target in links.items():
         (tmp_path / "project" / name).symlink_to(target)
     assert [each.stem for each in shipped.files(str(tmp_path / "project"))] == ["gone", "a"]
+
+
+def test_a_broken_link_is_not_offered_in_its_own_place(tmp_path: Path) -> None:
+    (link := tmp_path / "gone.model").symlink_to("nowhere")
+    with pytest.raises(Refused) as refused:
+        shipped.find(str(link))
+    assert not refused.value.diagnostics[0].help
