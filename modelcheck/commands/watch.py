@@ -106,7 +106,7 @@ class _Files:
         return self._saved
 
     def wait_for_save(self) -> None:
-        """And for its end: an editor may empty a file, or move it away, before it writes."""
+        """And for its end: an editor may empty a file before it writes."""
         while not self.were_saved():
             _pause()
         while (stamp := self._stamp()) != self._checked:

@@ -154,7 +154,7 @@ def test_other_files_in_the_folder_stay(tmp_path: Path, monkeypatch: pytest.Monk
     assert (tmp_path / "notes.txt").exists() and not (tmp_path / ".gitignore").exists()
 
 
-def test_no_line_of_a_protocol_is_missing_from_the_key() -> None:
+def test_edits_that_change_the_model_get_different_keys() -> None:
     """`==` on models is the independent judge: it leaves out only what is for people."""
     text = (ROOT / "protocols/fencing/fenced_leader.model").read_text("utf-8")
     text = text[: text.index("\nproof ")]

@@ -12,6 +12,7 @@ import pytest
 from benchmarks.watch import GUARD, PROTOCOL, answer, measure, save, watching
 from modelcheck import shipped
 from modelcheck.cli import main
+from modelcheck.commands import watch
 
 COUNTER = """\
 protocol Counter
@@ -82,6 +83,23 @@ def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:
         assert "b.model: 1 of 1 check as expected" in answer(process)
         save(tmp_path / "b.model", text.replace("= 2", "= 1"))
         assert "changed     b.model safe: holds in 3 states -> holds in 2" in answer(process)
+
+
+def test_a_file_that_was_emptied_is_checked_when_it_is_written(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (path := tmp_path / "a.model").touch()
+    pauses = []
+
+    def pause() -> None:
+        pauses.append(None)
+        if len(pauses) == 5:
+            path.write_text(COUNTER, "utf-8")
+
+    monkeypatch.setattr(watch, "_pause", pause)
+    monkeypatch.setattr(watch, "_LONGEST_SAVE_SECONDS", float("inf"))
+    watch._Files([str(path)]).wait_for_save()
+    assert path.read_text("utf-8") == COUNTER
 
 
 def test_a_save_is_noticed_where_the_clock_of_the_disk_is_coarse(tmp_path: Path) -> None:
