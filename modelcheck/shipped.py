@@ -2,7 +2,8 @@
 
 A path on disk wins, as written or with `.model` appended; then the shipped
 protocols, then the shipped specs: `fencing/fenced_leader`. A directory stands
-for all its files. A copy of a shipped protocol below `protocols` in the working
+for its files, but for hidden ones and those in virtual environments. A copy of a
+shipped protocol below `protocols` in the working
 directory takes its place, so that an edit in a checkout counts.
 """
 
