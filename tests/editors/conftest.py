@@ -7,7 +7,7 @@ import pytest
 from .client import Editor, started
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Editor]:
     with started(tmp_path_factory.mktemp("workspace")) as editor:
         yield editor
@@ -15,7 +15,7 @@ def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Editor]:
 
 @pytest.fixture
 def editor(running: Editor) -> Iterator[Editor]:
-    """One server serves all tests. It forgets a file when that is closed."""
+    """One server serves all tests of a file. It forgets a file when that is closed."""
     yield running
     for path in list(running.texts):
         running.close(path)
