@@ -12,6 +12,7 @@ import os
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import cache
 from hashlib import sha256
 from pathlib import Path
 
@@ -51,6 +52,14 @@ def store(folder: Path, key: Sequence[str], content: bytes) -> None:
         (folder / ".gitignore").write_bytes(b"*\n")
     with suppress(OSError):
         _write(folder / _name(key), content)
+
+
+@cache
+def code_digest() -> str:
+    """A digest of all our code. A version number would be stale while it is edited."""
+    files = sorted(Path(__file__).parent.rglob("*"))
+    code = (each.read_bytes() for each in files if each.suffix in (".py", ".c", ".h", ".bc"))
+    return sha256(b"".join(code)).hexdigest()
 
 
 def _name(key: Sequence[str]) -> str:

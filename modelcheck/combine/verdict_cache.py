@@ -10,24 +10,20 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from contextlib import suppress
-from enum import Enum
-from functools import cache
-from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-from attrs import astuple, evolve, fields
+from attrs import astuple, evolve
 
-from modelcheck.cache import load, store
+from modelcheck.cache import code_digest, load, store
 from modelcheck.model.conclude import ENDED_EARLY
+from modelcheck.model.content import PLAIN, Content
 from modelcheck.model.estimate import Estimate
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Coverage, Failure, Found, Measured, Outcome, Stats, Verdict
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.referee.replay import retraced
-from modelcheck.source import Documented, Span
 
-_PLAIN = (type(None), bool, int, float, str)
 _CLASSES = {
     each.__name__: each
     for each in (
@@ -45,7 +41,7 @@ def cached_search(
     options  all else that the outcome depends on, unless time or memory run out
     """
     parts = _Parts(check)
-    key = [_program(), options, repr(list(parts.described))]
+    key = [code_digest(), options, parts.text]
     if (content := load(folder, key)) is not None:
         return _restored(parts.decode(json.loads(content)))
     outcome = search()
@@ -68,49 +64,17 @@ def _restored(outcome: Outcome) -> Outcome:
     return evolve(outcome, found=found, stats=evolve(outcome.stats, cached=True))
 
 
-@cache
-def _program() -> str:
-    """A digest of all our code. A version number would be stale while it is edited."""
-    files = sorted(Path(__file__).parents[1].rglob("*"))
-    code = (each.read_bytes() for each in files if each.suffix in (".py", ".c", ".h", ".bc"))
-    return sha256(b"".join(code)).hexdigest()
-
-
 class _Foreign(Exception):
     """An outcome holds something that is neither a result nor a part of its check."""
 
 
-class _Parts:
-    """Numbers the parts of a check; parts with the same content get the same number.
-
-    described  the content of each part: its class, and its fields or their numbers
-    """
-
-    def __init__(self, check: Check) -> None:
-        self.described: dict[str, int] = {}
-        self._parts: list[object] = []
-        self._numbers: dict[int, int] = {}
-        self._spans: dict[Span, int] = {}
-        self._describe(check)
-
-    def _describe(self, part: Any) -> str:
-        if type(part) in _PLAIN or isinstance(part, Enum):
-            return repr(part)
-        if id(part) not in self._numbers:
-            if isinstance(part, Span):  # which spans are the same counts, not where they are
-                inside = [str(self._spans.setdefault(part, len(self._spans)))]
-            else:
-                inside = list(map(self._describe, _content(part)))
-            text = f"{type(part).__module__}.{type(part).__name__}({','.join(inside)})"
-            number = self._numbers[id(part)] = self.described.setdefault(text, len(self._parts))
-            if number == len(self._parts):
-                self._parts.append(part)
-        return f"#{self._numbers[id(part)]}"
+class _Parts(Content):
+    """Refers to the parts of a check by their numbers."""
 
     def encode(self, part: Any) -> Any:
         """As JSON has it. Raises _Foreign."""
         kind = type(part)
-        if kind in _PLAIN:
+        if kind in PLAIN:
             return part
         if kind is tuple:
             return list(map(self.encode, part))
@@ -129,13 +93,3 @@ class _Parts:
             return data
         ((name, inside),) = data.items()
         return self._parts[inside] if name == "part" else _CLASSES[name](*self.decode(inside))
-
-
-def _content(part: Any) -> tuple[object, ...]:
-    """All fields, also those that `==` leaves out. Of a check, those that an engine reads."""
-    if isinstance(part, tuple):
-        return part
-    if isinstance(part, Check):
-        return part.name, part.model, part.expectations, part.span
-    names = (each.name for each in fields(type(part)))
-    return tuple(getattr(part, n) for n in names if n != "doc" or not isinstance(part, Documented))

@@ -10,6 +10,7 @@ import pytest
 
 from modelcheck import api, cache, shipped
 from modelcheck.combine import search, verdict_cache
+from modelcheck.model.content import Content
 from modelcheck.model.limits import Limits
 from modelcheck.model.outcome import Outcome
 from modelcheck.referee.replay import replay
@@ -117,7 +118,7 @@ def test_other_options_are_another_search(how: dict[str, object], tmp_path: Path
 
 def test_another_version_is_another_search(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     run(COUNTER, tmp_path)
-    monkeypatch.setattr(verdict_cache, "_program", lambda: "other")
+    monkeypatch.setattr(verdict_cache, "code_digest", lambda: "other")
     assert not any(each.stats.cached for each in run(COUNTER, tmp_path))
 
 
@@ -166,7 +167,7 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
             check = api.load_source(source)["fenced"]
         except api.Refused:
             continue
-        assert models.setdefault(repr(verdict_cache._Parts(check).described), check) == check
+        assert models.setdefault(Content(check).text, check) == check
     assert len(models) > 5
 
 
