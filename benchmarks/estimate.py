@@ -72,10 +72,10 @@ def searches() -> list[Search]:
 def collected(row: dict[str, Any]) -> dict[str, Any]:
     """The row with the levels that a search has now."""
     counts: dict[object, list[tuple[int, int]]] = {}
-    count_level = breadth_first._Search._count_level
+    count_level = breadth_first.Search._count_level
 
-    def note(search: Any, inside: int, **how: bool) -> None:
-        count_level(search, inside, **how)
+    def note(search: Any, *how: Any) -> None:
+        count_level(search, *how)
         so_far = search.levels.states, search.exact.distinct
         counts.setdefault(search, [(0, 0)]).append(so_far)
 
@@ -83,7 +83,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
     check = file.instance(row["check"], list(row["settings"].items()))
     with (
         patch.object(breadth_first, "_LOG_ROOM", 1),  # the kernel returns after each level
-        patch.object(breadth_first._Search, "_count_level", note),
+        patch.object(breadth_first.Search, "_count_level", note),
     ):
         outcome = api.check(check, keep_going=True, progress=lambda now: now.judging is not None)
     whole = next(each for each in counts.values() if each[-1][1] == outcome.stats.distinct)

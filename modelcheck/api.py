@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import os
 import sys
-import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from math import prod
@@ -347,6 +346,7 @@ def check(
     surprises: bool = False,
     symmetry: bool = True,
     cache: str | os.PathLike[str] | None = None,
+    checkpoint: str | os.PathLike[str] | None = None,
     progress: Progress | None = None,
 ) -> Outcome:
     """What a search of the check's model finds. Raises Refused if there is nothing to judge.
@@ -363,6 +363,7 @@ def check(
     symmetry    store one state for all that differ by a renaming of members. Verdicts, counts and
                 traces do not depend on it
     cache       a folder that keeps outcomes: what was searched before is not searched again
+    checkpoint  a folder that keeps each finished level: a search that was stopped goes on there
     progress    called now and then with the counts so far. If it returns true, the search ends as
                 soon as it can, and so it does if it is interrupted and progress then returns true
 
@@ -375,44 +376,20 @@ def check(
     """
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
-    from modelcheck.combine.capacities import with_enough_room
-    from modelcheck.model.conclude import broken_off
-    from modelcheck.model.progress import LatestProgress
+    if engine == "referee" and checkpoint is not None:
+        raise ValueError("checkpoints are for the native engine")
+    from modelcheck.combine.engines import search
+    from modelcheck.native.search.settings import SearchSettings
     from modelcheck.why.edge import with_edge
     from modelcheck.why.empty_check import nothing_to_judge
     from modelcheck.why.fair_loop import with_treatment
 
-    wanted, tries = limits or Limits(), list[float]()
-    told = None if progress is None else LatestProgress(progress)
-
-    def search(sized: Check) -> Outcome:
-        if engine == "referee":
-            from modelcheck.referee import engine as referee
-
-            return referee.check(sized, wanted, keep_going, told, until)
-        from modelcheck.combine.search import native
-        from modelcheck.native.search.engine import SearchSettings
-
-        tries.append(time.monotonic())
-        how = SearchSettings(
-            threads or processors(), keep_going, tuple(until), least, surprises, symmetry
-        )
-        return native(sized, wanted, evolve(how, spent=tries[-1] - tries[0]), told)
-
-    def look_up(sized: Check) -> Outcome:
-        if cache is None:
-            return search(sized)
-        from modelcheck.combine.verdict_cache import cached_search
-
-        options = engine, wanted.states, wanted.depth, keep_going, least, surprises, symmetry
-        return cached_search(Path(cache), sized, repr((*options, *until)), lambda: search(sized))
-
-    try:
-        outcome = with_enough_room(check, look_up)
-    except KeyboardInterrupt:
-        if told is None or not told(told.last):
-            raise
-        return broken_off(check, told.last)
+    how = SearchSettings(
+        threads or processors(), keep_going, tuple(until), least, surprises, symmetry
+    )
+    how = evolve(how, checkpoint=None if checkpoint is None else Path(checkpoint))
+    folder = None if cache is None else Path(cache)
+    outcome = search(check, limits or Limits(), engine, how, folder, progress)
     nothing = nothing_to_judge(outcome)
     if nothing is not None:
         raise Refused([nothing])

@@ -23,7 +23,8 @@ from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
-from modelcheck.native.search.engine import NotCompiled, Run, SearchSettings
+from modelcheck.native.search.engine import NotCompiled, Run
+from modelcheck.native.search.settings import SearchSettings
 from modelcheck.referee.semantics import Semantics
 
 _NAME = "taken"

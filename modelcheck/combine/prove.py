@@ -46,7 +46,7 @@ from modelcheck.model.terms import And, Equal, Lookup, Read, Term
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.types import Map, Type
 from modelcheck.model.values import State, Value, values_of
-from modelcheck.native.search.engine import SearchSettings as Threads
+from modelcheck.native.search.settings import SearchSettings as Threads
 from modelcheck.referee.safety import step_frame
 from modelcheck.referee.search import explore
 from modelcheck.referee.semantics import Instance, Semantics

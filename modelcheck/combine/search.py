@@ -27,7 +27,9 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
-from modelcheck.native.search.engine import Answer, NotCompiled, OrderMatters, Run, SearchSettings
+from modelcheck.native.search.checkpoint import NoCheckpoint
+from modelcheck.native.search.engine import Answer, NotCompiled, OrderMatters, Run
+from modelcheck.native.search.settings import SearchSettings
 from modelcheck.native.symmetry import symmetry_of
 from modelcheck.referee.refinement import map_state, mapped_misfit
 from modelcheck.referee.semantics import Semantics
@@ -86,6 +88,9 @@ def _search(
         run = Run(check, limits, settings, progress)
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
+    except NoCheckpoint as error:
+        help = ("name another folder with `--checkpoint`, or leave it out",)
+        raise Refused([Diagnostic("no-checkpoint", str(error), help=help)]) from None
     answers = run.found()
     judge = GraphChecker(run, _choices) if None in answers else None
     found = tuple(_all_found(run, answers, judge))

@@ -124,7 +124,7 @@ class Checking:
         name = first.check.name
 
         def attempt(sizes: dict[str, int], limits: Limits) -> Proposal:
-            options = evolve(self.options.with_sizes(sizes), limits=limits)
+            options = evolve(self.options.with_sizes(sizes), limits=limits, checkpoint=None)
             check = at_any_size(file.instance(name, options.settings, options.faults))
             holds = ExpectHolds() in expectations.wanted(check.expectations)
             until = (ANY_VIOLATION,) if holds else ()
@@ -281,6 +281,7 @@ def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
         "least": options.least,
         "symmetry": options.symmetry == "on",
         "cache": options.cache,
+        "checkpoint": options.checkpoint,
     }
     with progress(label) as advance:
         return api.check(check, options.limits, options.engine, progress=advance, **how)

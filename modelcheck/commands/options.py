@@ -104,6 +104,11 @@ _SHARED = (
         "The results do not depend on it.",
     ),
     click.option(
+        "--checkpoint", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
+        help="Write each finished level of a search to DIR. After a crash or a limit, the same "
+        "command goes on from there.",
+    ),
+    click.option(
         "--keep-going", is_flag=True,
         help="Search every state, even when all the check's expectations are decided.",
     ),
@@ -194,8 +199,9 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
                 given["settings"] += ((rule, "without"),)
             limits = Limits(**take_fields(Limits, given))
             options = Options(limits, least=least, **take_fields(Options, given))
-            if least and options.engine == "referee":
-                raise click.UsageError("`--trace least` is for the native engine")
+            native = {"--trace least": least, "--checkpoint": options.checkpoint}
+            for name in filter(native.get, native) if options.engine == "referee" else ():
+                raise click.UsageError(f"`{name}` is for the native engine")
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
             _refuse_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}

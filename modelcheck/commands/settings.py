@@ -29,6 +29,7 @@ class Options:
     shown     terms that traces show beside the state
     grow      seconds for larger instances of each check that holds
     cache     the folder of the cache of verdicts
+    checkpoint  the folder in which searches keep their finished levels
     """
 
     limits: Limits
@@ -46,6 +47,7 @@ class Options:
     grow: float | None = None
     shown: tuple[str, ...] = ()
     cache: Path | None = None
+    checkpoint: Path | None = None
 
     @property
     def as_written(self) -> bool:
@@ -55,7 +57,7 @@ class Options:
     @property
     def allows_workers(self) -> bool:
         """Whether this process can fork, and nothing is asked that workers would disturb."""
-        limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
+        limited = {self.limits.seconds, self.limits.memory, self.grow, self.checkpoint} != {None}
         special = self.stats or self.explain_fairness or self.cross_check or self.engine != "native"
         return (
             sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)

@@ -10,6 +10,7 @@ import time
 import traceback
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from typing import IO, TYPE_CHECKING, Any
 
 from modelcheck.commands.interruption import interruption
@@ -123,7 +124,8 @@ def progress(label: str) -> Iterator[Progress]:
                 complain(line)
             return interruption.came
 
-        yield listen
+        with _logging_to(complain, label):
+            yield listen
         return
     from tqdm import tqdm  # type: ignore[import-untyped]
 
@@ -138,7 +140,29 @@ def progress(label: str) -> Iterator[Progress]:
             bar.update()
             return interruption.came
 
-        yield advance
+        with _logging_to(partial(bar.write, file=sys.stderr), label):
+            yield advance
+
+
+@contextmanager
+def _logging_to(show: Callable[[str], None], label: str) -> Iterator[None]:
+    """Show at once what a search logs: of its checkpoint, and of machines that come and go."""
+    import logging
+
+    class Shown(logging.Handler):
+        def emit(self, record: logging.LogRecord) -> None:
+            word = "warning" if record.levelno >= logging.WARNING else "note"
+            show(f"{word:12}{label}  {record.getMessage()}")
+
+    logger, handler = logging.getLogger("modelcheck"), Shown()
+    level = logger.level
+    logger.setLevel(logging.INFO)
+    logger.addHandler(handler)
+    try:
+        yield
+    finally:
+        logger.removeHandler(handler)
+        logger.setLevel(level)
 
 
 def _news(label: str, so_far: Snapshot, told: set[str]) -> Iterator[str]:

@@ -3,7 +3,7 @@
 A *history* is for each claim all that may have happened to its object (`orders`).
 Histories are numbered as they come up, so that a state has one word for its own.
 The lowest bits of a number say which claims are violated in it; 0 is the history
-without an event. Numbers mean nothing beyond one run: nothing that is printed or
+without an event. Numbers depend on the order of a search: nothing that is printed or
 compared may depend on their order.
 
 Cost: of an event, one evaluation for each configuration and each operation that
@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterator
+from itertools import starmap
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -26,10 +27,12 @@ from modelcheck.interpreter.frame import Failed
 from modelcheck.model.error_text import NOTHING_OPEN, STILL_OPEN
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.members import Member
-from modelcheck.model.model import Claim, History
+from modelcheck.model.model import Claim, History, Model
 from modelcheck.model.outcome import Failure
+from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.types import INT, Int, Range, Sort, Type, identity
 from modelcheck.model.values import show
+from modelcheck.model.visit import walk
 
 BITS = 32
 """Of a number; a history takes some hundred bytes, so nobody has more."""
@@ -76,6 +79,7 @@ class Tracker:
         self._numbers: dict[tuple[Possible, ...], int] = {}
         self._histories: list[tuple[Possible, ...]] = []
         self._known: dict[tuple[int, Event | Renaming], int | Failure] = {}
+        self._origins: list[tuple[int, Event | Renaming]] = []
         first = tuple(each.first() for each in self._orders)
         self._numbers[first] = BEGIN
         self._histories.append(first)
@@ -141,7 +145,21 @@ class Tracker:
         if known is None:
             with self._lock:
                 known = self._known[key] = self._answered(number, event)
+                self._origins += [key] * (self.count - 1 - len(self._origins))
         return known
+
+    def origins(self, start: int) -> list[Any]:
+        """What has led to each history but the first, from the `start`th on, as JSON has it."""
+        return [
+            [number, type(event).__name__, _plain(event)] for number, event in self._origins[start:]
+        ]
+
+    def repeat(self, origins: list[Any]) -> None:
+        """Number more histories as another tracker has: see `with_new_history`."""
+        for number, name, fields in _tuples(origins):
+            count = self.count
+            self.answer(number, _event(name, fields))
+            assert self.count == count + 1, "equal events lead to equal histories"
 
     def _answered(self, number: int, event: Event | Renaming) -> int | Failure:
         if isinstance(event, Renaming):
@@ -198,6 +216,40 @@ class Tracker:
 def _holder(history: tuple[Possible, ...], caller: Caller) -> int | None:
     """The object of which the caller has an operation open."""
     return next((i for i, each in enumerate(history) if each.has_open(caller)), None)
+
+
+def _plain(event: Event | Renaming) -> object:
+    if isinstance(event, Renaming):
+        return [(each.name, each.size) for each in event.sorts], event.numbers
+    return event
+
+
+def _event(name: str, fields: tuple[Any, ...]) -> Event | Renaming:
+    """The inverse of `_plain`."""
+    *others, last = fields
+    if name == "Renaming":
+        return Renaming(tuple(starmap(Sort, others[0])), last)
+    kind: Any = {each.__name__: each for each in (Called, Returned, Abandoned)}[name]
+    event: Event = kind(*others, Caller(*last))
+    return event
+
+
+def _tuples(data: Any) -> Any:
+    return tuple(map(_tuples, data)) if isinstance(data, list) else data
+
+
+def with_new_history(model: Model) -> Model:
+    """The same model with a tracker of its own, in which an event means what it does in any other
+    process: the types have their numbers in the order of the file."""
+    if model.history is None:
+        return model
+    history = History(model.history.claims)
+    for each in walk(model.actions):
+        if isinstance(each, CallOperation | ReturnOperation | AbandonOperation):
+            answer = each.value if isinstance(each, ReturnOperation) else None
+            for term in filter(None, (each.caller, answer)):
+                tracker_of(history).kind(term.type)
+    return evolve(model, history=history)
 
 
 _TRACKERS: WeakKeyDictionary[History, Tracker] = WeakKeyDictionary()

@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Sequence
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from typing import TypeVar
 
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import share_one_heap
+
+T = TypeVar("T")
+R = TypeVar("R")
 
 _TICK_SECONDS = 0.05
 _STACK_BYTES = 1 << 22
@@ -71,6 +76,25 @@ class ThreadPool:
                 wait(futures, _TICK_SECONDS)
             raise
         return [Status(future.result()) for future in futures]
+
+    def map(self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
+        """The results of short calls, in order. The threads work a little ahead of the caller."""
+        futures = deque[Future[R]]()
+        try:
+            for item in items:
+                futures.append(self._pool.submit(function, item))
+                if len(futures) > 2 * self.size:
+                    yield self._next(futures)
+            while futures:
+                yield self._next(futures)
+        finally:
+            wait(futures)
+
+    def _next(self, futures: deque[Future[R]]) -> R:
+        while wait([futures[0]], _TICK_SECONDS).not_done:
+            self._tick()
+        self._tick()
+        return futures.popleft().result()
 
     def close(self) -> None:
         self._pool.shutdown()

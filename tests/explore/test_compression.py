@@ -12,7 +12,8 @@ from modelcheck.combine import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.engine import Run, SearchSettings
+from modelcheck.native.search.engine import Run
+from modelcheck.native.search.settings import SearchSettings
 from tests.outcomes import differences
 
 MODELS = Path(__file__).parents[2] / "benchmarks/models"

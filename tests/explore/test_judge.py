@@ -20,7 +20,7 @@ from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.graph import passes, predicates
 from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.engine import SearchSettings
+from modelcheck.native.search.settings import SearchSettings
 from modelcheck.referee import engine
 
 ROOT = Path(__file__).resolve().parents[2]

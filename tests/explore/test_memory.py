@@ -16,8 +16,8 @@ from modelcheck.model.limits import Limits
 from modelcheck.native import memory
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.memory import Region, available_memory
-from modelcheck.native.search.breadth_first import memory_clause
 from modelcheck.native.search.levels import Levels
+from modelcheck.native.search.searcher import memory_clause
 
 from .models import depth_of
 

@@ -19,9 +19,9 @@ from modelcheck.native.symmetry import symmetry_of
 @pytest.fixture
 def change_over_early(monkeypatch: pytest.MonkeyPatch) -> None:
     """At the first look at a running kernel, it is stopped until there is better code."""
-    tick = breadth_first._Search._tick
+    tick = breadth_first.Search._tick
 
-    def waiting_tick(own: breadth_first._Search) -> None:
+    def waiting_tick(own: breadth_first.Search) -> None:
         if own.program.better is not None and not own.growing:
             own._stop()
             assert not own.tier_up.is_ready(math.inf), "it is only ordered now"
@@ -30,7 +30,7 @@ def change_over_early(monkeypatch: pytest.MonkeyPatch) -> None:
             assert coming.result() is not None
         tick(own)
 
-    monkeypatch.setattr(breadth_first._Search, "_tick", waiting_tick)
+    monkeypatch.setattr(breadth_first.Search, "_tick", waiting_tick)
     monkeypatch.setattr(threads, "_TICK_SECONDS", 0.0005)
 
 

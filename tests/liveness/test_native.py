@@ -16,7 +16,7 @@ from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.native.graph import components, pending, properties, stored_graph
 from modelcheck.native.kernel.shape import SANITY
-from modelcheck.native.search.engine import SearchSettings
+from modelcheck.native.search.settings import SearchSettings
 
 from .brute_force import BruteForce
 from .check_lasso import complaint

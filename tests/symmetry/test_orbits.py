@@ -15,7 +15,7 @@ from modelcheck.model.members import renamed, sorts_in
 from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.engine import SearchSettings
+from modelcheck.native.search.settings import SearchSettings
 
 TWO_PHASE = Path(__file__).parents[2] / "benchmarks/models/twophase.model"
 GRAPHS = """

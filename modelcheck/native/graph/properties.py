@@ -46,9 +46,9 @@ from modelcheck.native.graph.possible import PossibilityChecker, as_invariant
 from modelcheck.native.graph.refinement import RefinementChecker
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
-from modelcheck.native.search.breadth_first import memory_clause
 from modelcheck.native.search.engine import Run, too_long
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
+from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Stopped
 from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath

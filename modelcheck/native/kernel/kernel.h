@@ -137,8 +137,9 @@ typedef struct {
   void *dictionaries;
   u64 *zeros; /* a state, and its stored form as well */
   u64 padding1[4];
-  u64 stop; /* asks every thread to return soon */
-  u64 padding2[7];
+  u64 stop;  /* asks every thread to return soon */
+  u64 pause; /* the same, but no thread abandons the state that it is stepping */
+  u64 padding2[6];
   u64 next; /* the first index that no thread has reserved */
 } Store;
 

@@ -29,3 +29,8 @@ def with_kernel(part: str, module: Module, shape: Shape, level: int, **constants
     return compile_ir(
         text_for_kernel(module, shape, **constants), level, (part, *module.parts), module.addresses
     )
+
+
+def kernel_alone(part: str) -> Native:
+    """Machine code for a `part`.c that needs no model."""
+    return compile_ir("", 0, (part,), "")

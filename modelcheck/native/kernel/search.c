@@ -13,50 +13,15 @@
 
    If a state is shorter than a word (DIRECT), a slot holds the state plus 1, and 2 is not needed.
 
+   On a cluster a store holds one part of the states.  After 1, those of other parts go into an
+   outbox; `absorb` takes in what was received, or read from a checkpoint.
+
    Invariants:
    (1) A state is in the arena before its index is in the table.
-   (2) A state in the cache has been looked up: whoever abandons a batch clears the cache.
+   (2) A state in the cache has been looked up or sent: whoever abandons a batch clears the cache.
    (3) The thread that inserts a state judges it before it returns.
    (4) The counts of an abandoned batch are taken back, and the next call steps its states again. */
-#include "kernel.h"
-
-extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see Shape in shape.py */
-
-/* Renaming is dear, so a batch and the cache hold successors as they came, unless these are wide. */
-#define RENAMES_BATCH (MEMBERS && !COMPRESSED)
-#define CACHES_STORED (RECENT && !RENAMES_BATCH)
-enum { LOOK_AHEAD = 24, ASIDE_ROOM = 4096 };
-
-typedef struct {
-  Store *store;
-  u64 *batch, *batch_end;
-  u64 *hashes, **fetched; /* for each state of the batch; what has been prefetched for it */
-  u64 *recent;            /* the cache */
-  u64 *queue;             /* if COMPRESSED: the look-ups that the batch waits for */
-  u64 judged, next, block_end; /* its block of the arena: judged, then inserted, then free */
-  u64 position, end;           /* what is left of its chunk of the job */
-  u64 abandoned;               /* if not 0, the status to return instead of finishing the batch */
-  u8 *hits;
-  /* The enabled instances of each action; with MEMBERS then the states outside the constraint and
-     those within, all in the full space. */
-  u64 *counts, *saved_counts;
-  const u64 *source, *stored;   /* the state that is being stepped, and its place in the arena */
-  u64 *orbit_size, *own_counts; /* with MEMBERS: what it alone counts */
-  /* Statistics, which Python sums over the threads. */
-  u64 inserted, inside; /* stored states, and those of them within the constraint */
-  u64 generated;        /* initial states, with repetitions */
-} Thread;
-
-/* Work that threads divide: some ranges of the arena, whose states are numbered through. */
-typedef struct {
-  u64 cursor; /* the first position that no thread has claimed */
-  u64 padding[7];
-  u64 total, chunk;
-  u64 *sums;   /* the position at which each range begins; then `total` */
-  u64 *starts; /* the index at which each range begins */
-} Job;
-
-static INLINE bool must_stop(const Thread *t) { return LOAD(&t->store->stop, RELAXED); }
+#include "search.h"
 
 /* --- counting whole orbits --- */
 
@@ -140,6 +105,37 @@ static INLINE bool claim(const Store *store, u64 *slot, u64 value) {
 /* The table takes the highest bits of the hash. */
 static INLINE u64 cache_entry(u64 hash) { return hash >> 20 & (RECENT - 1); }
 
+/* Whether the state is in the cache; afterwards it is. */
+static INLINE bool seen_lately(u64 *recent, const u64 *state, u64 words, u64 hash) {
+  u64 *entry = recent + cache_entry(hash) * (words + 1);
+  if (*entry == (hash | 1) && equal(entry + 1, state, words)) return true;
+  *entry = hash | 1;
+  copy(entry + 1, state, words);
+  return false;
+}
+
+/* Not by the table's hash, or each part would use a fraction of its table. */
+extern INLINE u64 bucket(const u64 *state, const u64 *mask) {
+  u64 sum = K2;
+  for (u64 i = 0; i < WORDS; i++) sum = fold(sum ^ (state[i] & mask[i]), K3);
+  return scale(fold(sum, K0), BUCKETS);
+}
+
+static INLINE u64 owner(const Outbox *box, const u64 *state) { return box->owners[bucket(state, box->mask)]; }
+
+/* Whether the state belongs to another part.  Then it is in the outbox, or the batch is abandoned. */
+static bool send(Thread *t, const u64 *state) {
+  Outbox *box = t->outbox;
+  if (owner(box, state) == box->own) return false;
+  if (box->count == box->room) {
+    need_room(t);
+  } else if (!COMPRESSED || !RECENT || !seen_lately(box->recent, state, WORDS, hash(state, WORDS))) {
+    copy(box->states + box->count++ * WORDS, state, WORDS);
+    if (box->count == box->enough) STORE(&t->store->pause, 1, RELAXED);
+  }
+  return true;
+}
+
 static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
   u64 *batch = t->batch, **lines = t->fetched, *recent = t->recent, kept = 0;
   for (u64 i = 0; i < count; i++) { /* without a branch, which would be mispredicted */
@@ -151,6 +147,11 @@ static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
     batch[kept] = slot;
     lines[kept] = line;
     kept += is_new;
+  }
+  if (t->outbox) {
+    count = kept, kept = 0;
+    for (u64 i = 0; i < count; i++)
+      if (!send(t, &(u64){batch[i] - 1})) batch[kept] = batch[i], lines[kept++] = lines[i];
   }
   for (u64 i = 0; i < kept; i++) {
     __builtin_prefetch(lines[i + LOOK_AHEAD]); /* processors drop prefetches that come too fast */
@@ -171,15 +172,6 @@ static INLINE void insert_direct(Thread *t, const Store *store, u64 count) {
   }
 }
 
-/* Whether the state is in the cache; afterwards it is. */
-static INLINE bool seen_lately(u64 *recent, const u64 *state, u64 hash) {
-  u64 *entry = recent + cache_entry(hash) * (STORED_WORDS + 1);
-  if (*entry == (hash | 1) && equal(entry + 1, state, STORED_WORDS)) return true;
-  *entry = hash | 1;
-  copy(entry + 1, state, STORED_WORDS);
-  return false;
-}
-
 /* Prefetches the stored state that most likely has this hash; null if there is none. */
 static INLINE u64 *prefetch_alike(const Store *store, u64 hash) {
   u64 *line = home_line(store, hash);
@@ -194,7 +186,11 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
   u64 *batch = t->batch, *hashes = t->hashes, **alike = t->fetched, *recent = t->recent, kept = 0;
   for (u64 i = 0; i < count; i++) {
     u64 *state = batch + i * STORED_WORDS, h = hash(state, STORED_WORDS);
-    if (CACHES_STORED && seen_lately(recent, state, h)) continue;
+    if (CACHES_STORED && seen_lately(recent, state, STORED_WORDS, h)) continue;
+    if (!COMPRESSED && t->outbox && send(t, state)) {
+      if (t->abandoned) return; /* (2) */
+      continue;
+    }
     __builtin_prefetch(home_line(store, h));
     if (kept != i) copy(batch + kept * STORED_WORDS, state, STORED_WORDS);
     hashes[kept++] = h;
@@ -219,7 +215,7 @@ static INLINE void insert_tagged(Thread *t, const Store *store, u64 count) {
 static INLINE u64 *represent_batch(Thread *t, const u64 *end) {
   u64 *kept = t->batch;
   for (const u64 *state = t->batch; state < end; state += STORED_WORDS) {
-    if (RECENT && seen_lately(t->recent, state, hash(state, STORED_WORDS))) continue;
+    if (RECENT && seen_lately(t->recent, state, STORED_WORDS, hash(state, STORED_WORDS))) continue;
     if (kept != state) copy(kept, state, STORED_WORDS);
     represent(t->store, kept, 0);
     kept += STORED_WORDS;
@@ -227,16 +223,18 @@ static INLINE u64 *represent_batch(Thread *t, const u64 *end) {
   return kept;
 }
 
-static NOINLINE void insert_batch(Thread *t, const u64 *end) {
-  if (COMPRESSED && !t->store->flush(t->queue)) need_room(t);
-  if (t->abandoned) return;
-  if (RENAMES_BATCH) end = represent_batch(t, end);
+static NOINLINE void insert_representatives(Thread *t, const u64 *end) {
   const Store *s = t->store; /* the fields of a local copy stay in registers */
   Store store = {.table = s->table, .lines = s->lines, .index_bits = s->index_bits,
                  .segments = s->segments, .alone = s->alone};
   if (DIRECT) insert_direct(t, &store, end - t->batch);
   else insert_tagged(t, &store, (end - t->batch) / STORED_WORDS);
   judge_new_states(t); /* (3) */
+}
+
+static NOINLINE void insert_batch(Thread *t, const u64 *end) {
+  if (COMPRESSED && !t->store->flush(t->queue)) need_room(t);
+  if (!t->abandoned) insert_representatives(t, RENAMES_BATCH ? represent_batch(t, end) : end);
 }
 
 /* The batch is full in the middle of a state, which may have millions of successors. */
@@ -251,17 +249,22 @@ extern INLINE u64 *emit(Thread *t, u64 *out) {
   if (MEMBERS && equal(out, t->source, WORDS)) return out;
   if (COMPRESSED) {
     represent(t->store, out, 0);
+    if (t->outbox && send(t, out)) return out; /* before its values fill the dictionaries */
     if (!t->store->compress(t->store->dictionaries, out, t->source, t->stored, t->queue)) need_room(t);
   }
   return __builtin_expect(out + STORED_WORDS == t->batch_end, 0) ? overflow(t) : out + STORED_WORDS;
 }
 
-/* Inserts the batch; DONE, or why it was abandoned. */
-static u64 finish_batch(Thread *t, const u64 *end) {
-  insert_batch(t, end);
+/* DONE, or why the batch was abandoned. */
+static u64 take_status(Thread *t) {
   u64 status = t->abandoned;
   t->abandoned = DONE;
   return status;
+}
+
+static u64 finish_batch(Thread *t, const u64 *end) {
+  insert_batch(t, end);
+  return take_status(t);
 }
 
 /* The index of the state's representative, or -1.  Overwrites the state. */
@@ -271,27 +274,12 @@ i64 find(const Store *store, u64 *state) {
 
 /* --- levels --- */
 
-static bool has_chunk(Thread *t, Job *job) {
-  if (t->position < t->end) return true;
-  t->position = __atomic_fetch_add(&job->cursor, job->chunk, __ATOMIC_RELAXED);
-  t->end = min(t->position + job->chunk, job->total);
-  return t->position < t->end;
-}
-
-/* The index at the thread's position, and how many states of its chunk lie in a row from there. */
-static u64 contiguous(const Thread *t, const Job *job, u64 *index) {
-  u64 range = 0, segment = 1ull << SEGMENT_BITS;
-  while (job->sums[range + 1] <= t->position) range++; /* about two ranges a thread */
-  *index = job->starts[range] + t->position - job->sums[range];
-  return min(min(job->sums[range + 1], t->end) - t->position, segment - *index % segment);
-}
-
 /* Steps the states of a job, and inserts their successors. */
 NOINLINE u64 expand(Thread *t, Job *job) {
   u64 *counts = t->counts, *enough = t->batch + BATCH * 3 / 4 * STORED_WORDS, room[WORDS + 1];
   u8 *hits = t->hits;
   while (has_chunk(t, job)) {
-    if (must_stop(t)) return STOPPED;
+    if (must_return(t)) return STOPPED;
     u64 index, count = contiguous(t, job, &index), done = 0, *out = t->batch;
     const u64 *stored = stored_at(t->store, index);
     copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);
@@ -351,6 +339,51 @@ u64 levels(Thread *t, SmallLevels *run) {
            t->inside + run->others_inside < run->most_inside &&
            !has_new_event(t->hits, run->known));
   return DONE;
+}
+
+/* --- states from and for elsewhere: representatives, not compressed --- */
+
+typedef struct {
+  u64 *states, count, done;
+} Inbox;
+
+/* Inserts the states in their order, or sends them on. */
+u64 absorb(Thread *t, Inbox *box) {
+  Store *store = t->store;
+  while (box->done < box->count) {
+    if (must_return(t)) return STOPPED;
+    u64 count = min(box->count - box->done, BATCH), *out = t->batch;
+    const u64 *state = box->states + box->done * WORDS, *similar = store->zeros, *stored = similar;
+    for (u64 i = 0; i < count && !t->abandoned; i++, state += WORDS) {
+      if (COMPRESSED && t->outbox && send(t, state)) continue;
+      copy(out, state, WORDS);
+      if (COMPRESSED && !store->compress(store->dictionaries, out, similar, stored, 0)) need_room(t);
+      similar = state, stored = out, out += STORED_WORDS;
+    }
+    if (!t->abandoned) insert_representatives(t, out);
+    if (take_status(t) != DONE) return NEED_ROOM;
+    box->done += count;
+  }
+  return DONE;
+}
+
+void copy_states(const Store *store, u64 first, u64 end, u64 *out) {
+  u64 room[WORDS + 1];
+  for (; first < end; first++, out += WORDS) copy(out, state_at(store, first, room), WORDS);
+}
+
+/* Empties the outbox into `out`, part by part.  `ends` comes as zeros, and then says where the
+   states of each part end. */
+void sort_by_owner(Outbox *box, u64 *out, u64 *ends, u64 parts) {
+  const u64 *end = box->states + box->count * WORDS;
+  for (const u64 *state = box->states; state < end; state += WORDS) ends[owner(box, state)]++;
+  for (u64 part = 0, sum = 0; part < parts; part++) {
+    sum += ends[part];
+    ends[part] = sum - ends[part];
+  }
+  for (const u64 *state = box->states; state < end; state += WORDS)
+    copy(out + ends[owner(box, state)]++ * WORDS, state, WORDS);
+  box->count = 0;
 }
 
 /* --- initial states --- */

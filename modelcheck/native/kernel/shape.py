@@ -154,7 +154,7 @@ class Shape:
 
     @property
     def counts_length(self) -> int:
-        """The words of a search's counts: see `Thread` in `search.c`."""
+        """The words of a search's counts: see `Thread` in `search.h`."""
         return (self.actions + 2) * self.symmetry.count_words
 
     @property

@@ -39,8 +39,8 @@ typedef struct {
   StateTest state_test;
   StepTest step_test;
   void *state_data, *step_data;
-  /* The next level, and a hash table of its rows' numbers plus 1. */
-  u64 next_count, *next_indices, *next_rows, *table, mask;
+  /* The next level, by indices or else by states, and a hash table of its rows' numbers plus 1. */
+  u64 next_count, *next_indices, *next_states, *next_rows, *table, mask;
   u64 count, *indices, *rows; /* the result */
 } Marks;
 
@@ -131,18 +131,22 @@ u64 replay(Stepper *s, u64 event, u64 *labels, u64 count, u64 *log) {
 
 enum { CHANGE_BIT = 32, NO_WAY_BIT = 62 };
 
+static INLINE const u64 *next_state(const Marks *m, u64 row, u64 *room) {
+  return m->next_indices ? state_at(m->store, m->next_indices[row], room) : m->next_states + row * WORDS;
+}
+
 static u64 *slot_of(const Marks *m, const u64 *state) {
   u64 room[WORDS + 1];
   for (u64 at = hash(state, WORDS) >> 8;; at++) {
     u64 *slot = m->table + (at & m->mask);
-    if (!*slot || equal(state_at(m->store, m->next_indices[*slot - 1], room), state, WORDS)) return slot;
+    if (!*slot || equal(next_state(m, *slot - 1, room), state, WORDS)) return slot;
   }
 }
 
 void index_marks(Marks *m) {
   u64 room[WORDS + 1];
   for (u64 row = 0; row < m->next_count; row++)
-    *slot_of(m, state_at(m->store, m->next_indices[row], room)) = row + 1;
+    *slot_of(m, next_state(m, row, room)) = row + 1;
 }
 
 /* The row of a state in the next level, or -1.  Gives `process` the name that it has there. */

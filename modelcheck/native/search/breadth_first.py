@@ -10,11 +10,14 @@ from __future__ import annotations
 
 import ctypes
 import time
-from collections.abc import Callable, Collection, Sequence
+from array import array
+from collections.abc import Callable, Collection, Iterable, Sequence
+from contextlib import closing
 from functools import partial
+from itertools import accumulate
 from typing import TypeAlias
 
-from attrs import field
+from attrs import evolve, field
 
 from modelcheck.classes import frozen
 from modelcheck.model.estimate import Estimate, estimate
@@ -22,14 +25,14 @@ from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.members import Member
 from modelcheck.model.progress import Progress, Reports, Snapshot
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.kernel.abi import Status, struct
+from modelcheck.native.kernel.abi import struct
 from modelcheck.native.memory import SHARE, Words, as_bytes, available_memory, state_words
 from modelcheck.native.record import joined
+from modelcheck.native.search.checkpoint import Checkpoint, Record, damage, read_packets, reason
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.search.store import SearchCode, Stopped, Store, job_of
-from modelcheck.native.search.tier_up import TierUp
-from modelcheck.native.threads import ThreadPool
+from modelcheck.native.search.searcher import Counts, Searcher
+from modelcheck.native.search.store import SearchCode, Store, job_of
 
 INITIAL = -1
 """The number of the expansion that finds the initial states."""
@@ -39,26 +42,10 @@ NEVER = -2
 
 _LARGE_LEVEL = 1 << 12
 _LOG_ROOM = 1 << 16
+_STATES_A_RECORD = 1 << 20
+"""Small levels are written to a checkpoint when they have about so many together."""
 _TRUSTED_GROWTH = 5
 _NO_LIMIT = (1 << 63) - 1
-
-
-@frozen
-class Counts:
-    """What was counted.
-
-    distinct   states within the constraint
-    outside    states that violate it
-    generated  initial states and enabled instances, with repetitions
-    enabled    of each action, its enabled instances; then the states at limits
-    depth      how many levels have states within the constraint
-    """
-
-    distinct: int
-    outside: int
-    generated: int
-    enabled: tuple[int, ...]
-    depth: int
 
 
 Decided: TypeAlias = Callable[[Sequence[int]], bool]
@@ -135,27 +122,14 @@ def explore(
     decided: Decided,
     threads: int = 1,
     progress: Progress | None = None,
-    beside: Callable[[], int] = lambda: 0,
-    spent: float = 0.0,
     pinned: Collection[Member] = (),
 ) -> Explored:
-    """The states reachable within the limits, up to the level with which `decided` says so.
+    """The states reachable within the limits: see `Search`.
 
-    decided   asked with the initial states, and after every level that saw something new
-    beside    the bytes that the search takes beside its store; they count
-    spent     seconds of the limit that are gone: the compiler's
-    pinned    members that symmetry reduction must not rename
-
-    The counts, the levels as sets and the events are the same for any number of threads. An
-    interruption stops the threads and goes on.
+    pinned  members that symmetry reduction must not rename
     """
-    search = _Search(program, limits, decided, threads, progress, beside, spent)
-    try:
-        search.run(initial, pinned)
-    finally:
-        search.tier_up.close()
-        search.pool.close()
-    return search.explored()
+    with closing(Search(program, limits, decided, threads, progress)) as search:
+        return search.run(initial, pinned)
 
 
 def memory_allowed(limits: Limits) -> int:
@@ -163,15 +137,18 @@ def memory_allowed(limits: Limits) -> int:
     return int(SHARE * available_memory()) if limits.memory is None else limits.memory
 
 
-def memory_clause(size: int) -> str:
-    """A limit of memory as it is written: "memory: 50M"."""
-    for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
-        if size >= 1 << exponent:
-            return f"memory: {size / (1 << exponent):.1f}".removesuffix(".0") + unit
-    return f"memory: {size}"
+class Search(Searcher):
+    """Finds the states within the limits, up to the level with which `decided` says so.
 
+    decided     asked with the initial states, and after every level that saw something new
+    beside      the bytes that the search takes beside its store; they count
+    spent       seconds of the limit that are gone: the compiler's
+    checkpoint  levels that it has are read and not searched; the others are written to it
 
-class _Search:
+    The counts, the levels as sets and the events are the same for any number of threads. An
+    interruption stops the threads and goes on.
+    """
+
     def __init__(
         self,
         program: SearchCode,
@@ -179,52 +156,49 @@ class _Search:
         decided: Decided,
         threads: int,
         progress: Progress | None,
-        beside: Callable[[], int],
-        spent: float,
+        beside: Callable[[], int] = int,
+        spent: float = 0.0,
+        checkpoint: Checkpoint | None = None,
     ) -> None:
-        self.program, self.limits, self.decided = program, limits, decided
-        self.reports, self.beside = Reports(progress), beside
-        self.started, self.spent = time.monotonic(), spent
-        self.pool = ThreadPool(threads, self._stop, self._tick)
-        self.levels = Levels()
+        self.limits, self.decided, self.reports = limits, decided, Reports(progress)
+        self.spent, self.checkpoint = spent, checkpoint
         self.first_hit = [NEVER] * program.shape.hits
-        self.growing = False
-        self.cut: tuple[str, ...] = ()
         self.complete = False
         self.between_levels = True
-        self.budget = memory_allowed(limits)
-        self.tier_up = TierUp(program, self.budget)
-        self.store: Store | None = None
         self.initial: InitialTables | None = None
-        self.job, self.small = job_of([], 1), struct("SmallLevels")
-        self.depth = 0
+        self.small = struct("SmallLevels")
         self.level_inside = 0
-        self.exact = Counts(0, 0, 0, (0,) * program.shape.actions, 0)
+        self.exact = Counts(0, 0, 0, (0,) * program.shape.actions, 0, 0)
+        self._not_stepped = self.exact
+        """What this store has not counted, since levels were read."""
+        super().__init__(program, threads, memory_allowed(limits), beside)
 
     # --- the search ---
 
-    def run(self, initial: Combinations, pinned: Collection[Member]) -> None:
-        """Level by level, until everything is known or a limit is met."""
+    def run(self, initial: Combinations, pinned: Collection[Member] = ()) -> Explored:
+        """Level by level, until everything is known or a limit is met. Raises NoCheckpoint."""
         try:
-            self.store = Store(self.program, self.pool.size, self.budget, pinned)
+            self.open(pinned)
             self._prepare()
-            if not self._begin(initial):
-                return
-            news = True
-            while True:
+            goes_on, asked = self._begin(initial), None
+            while goes_on:
                 if self.level_inside == 0:
                     self.complete = True
-                    return
-                if news and self.decided(self.first_hit):
-                    return
+                    break
+                if self.first_hit != asked and self.decided(asked := self.first_hit.copy()):
+                    break
                 self._stop_between_levels()
-                if self.cut:
-                    return
-                if not self._expand():
-                    return
-                news = self._note_hits(len(self.levels) - 2)
+                goes_on = not self.cut and self._advance()
         except OutOfMemory:
             self._out_of_memory()
+        if self.cut and self.checkpoint is not None:
+            self.checkpoint.say_what_is_kept()
+        return self._explored()
+
+    @property
+    def finished(self) -> int:
+        """How many levels are known as a whole."""
+        return len(self.levels)
 
     def _prepare(self) -> None:
         small, shape = self.small, self.program.shape
@@ -233,78 +207,58 @@ class _Search:
         self.begun_counts = small.allocate("begun_counts", shape.counts_length)
         self._store.reserve(small.bytes)
         most = self.limits.states
-        small.most_inside = _NO_LIMIT if most is None else min(most, _NO_LIMIT)
-        small.large = _LARGE_LEVEL if self.pool.size > 1 else _NO_LIMIT
-
-    @property
-    def _store(self) -> Store:
-        assert self.store is not None
-        return self.store
+        self.most_inside = _NO_LIMIT if most is None else min(most, _NO_LIMIT)
+        small.large = _LARGE_LEVEL if self.pool.size > 1 or self.checkpoint else _NO_LIMIT
 
     def _begin(self, initial: Combinations) -> bool:
         """Whether there was room and time for all initial states: there may be too many."""
-        store, most = self._store, self.small.most_inside
-        tables = self.initial = InitialTables(initial, self.program.shape, most)
+        store = self._store
+        tables = self.initial = InitialTables(initial, self.program.shape, self.most_inside)
         store.reserve(tables.bytes)
         first = store.workers[0].c.address
         self.levels.add_piece(0, 0)
         self.between_levels = False
-        finished = self._call("initial", [(first, tables.c.address)])
-        if not finished:
-            self._note_hits(INITIAL)
-            return False
-        if tables.c.limited:
-            self._note_hits(INITIAL)
-            self.cut += (f"states: {most}",)
-            return False
-        self._end_level()
-        self._note_hits(INITIAL)
-        return True
+        finished = self._run([partial(self._kernel, "initial", first, tables.c.address)])
+        self._note_hits(self._hits(), INITIAL)
+        if finished and tables.c.limited:
+            self.cut += (f"states: {self.most_inside}",)
+        elif finished:
+            self._end_level()
+        return self.between_levels
 
     def _stop_between_levels(self) -> None:
         states, steps = self.limits.states, self.limits.depth
         if states is not None and self.exact.distinct >= states:
             self.cut += (f"states: {states}",)
-        if steps is not None and len(self.levels) - 1 >= steps:
+        if steps is not None and self.finished - 1 >= steps:
             self.cut += (f"depth: {steps}",)
 
-    def _expand(self) -> bool:
-        """Whether there was time to expand the level, and perhaps some after it."""
-        size = self.levels.size(len(self.levels) - 1)
+    def _advance(self) -> bool:
+        """Whether there was room and time for the next level, and perhaps some after it."""
+        first = len(self.levels)
+        if (record := self._readable(first)) is not None:
+            assert self.checkpoint is not None
+            return self._restore(
+                record, read_packets(self.checkpoint.folder, first, record.extents)
+            )
         self.between_levels = False
-        if self.pool.size > 1 and size >= _LARGE_LEVEL:
-            finished = self._expand_together(size)
+        if self.levels.size(first - 1) >= self.small.large:
+            finished = self._expand_together()
         else:
             finished = self._expand_alone()
-        if not finished:
-            self._note_hits(len(self.levels) - 1)
+        news = self._note_hits(self._hits(), len(self.levels) - 1 - finished)
+        if (
+            self.checkpoint is not None
+            and self.checkpoint.lacks(first)
+            and len(self.levels) > first
+        ):
+            self._save(self.checkpoint, first, news if finished else [])
         return finished
 
-    def _expand_together(self, size: int) -> bool:
-        store = self._store
-        self._begin_level(min(4096, max(32, size // (16 * self.pool.size))))
-        places = [(w.c.next, w.c.block_end) for w in store.workers]
-        begun = store.c.next
-        job = self.job.address
-        finished = self._call("expand", [(w.c.address, job) for w in store.workers])
-        rests, found = [], []
-        for (next_, end), worker in zip(places, store.workers, strict=True):
-            now, now_end = worker.c.next, worker.c.block_end
-            if now_end == end:
-                found.append((next_, now))
-            else:
-                found.append((next_, end))
-                rests.append((now, now_end))
-        for first, end in sorted(rests):
-            found.append((begun, first))
-            begun = end
-        found.append((begun, store.c.next))
-        count = self.levels.states
-        for first, end in sorted(found):
-            if first < end:
-                self.levels.add_piece(count, first)
-                count += end - first
-        assert count == store.inserted
+    def _expand_together(self) -> bool:
+        self._begin_level()
+        finished = self._run(self._expanding())
+        self._place_level()
         if finished:
             self._end_level()
         return finished
@@ -313,149 +267,113 @@ class _Search:
         """Levels in one thread, as many as the kernel does without asking."""
         store, small = self._store, self.small
         worker = store.workers[0].c
-        self._begin_level(4096)
+        self.job = job_of(self.levels.ranges(len(self.levels) - 1), 4096)
+        small.job = self.job.address
         room = len(self.log)
         if self.limits.depth is not None:
             room = min(room, self.limits.depth - len(self.levels) + 1)
         if self.limits.states is not None and store.shape.symmetry:
             room = 1  # the kernel would compare the limit with the number of representatives
-        next_, end = worker.next, worker.block_end
-        begun = store.c.next
-        small.begun_next, small.begun_block_end = next_, end
-        small.begun_shared = begun
+        small.begun_next, small.begun_block_end = worker.next, worker.block_end
+        small.begun_shared = store.c.next
         small.begun_inside = worker.inside
         small.others = store.inserted - worker.inserted
         small.others_inside = store.inside - worker.inside
-        small.log_room = room
-        before = self.levels.states
-        finished = self._call("levels", [(worker.address, small.address)])
-        if next_ < end:
-            self.levels.add_piece(before, next_)
-        self.levels.add_piece(before + end - next_, begun)
+        small.log_room, small.most_inside = room, self.most_inside
+        if self.checkpoint is not None:
+            small.most_inside = min(self.most_inside, store.inside + _STATES_A_RECORD)
+        self._begin_level()
+        finished = self._run([partial(self._kernel, "levels", worker.address, small.address)])
+        self._place_level()
         logged, small.logged = small.logged, 0
         self.levels.end_many(memoryview(self.log)[:logged])
-        self.depth += logged
         if finished:
-            self._count_level(small.level_inside, logged_already=True)
-        elif logged:
-            self._count_logged()
+            self._count_level(self._counts(), small.level_inside, logged)
+        elif logged:  # the last of several levels was not finished: the counts of those before
+            inside = small.begun_inside + small.others_inside
+            counts = self._summed(self.begun_counts, self.levels.states, inside, 0)
+            self._count_level(counts, small.level_inside, logged)
+            self.between_levels = False
         return finished
 
     # --- levels ---
 
-    def _begin_level(self, chunk: int) -> None:
-        self.job = job_of(self.levels.ranges(len(self.levels) - 1), chunk)
-        self.small.job = self.job.address
-
     def _end_level(self) -> None:
-        inside = self._counts(0).distinct
         self.levels.end(self._store.inserted)
-        self._count_level(inside - self.exact.distinct, logged_already=False)
+        counts = self._counts()
+        self._count_level(counts, counts.stored - self.exact.stored)
 
-    def _count_level(self, inside: int, *, logged_already: bool) -> None:
-        """A level has ended, with so many new states within the constraint."""
-        self.level_inside = inside
-        if not logged_already:
-            self.depth += 1
-        if not inside:
-            self.depth -= 1
-        self.between_levels = True
-        self.exact = self._counts(self.depth)
+    def _count_level(self, counts: Counts, inside: int, levels: int = 1) -> None:
+        """Levels have ended, the last with so many stored states within the constraint."""
+        self.exact = evolve(counts, depth=self.exact.depth + levels - (not inside))
+        self.level_inside, self.between_levels = inside, True
 
-    def _count_logged(self) -> None:
-        """The last of several levels was not finished: the counts of those before."""
-        inside = self.small.begun_inside + self.small.others_inside
-        self.exact = self._summed(self.begun_counts, self.levels.states, inside, self.depth)
+    def _summed(self, of_first: Words, inserted: int, inside: int, depth: int) -> Counts:
+        return super()._summed(of_first, inserted, inside, depth) + self._not_stepped
 
-    def _counts(self, depth: int) -> Counts:
-        store = self._store
-        return self._summed(store.workers[0].counts, store.inserted, store.inside, depth)
-
-    def _summed(self, of_first: Words, stored: int, inside: int, depth: int) -> Counts:
-        """The counts of the first thread with those of the others."""
-        symmetry, (first, *others) = self.program.shape.symmetry, self._store.workers
-        size, rows = symmetry.count_words, [of_first, *(each.counts for each in others)]
-        starts = range(0, len(of_first), size)
-        *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
-        if not symmetry:
-            outside, distinct = stored - inside, inside
-        steps = sum(enabled[: len(enabled) - self.program.shape.limits])
-        return Counts(distinct, outside, first.c.generated + steps, tuple(enabled), depth)
-
-    def _note_hits(self, expansion: int) -> bool:
-        """Whether there are events that no expansion before has seen."""
-        store, news = self._store, False
-        for number, seen in enumerate(zip(*(w.hits for w in store.workers), strict=True)):
-            if any(seen) and not self.known[number]:
-                self.known[number] = 1
-                self.first_hit[number] = expansion
-                news = True
+    def _note_hits(self, events: Iterable[int], expansion: int) -> list[int]:
+        """Those of the events that no expansion before has seen."""
+        news = [event for event in events if self.first_hit[event] == NEVER]
+        for event in news:
+            self.known[event], self.first_hit[event] = 1, expansion
         return news
 
-    # --- native calls ---
+    # --- the checkpoint ---
 
-    def _call(self, name: str, arguments: Sequence[tuple[int, ...]]) -> bool:
-        """Call a kernel function in as many threads as there are arguments, until it is done.
+    def _save(self, checkpoint: Checkpoint, first: int, hits: Sequence[int]) -> None:
+        """Write the levels from a depth on."""
+        end = len(self.levels)
+        packets = self._packed(first, end, in_order=end > first + 1)
+        try:
+            extent = checkpoint.states.append(first, packets)
+        except OSError as error:
+            checkpoint.give_up(reason(error))
+            return
+        sizes = self.levels.sizes(first)
+        checkpoint.add(Record(first, sizes, self.level_inside, self.exact, hits, [extent]))
 
-        False if time was up, or memory.
-        """
-        store = self._store
-        left = list(arguments)
-        while left:
-            function = self.program.native.function(name, len(arguments[0]))
-            store.use_latest_code()
-            store.c.stop = 0
-            store.c.alone = int(len(arguments) == 1)
-            if self._must_end():
-                return False
-            if self._is_full():
-                self._out_of_memory()
-                return False
-            assert store.sound, "the table lacks states: to go on would count some twice"
-            calls = [partial(function, *each) for each in left]
-            statuses = self.pool.run(calls)
-            left = [
-                each
-                for each, status in zip(left, statuses, strict=True)
-                if status is not Status.DONE
-            ]
-            if Status.NEED_ROOM in statuses:
-                store.c.stop = 0
-                self.growing = True
-                try:
-                    store.make_room(self.pool)
-                except OutOfMemory:
-                    self._out_of_memory()
-                    return False
-                except Stopped:
-                    pass
-                self.growing = False
+    def _readable(self, depth: int) -> Record | None:
+        """The record for a depth, unless it is damaged or a limit lies among its levels."""
+        checkpoint, limits = self.checkpoint, self.limits
+        if checkpoint is None or (record := checkpoint.at(depth)) is None:
+            return None
+        too_deep = limits.depth is not None and record.end - 1 > limits.depth
+        too_many = limits.states is not None and record.counts.distinct >= limits.states
+        if len(record.sizes) > 1 and (too_deep or too_many):
+            return None
+        if (why := damage(checkpoint.folder, depth, record.extents)) is not None:
+            checkpoint.drop(record, why)
+            return None
+        return record
+
+    def _restore(self, record: Record, packets: Iterable[bytes]) -> bool:
+        """Take levels that were found before. If a limit is met, none of them counts."""
+        self.job = job_of([], 1)
+        self._begin_level()
+        if not self._run(self._absorbing(packets, in_order=len(record.sizes) > 1)):
+            return False
+        self._place_level()
+        _, *ends = accumulate(record.sizes, initial=self.levels.states)
+        self.levels.end_many(memoryview(array("Q", ends)))
+        missing = record.counts - self._counts(record.counts.depth)
+        assert self.levels.states == self._store.inserted and missing.distinct == 0
+        self._not_stepped += missing
+        self._take(record)
         return True
 
-    def _stop(self) -> None:
-        if self.store is not None:
-            self.store.c.stop = 1
+    def _take(self, record: Record) -> None:
+        self.exact, self.level_inside, self.between_levels = record.counts, record.inside, True
+        self._note_hits(record.hits, record.end - 2)
 
-    def _tick(self) -> None:
+    # --- progress ---
+
+    def _expected_seconds(self) -> float:
         guess = self._estimate()
         growth = 1 if guess is None else min(max(1, guess.factor / 2), _TRUSTED_GROWTH)
-        expected = (time.monotonic() - self.started) * growth
-        # Not while the table grows: it would be left half filled.
-        if not self.growing and self.tier_up.is_ready(expected):
-            self._stop()  # called again, the kernel goes on with the faster code
-        if not self.growing and self._is_full():
-            self._stop()
-        if self._ending() is not None:
-            self._stop()
-
-    def _must_end(self) -> bool:
-        clause = self._ending()
-        if clause is not None and clause not in self.cut:
-            self.cut += (clause,)
-        return clause is not None
+        return super()._expected_seconds() * growth
 
     def _ending(self) -> str | None:
-        """Why the search is to end, as a clause: time is up, or whoever waits has had enough."""
+        """Time is up, or whoever waits has had enough."""
         if self.reports.tell(self._snapshot):
             return INTERRUPTION
         seconds = self.limits.seconds
@@ -463,25 +381,17 @@ class _Search:
             return f"seconds: {seconds:g}"
         return None
 
-    def _is_full(self) -> bool:
-        return self.store is not None and self.store.bytes + self.beside() > self.budget
-
-    def _out_of_memory(self) -> None:
-        self.cut += (memory_clause(self.budget),)
-
     def _snapshot(self) -> Snapshot:
-        store = self._store
-        counts = self._counts(0)
-        job = self.job
+        counts, job = self._counts(), self.job
         return Snapshot(
             counts.distinct,
             counts.generated,
-            self.depth + self.small.logged,
+            self.exact.depth + self.small.logged,
             job.total,
             min(job.cursor, job.total),
-            store.bytes,
+            self._store.bytes,
             time.monotonic() - self.started,
-            stored=store.inside,
+            stored=counts.stored,
             estimate=self._estimate(),
         )
 
@@ -497,14 +407,11 @@ class _Search:
 
     # --- the result ---
 
-    def explored(self) -> Explored:
+    def _explored(self) -> Explored:
         store, counts = self.store, self.exact
         if store is not None and not self.between_levels:
-            job = self.job
-            self.levels.cut(store.inserted, min(job.cursor, job.total))
-            counts = self._counts(self.depth)
-            if counts.distinct > self.exact.distinct:
-                counts = self._counts(self.depth + 1)
+            counts = self._cut_level()
+            counts = evolve(counts, depth=self.exact.depth + (counts.stored > self.exact.stored))
         return Explored(
             counts,
             self.exact,
@@ -520,3 +427,8 @@ class _Search:
             store,
             self.initial,
         )
+
+    def _cut_level(self) -> Counts:
+        """The search ends within a level; the counts with what was found of it."""
+        self.levels.cut(self._store.inserted, min(self.job.cursor, self.job.total))
+        return self._counts()

@@ -9,10 +9,13 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import ExitStack, closing
 from copy import copy
 from typing import TypeAlias
 
-from modelcheck.classes import frozen
+from attrs import evolve
+
+from modelcheck.histories.numbering import with_new_history
 from modelcheck.model.conclude import NO_VALUE, why_open
 from modelcheck.model.expectations import all_decided, foresees, matters
 from modelcheck.model.limits import Limits
@@ -48,17 +51,20 @@ from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
 from modelcheck.native.ir import MASK, WORD
-from modelcheck.native.kernel.shape import Shape, Tuning
+from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.lower.events import Events
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import (
     NEVER,
     Explored,
+    Search,
     explore,
     memory_allowed,
-    memory_clause,
 )
+from modelcheck.native.search.checkpoint import Checkpoint
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
+from modelcheck.native.search.searcher import memory_clause
+from modelcheck.native.search.settings import SearchSettings
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath, step_failures
@@ -97,32 +103,11 @@ Answer: TypeAlias = "Found | None"
 """What was found of a property; None if it is one of the whole graph."""
 
 
-@frozen(eq=False)
-class SearchSettings:
-    """How to search.
-
-    threads     how many; the result does not depend on it
-    keep_going  search everything, even when all that the check lists is decided
-    until       if given, search until each of these properties or errors was seen violated
-    least       of all shortest traces show the least, whoever acts and whatever fails
-    surprises   put together only the traces of violations that the check does not expect
-    symmetry    store one state for all that differ by a renaming of members
-    spent       seconds of the limit that are gone before it begins
-    tuning      sizes and switches of the kernel, for tests
-    """
-
-    threads: int = 1
-    keep_going: bool = False
-    until: tuple[str, ...] = ()
-    least: bool = False
-    surprises: bool = False
-    symmetry: bool = True
-    spent: float = 0.0
-    tuning: Tuning | None = None
-
-
 class Run:
-    """A search of a check's model that has ended. Raises Unsupported, NotCompiled, OrderMatters."""
+    """A search of a check's model that has ended.
+
+    Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint.
+    """
 
     def __init__(
         self,
@@ -131,9 +116,11 @@ class Run:
         settings: SearchSettings | None = None,
         progress: Progress | None = None,
     ) -> None:
+        self.settings = settings or SearchSettings()
+        if self.settings.checkpoint:
+            check = evolve(check, model=with_new_history(check.model))
         self.check, self.model, self.limits = check, check.model, limits
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
-        self.settings = settings or SearchSettings()
         memory = memory_allowed(limits)
         symmetry = symmetry_of(self.model) if self.settings.symmetry else NO_SYMMETRY
         try:
@@ -145,19 +132,9 @@ class Run:
             raise NotCompiled(memory_clause(memory)) from None
         self.events: Events = self.prepared.lowered.events
         self._stepper: Stepper | None = None
-        native = self.prepared.program.native
         keep_going, until = self.settings.keep_going, self.settings.until
         self.watch = Watch(check, progress, keep_going=keep_going, until=until)
-        self.explored: Explored = explore(
-            self.prepared.program,
-            combinations(self.prepared.lowered, native),
-            limits,
-            decided=self._decided,
-            threads=self.settings.threads,
-            progress=self.watch.progress,
-            beside=self._beside,
-            spent=self.settings.spent + self.prepared.seconds,
-        )
+        self.explored = self._explore()
         if self.model.history is not None:
             histories_of(self.model.history).raise_if_broken()
         self.why_open = why_open(self.explored.complete, self.explored.limits)
@@ -167,6 +144,27 @@ class Run:
         self.check_order(
             [kind for event, kind in kinds if self._was_hit(event) or self.is_seen(kind)]
         )
+
+    def _explore(self) -> Explored:
+        program, settings = self.prepared.program, self.settings
+        initial = combinations(self.prepared.lowered, program.native)
+        with ExitStack() as opened:
+            checkpoint = None
+            if settings.checkpoint is not None:
+                folder = settings.checkpoint / f"{self.model.name}-{self.prepared.digest}"
+                histories = histories_of(self.model.history) if self.model.history else None
+                checkpoint = opened.enter_context(closing(Checkpoint(folder, histories)))
+            search = Search(
+                program,
+                self.limits,
+                self._decided,
+                settings.threads,
+                self.watch.progress,
+                self._beside,
+                settings.spent + self.prepared.seconds,
+                checkpoint,
+            )
+            return opened.enter_context(closing(search)).run(initial)
 
     def pinning(
         self, members: Collection[Member], seconds: float | None, progress: Progress
@@ -218,7 +216,7 @@ class Run:
             layout.words,
             explored.bytes,
             explored.load,
-            0 if explored.store is None else explored.store.inside,
+            explored.counts.stored,
             estimate=explored.estimate,
         )
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_right
+from operator import sub
 from typing import TypeAlias
 
 Range: TypeAlias = tuple[int, int]
@@ -39,6 +40,14 @@ class Levels:
     def size(self, depth: int) -> int:
         """How many states a level has, those outside the constraint included."""
         return self._bounds[depth + 1] - self._bounds[depth]
+
+    def sizes(self, first: int) -> list[int]:
+        """Those of the levels from a depth on."""
+        return list(map(sub, self._bounds[first + 1 :], self._bounds[first:]))
+
+    def spanning(self, first: int, end: int) -> list[Range]:
+        """Where the states of the levels from `first` to below `end` lie, level by level."""
+        return self._between(self._bounds[first], self._bounds[end])
 
     def ranges(self, depth: int) -> list[Range]:
         """Where a level's states lie; as sets of states, the same for any number of threads.

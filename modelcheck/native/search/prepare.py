@@ -5,11 +5,13 @@ from __future__ import annotations
 import ctypes
 import time
 from collections.abc import Callable, Sequence
+from hashlib import sha256
 
 from attrs import evolve
 
-from modelcheck.cache import cached, is_cached
+from modelcheck.cache import cached, code_digest, is_cached
 from modelcheck.classes import frozen
+from modelcheck.model.content import Content
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
@@ -42,6 +44,16 @@ class Prepared:
     lowered: Lowered
     program: SearchCode
     seconds: float
+
+    @property
+    def digest(self) -> str:
+        """Equal only for searches whose levels have the same bits, on whatever machine."""
+        model, listed = (
+            Content(evolve(self.lowered.model, shown=())),
+            self.program.shape.tuning.listed,
+        )
+        said = code_digest(), model.text, self.lowered.module.text(), listed
+        return sha256(repr(said).encode()).hexdigest()[:32]
 
 
 def text_of(model: Model) -> str:

@@ -25,7 +25,7 @@ from modelcheck.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.kernel.shape import Shape
-from modelcheck.native.memory import Region, address_space_is_limited, allocate, state_words
+from modelcheck.native.memory import Region, address_space_is_limited, allocate
 from modelcheck.native.search.levels import Range
 from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
@@ -187,13 +187,13 @@ class Store:
 
     def state(self, index: int) -> tuple[int, ...]:
         """A state's words, unsigned."""
-        segment = self._segments[index >> self.shape.segment_bits]
-        address = segment.address + (index & (self.shape.segment - 1)) * self.shape.stride
-        if self.shape.compressed:
-            room = state_words(0, self.shape.words)
-            stored, address = address, ctypes.addressof(room)
-            self._native.function("decompress", 3)(self.c.dictionaries, stored, address)
-        return tuple((ctypes.c_uint64 * self.shape.words).from_address(address))
+        room = (ctypes.c_uint64 * self.shape.words)()
+        self.copy_states(index, index + 1, ctypes.addressof(room))
+        return tuple(room)
+
+    def copy_states(self, first: int, end: int, address: int) -> None:
+        """Write the states of a range, not compressed, one behind the other."""
+        self._native.function("copy_states", 4)(self.c.address, first, end, address)
 
     def find(self, state: Sequence[int]) -> int | None:
         """The index of a state's representative; the table must be sound and know it."""

@@ -1,0 +1,124 @@
+"""States as packets of bytes, which mean the same on every machine: see `kernel/packet.c`.
+
+A packet has at most 512 KiB of states. Packing takes each thread 2 MiB, which no budget counts.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import threading
+from collections.abc import Iterable, Iterator, Sequence
+
+from modelcheck.native.jit import NativeFunction
+from modelcheck.native.kernel.abi import Status, struct
+from modelcheck.native.kernel.link import kernel_alone
+from modelcheck.native.memory import allocate
+from modelcheck.native.search.levels import Range
+from modelcheck.native.search.store import Store, Worker
+from modelcheck.native.threads import ThreadPool
+
+PACKET_WORDS = 1 << 16
+_WORD_BYTES = 8
+
+
+def bytes_address(data: bytes) -> int:
+    return ctypes.cast(ctypes.c_char_p(data), ctypes.c_void_p).value or 0
+
+
+def most_states(words: int) -> int:
+    """Of a packet."""
+    return max(1, PACKET_WORDS // words)
+
+
+class Packer:
+    """Room for one thread to pack and unpack states of so many words. Raises OutOfMemory.
+
+    most    states in a packet
+    states  the address of room for so many
+    """
+
+    def __init__(self, words: int) -> None:
+        self.words, self.most = words, most_states(words)
+        size = self.most * words
+        self._arrays = allocate(size + 1), allocate(size), allocate(size * 5 // 4 + 3)
+        self.states, self._scratch, self._out = map(ctypes.addressof, self._arrays)
+        self._native = kernel_alone("packet")
+        self._pack: NativeFunction = self._native.function("pack", 5)
+
+    def pack(self, address: int, count: int, *, in_order: bool = False) -> bytes:
+        """At most `most` states. Unless their order is to be kept, they are overwritten."""
+        scratch = 0 if in_order else self._scratch
+        return ctypes.string_at(
+            self._out, self._pack(address, count, self.words, scratch, self._out)
+        )
+
+
+class Packers:
+    """A Packer for each thread that asks for one."""
+
+    def __init__(self, words: int) -> None:
+        self._words, self._local = words, threading.local()
+
+    @property
+    def own(self) -> Packer:
+        if not hasattr(self._local, "packer"):
+            self._local.packer = Packer(self._words)
+        packer: Packer = self._local.packer
+        return packer
+
+
+def packed(
+    store: Store, ranges: Sequence[Range], pool: ThreadPool, packers: Packers, *, in_order: bool
+) -> Iterator[bytes]:
+    """The states of some ranges of the arena."""
+
+    def pack(share: Sequence[Range]) -> bytes:
+        packer, count = packers.own, 0
+        for first, end in share:
+            store.copy_states(first, end, packer.states + count * packer.words * _WORD_BYTES)
+            count += end - first
+        return packer.pack(packer.states, count, in_order=in_order)
+
+    return pool.map(pack, _divided(ranges, most_states(store.shape.words), pool.size))
+
+
+def _divided(ranges: Sequence[Range], most: int, threads: int) -> Iterator[list[Range]]:
+    """The ranges of each packet. Many packets are of one size, and as many for each thread."""
+    total = sum(end - first for first, end in ranges)
+    count = -(-total // most)
+    size = most if count <= 1 else -(-total // (count + -count % threads))
+    share, room = list[Range](), size
+    for first, end in ranges:
+        while first < end:
+            some = min(end - first, room)
+            share.append((first, first + some))
+            first, room = first + some, room - some
+            if not room:
+                yield share
+                share, room = [], size
+    if share:
+        yield share
+
+
+class Absorbing:
+    """Packets on their way into a store. Each thread takes the next when it is done with one."""
+
+    def __init__(self, store: Store, packets: Iterable[bytes]) -> None:
+        self._store, self._packets, self._lock = store, iter(packets), threading.Lock()
+        self._native = kernel_alone("packet")
+        self._inboxes = {worker: struct("Inbox") for worker in store.workers}
+
+    def absorb(self, worker: Worker) -> int:
+        """As a kernel function: unless it returns DONE, it is to be called again."""
+        inbox = self._inboxes[worker]
+        words, unpack = self._store.shape.words, self._native.function("unpack", 3)
+        absorb = self._store.program.native.function("absorb", 2)
+        while (status := absorb(worker.c.address, inbox.address)) == Status.DONE:
+            with self._lock:
+                packet = next(self._packets, None)
+            if packet is None:
+                break
+            if not inbox.states:
+                inbox.allocate("states", most_states(words) * words + 1)
+            inbox.count, inbox.done = unpack(bytes_address(packet), words, inbox.states), 0
+        return status

@@ -1,0 +1,243 @@
+"""A store and its threads: runs the kernel, makes room for it, and sums what it has counted."""
+
+from __future__ import annotations
+
+import operator
+import time
+from collections.abc import Callable, Collection, Iterable, Sequence
+from functools import partial
+
+from modelcheck.classes import frozen
+from modelcheck.model.members import Member
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.kernel.abi import Status
+from modelcheck.native.memory import Words
+from modelcheck.native.record import joined
+from modelcheck.native.search.levels import Levels, Range
+from modelcheck.native.search.packets import Absorbing, Packers, packed
+from modelcheck.native.search.store import SearchCode, Stopped, Store, job_of
+from modelcheck.native.search.tier_up import TierUp
+from modelcheck.native.threads import ThreadPool
+
+
+@frozen
+class Counts:
+    """What was counted.
+
+    distinct   states within the constraint
+    outside    states that violate it
+    generated  initial states and enabled instances, with repetitions
+    enabled    of each action, its enabled instances; then the states at limits
+    depth      how many levels have states within the constraint
+    stored     states within the constraint, up to renaming
+    """
+
+    distinct: int
+    outside: int
+    generated: int
+    enabled: tuple[int, ...]
+    depth: int
+    stored: int
+
+    def __add__(self, other: Counts) -> Counts:
+        return self._with(other, operator.add)
+
+    def __sub__(self, other: Counts) -> Counts:
+        return self._with(other, operator.sub)
+
+    def _with(self, other: Counts, combine: Callable[[int, int], int]) -> Counts:
+        return Counts(
+            combine(self.distinct, other.distinct),
+            combine(self.outside, other.outside),
+            combine(self.generated, other.generated),
+            tuple(map(combine, self.enabled, other.enabled)),
+            combine(self.depth, other.depth),
+            combine(self.stored, other.stored),
+        )
+
+
+def memory_clause(size: int) -> str:
+    """A limit of memory as it is written: "memory: 50M"."""
+    for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
+        if size >= 1 << exponent:
+            return f"memory: {size / (1 << exponent):.1f}".removesuffix(".0") + unit
+    return f"memory: {size}"
+
+
+class Searcher:
+    """Finds states, level by level. A subclass says which, and when to end.
+
+    budget  bytes that the store and what is `beside` it may take
+    cut     the limits that were met, as clauses
+    """
+
+    def __init__(
+        self, program: SearchCode, threads: int, budget: int, beside: Callable[[], int] = int
+    ) -> None:
+        self.program, self.budget, self.beside = program, budget, beside
+        self.started = time.monotonic()
+        self.pool = ThreadPool(threads, self._stop, self._tick)
+        self.tier_up = TierUp(program, budget)
+        self.store: Store | None = None
+        self.levels, self.packers = Levels(), Packers(program.shape.words)
+        self.job = job_of([], 1)
+        self.cut: tuple[str, ...] = ()
+        self.growing = False
+        self._blocks: list[Range] = []
+        self._unreserved = 0
+
+    def open(self, pinned: Collection[Member] = ()) -> None:
+        """Allocate the store. Raises OutOfMemory."""
+        self.store = Store(self.program, self.pool.size, self.budget, pinned)
+
+    def close(self) -> None:
+        """End the threads. The store stays."""
+        self.tier_up.close()
+        self.pool.close()
+
+    @property
+    def _store(self) -> Store:
+        assert self.store is not None
+        return self.store
+
+    # --- levels ---
+
+    def _begin_level(self) -> None:
+        """From here on, new states belong to the next level."""
+        store = self._store
+        self._blocks = [(w.c.next, w.c.block_end) for w in store.workers]
+        self._unreserved = store.c.next
+
+    def _place_level(self) -> None:
+        """Tell `levels` where the states lie that were found since the level began."""
+        store, begun = self._store, self._unreserved
+        rests, found = [], []
+        for (next_, end), worker in zip(self._blocks, store.workers, strict=True):
+            now, now_end = worker.c.next, worker.c.block_end
+            if now_end == end:
+                found.append((next_, now))
+            else:
+                found.append((next_, end))
+                rests.append((now, now_end))
+        for first, end in sorted(rests):
+            found.append((begun, first))
+            begun = end
+        found.append((begun, store.c.next))
+        count = self.levels.states
+        for first, end in sorted(found):
+            if first < end:
+                self.levels.add_piece(count, first)
+                count += end - first
+        assert count == store.inserted
+
+    def _expanding(self) -> list[Callable[[], int]]:
+        """For each thread a call that steps states of the last level."""
+        last = len(self.levels) - 1
+        chunk = min(4096, max(32, self.levels.size(last) // (16 * self.pool.size)))
+        self.job = job_of(self.levels.ranges(last), chunk)
+        job = self.job.address
+        return [partial(self._kernel, "expand", w.c.address, job) for w in self._store.workers]
+
+    def _absorbing(
+        self, packets: Iterable[bytes], *, in_order: bool = False
+    ) -> Sequence[Callable[[], int]]:
+        """For each thread a call that inserts states of the packets; one, to keep their order."""
+        shared = Absorbing(self._store, packets)
+        return [partial(shared.absorb, w) for w in self._store.workers[: 1 if in_order else None]]
+
+    def _packed(self, first: int, end: int, *, in_order: bool = False) -> Iterable[bytes]:
+        """The states of the levels from `first` to below `end`."""
+        ranges = self.levels.spanning(first, end)
+        return packed(self._store, ranges, self.pool, self.packers, in_order=in_order)
+
+    # --- counts ---
+
+    def _counts(self, depth: int = 0) -> Counts:
+        store = self._store
+        return self._summed(store.workers[0].counts, store.inserted, store.inside, depth)
+
+    def _summed(self, of_first: Words, inserted: int, inside: int, depth: int) -> Counts:
+        """The counts of the first thread with those of the others."""
+        symmetry, (first, *others) = self.program.shape.symmetry, self._store.workers
+        size, rows = symmetry.count_words, [of_first, *(each.counts for each in others)]
+        starts = range(0, len(of_first), size)
+        *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
+        if not symmetry:
+            outside, distinct = inserted - inside, inside
+        steps = sum(enabled[: len(enabled) - self.program.shape.limits])
+        return Counts(distinct, outside, first.c.generated + steps, tuple(enabled), depth, inside)
+
+    def _hits(self) -> list[int]:
+        """The events that some thread has seen."""
+        columns = zip(*(w.hits for w in self._store.workers), strict=True)
+        return [event for event, seen in enumerate(columns) if any(seen)]
+
+    # --- native calls ---
+
+    def _kernel(self, name: str, *arguments: int) -> int:
+        return self.program.native.function(name, len(arguments))(*arguments)
+
+    def _run(self, calls: Sequence[Callable[[], int]]) -> bool:
+        """Make each call in a thread of its own, and again until it is done.
+
+        False if a limit was met, or the kernel paused. Then the same calls go on from there.
+        """
+        store, left = self._store, list(calls)
+        store.c.pause = 0
+        while left:
+            store.use_latest_code()
+            store.c.stop = 0
+            store.c.alone = int(len(calls) == 1)
+            if store.c.pause or self._must_end():
+                return False
+            if self._is_full():
+                self._out_of_memory()
+                return False
+            assert store.sound, "the table lacks states: to go on would count some twice"
+            statuses = self.pool.run(left)
+            left = [c for c, status in zip(left, statuses, strict=True) if status != Status.DONE]
+            if Status.NEED_ROOM in statuses:
+                store.c.stop = 0
+                self.growing = True
+                try:
+                    store.make_room(self.pool)
+                except OutOfMemory:
+                    self._out_of_memory()
+                    return False
+                except Stopped:
+                    pass
+                self.growing = False
+        return True
+
+    def _stop(self) -> None:
+        if self.store is not None:
+            self.store.c.stop = 1
+
+    def _tick(self) -> None:
+        # Not while the table grows: it would be left half filled.
+        if not self.growing and self.tier_up.is_ready(self._expected_seconds()):
+            self._stop()  # called again, the kernel goes on with the faster code
+        if not self.growing and self._is_full():
+            self._stop()
+        if self._ending() is not None:
+            self._stop()
+
+    def _expected_seconds(self) -> float:
+        """How long the whole search takes at least."""
+        return time.monotonic() - self.started
+
+    def _ending(self) -> str | None:
+        """Why the search is to end now, as a clause."""
+        return None
+
+    def _must_end(self) -> bool:
+        clause = self._ending()
+        if clause is not None and clause not in self.cut:
+            self.cut += (clause,)
+        return clause is not None
+
+    def _is_full(self) -> bool:
+        return self.store is not None and self.store.bytes + self.beside() > self.budget
+
+    def _out_of_memory(self) -> None:
+        self.cut += (memory_clause(self.budget),)

@@ -1,0 +1,37 @@
+"""How to search. Importing this loads no compiler."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from modelcheck.classes import frozen
+
+if TYPE_CHECKING:
+    from modelcheck.native.kernel.shape import Tuning
+
+
+@frozen(eq=False)
+class SearchSettings:
+    """How to search.
+
+    threads     how many; the result does not depend on it
+    keep_going  search everything, even when all that the check lists is decided
+    until       if given, search until each of these properties or errors was seen violated
+    least       of all shortest traces show the least, whoever acts and whatever fails
+    surprises   put together only the traces of violations that the check does not expect
+    symmetry    store one state for all that differ by a renaming of members
+    spent       seconds of the limit that are gone before it begins
+    tuning      sizes and switches of the kernel, for tests
+    checkpoint  the folder in which searches keep their finished levels
+    """
+
+    threads: int = 1
+    keep_going: bool = False
+    until: tuple[str, ...] = ()
+    least: bool = False
+    surprises: bool = False
+    symmetry: bool = True
+    spent: float = 0.0
+    tuning: Tuning | None = None
+    checkpoint: Path | None = None

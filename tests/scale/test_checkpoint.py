@@ -1,0 +1,263 @@
+"""A search that goes on from a checkpoint says what a straight one does, however it had ended."""
+
+from __future__ import annotations
+
+import errno
+import json
+import logging
+import os
+import shutil
+import subprocess
+import sys
+import time
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+
+from modelcheck import api
+from modelcheck.cli import program
+from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.native.search import breadth_first, checkpoint, packets
+from modelcheck.native.search.breadth_first import Search
+from modelcheck.source import Source
+
+from .same import KINDS, ROOT, check_of, said, timeless
+
+
+@pytest.fixture
+def small(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Small models have records of both kinds, and several packets in each."""
+    monkeypatch.setattr(breadth_first, "_LARGE_LEVEL", 40)
+    monkeypatch.setattr(packets, "PACKET_WORDS", 100)
+
+
+@pytest.fixture
+def expansions(monkeypatch: pytest.MonkeyPatch) -> list[int]:
+    """The depth of the last level, each time that a search with a checkpoint steps states."""
+    depths = list[int]()
+
+    def noting(expand: Any) -> Any:
+        def noted(search: Search) -> Any:
+            depths.extend([len(search.levels) - 1] * bool(search.checkpoint))
+            return expand(search)
+
+        return noted
+
+    for name in ("_expand_alone", "_expand_together"):
+        monkeypatch.setattr(Search, name, noting(getattr(Search, name)))
+    return depths
+
+
+def files(folder: Path) -> list[Path]:
+    return sorted(folder.glob("*/*"))
+
+
+@pytest.mark.usefixtures("small")
+@pytest.mark.parametrize("symmetry", [True, False])
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_search_in_instalments_equals_a_straight_one(
+    kind: str, symmetry: bool, tmp_path: Path, expansions: list[int]
+) -> None:
+    check = check_of(kind)
+    straight = said(api.check(check, symmetry=symmetry))
+    for threads, depth in enumerate((2, 5), 1):
+        api.check(
+            check, Limits(depth=depth), symmetry=symmetry, threads=threads, checkpoint=tmp_path
+        )
+    expansions.clear()
+    assert said(api.check(check, symmetry=symmetry, threads=3, checkpoint=tmp_path)) == straight
+    assert min(expansions) == 5
+    expansions.clear()
+    assert said(api.check(check, symmetry=symmetry, threads=1, checkpoint=tmp_path)) == straight
+    assert not expansions
+
+
+@pytest.mark.usefixtures("small")
+@pytest.mark.parametrize("symmetry", [True, False])
+def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_path: Path) -> None:
+    check = check_of("violated")
+    api.check(check, keep_going=True, symmetry=symmetry, checkpoint=tmp_path)
+    before = [each.read_bytes() for each in files(tmp_path)]
+    counts = {api.check(check, Limits(depth=depth)).stats.distinct for depth in range(8)}
+    ends = [Limits(states=count + more) for count in counts for more in (0, 1)]
+    for limits in (Limits(), *ends, *(Limits(depth=depth) for depth in range(14))):
+        resumed = api.check(check, limits, symmetry=symmetry, checkpoint=tmp_path)
+        assert said(resumed) == said(api.check(check, limits, symmetry=symmetry)), limits
+    assert [each.read_bytes() for each in files(tmp_path)] == before
+
+
+@pytest.mark.usefixtures("small")
+@pytest.mark.parametrize("kind", ["violated", "histories"])
+def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) -> None:
+    check, whole, random = check_of(kind), tmp_path / "whole", Random(0)
+    straight = said(api.check(check, symmetry=False, checkpoint=whole))
+    sizes = {each.name.partition("-")[0]: each.stat().st_size for each in files(whole)}
+    for number in range(18 if kind == "violated" else 6):
+        copy = shutil.copytree(whole, tmp_path / str(number))
+        path = files(copy)[number % 2]
+        data = bytearray(path.read_bytes())
+        at = random.randrange(len(data))
+        if number % 3 == 0:
+            path.write_bytes(data[:at])
+        elif number % 3 == 1:
+            data[at] ^= 1 << random.randrange(8)
+            path.write_bytes(data)
+        else:
+            path.unlink()
+        assert said(api.check(check, symmetry=False, checkpoint=copy)) == straight, number
+        kept = sum(each.stat().st_size for each in files(copy) if each.name != checkpoint.INDEX)
+        assert 0.8 < kept / sizes["states"] < 1.2  # it is whole again, and nothing is left over
+
+
+@pytest.mark.usefixtures("small")
+@pytest.mark.parametrize("room", [0, 150, 3000])
+def test_a_full_disk_is_a_warning_and_what_was_written_stays(
+    room: int, tmp_path: Path, expansions: list[int], caplog: pytest.LogCaptureFixture
+) -> None:
+    resource = pytest.importorskip("resource")
+    check = check_of("one word")
+    straight = said(api.check(check, symmetry=False))
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (room, limits[1]))
+    try:
+        outcome = api.check(check, symmetry=False, checkpoint=tmp_path)
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    assert said(outcome) == straight
+    (warning,) = (each.message for each in caplog.records if each.levelno == logging.WARNING)
+    assert os.strerror(errno.EFBIG).lower() in warning
+    expansions.clear()
+    assert said(api.check(check, symmetry=False, checkpoint=tmp_path)) == straight
+    assert f"stays at {expansions[0] + 1} levels" in warning and (expansions[0] > 0 or room < 200)
+
+
+def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: list[int]) -> None:
+    check = api.load(ROOT / "benchmarks/models/twophase.model")["n8"]
+    for memory in (16, 12):  # the second has no room for what the first has written
+        cut = api.check(check, Limits(memory=memory << 20), symmetry=False, checkpoint=tmp_path)
+        assert (cut.verdict, cut.limits) == ("unfinished", (f"memory: {memory}M",))
+    reached = expansions[-1]
+    expansions.clear()
+    assert api.check(check, symmetry=False, checkpoint=tmp_path).as_expected
+    assert expansions[0] == reached > 8
+
+
+def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[int]) -> None:
+    check = api.load(ROOT / "benchmarks/models/window.model")["l50000"]
+    cut = api.check(check, checkpoint=tmp_path, progress=lambda so_far: so_far.depth > 0)
+    expansions.clear()
+    limits = Limits(depth=cut.stats.depth + 10)
+    assert said(api.check(check, limits, checkpoint=tmp_path)) == said(api.check(check, limits))
+    assert not cut.complete and expansions[0] >= cut.stats.depth - 2
+
+
+REGISTER = """
+protocol P
+sort Client
+object Cell
+  state
+    value: 0..1 = 0
+  operation put()
+    value := 1
+  operation get(): 0..1
+    returns value
+state
+  store
+    value: 0..1 = 0
+action put(c in Client)
+  call cell.put() by c
+  store.value := 1
+  return by c
+action get(c in Client)
+  call cell.get() by c
+  return store.value by c
+linearizable cell: Cell
+stops when true
+check small
+  Client = 2
+  expect holds
+"""
+
+
+def test_only_the_same_model_goes_on(tmp_path: Path) -> None:
+    """What an object does is in no machine code."""
+
+    def verdict(text: str) -> str:
+        check = api.load_source(Source("p.model", text))["small"]
+        return api.check(check, checkpoint=tmp_path).verdict
+
+    assert verdict(REGISTER) == verdict(f"## A comment.{REGISTER}") == "holds"
+    assert len(list(tmp_path.iterdir())) == 1
+    assert verdict(REGISTER.replace("    value := 1", "    value := 0")) == "violated"
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="there is no lock")
+def test_a_folder_has_one_user(tmp_path: Path) -> None:
+    api.check(check_of("one word"), checkpoint=tmp_path)
+    other = checkpoint.Checkpoint(next(tmp_path.iterdir()))
+    with pytest.raises(Refused, match="another process is using"):
+        api.check(check_of("one word"), checkpoint=tmp_path)
+    other.close()
+    assert api.check(check_of("one word"), checkpoint=tmp_path).as_expected
+
+
+def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
+    def run(*more: str, folder: Path = tmp_path) -> Any:
+        call = ["check", "fencing/fenced_leader", "fenced", "--checkpoint", str(folder), *more]
+        return CliRunner().invoke(program, call, standalone_mode=False)
+
+    cut = run("--depth", "4")
+    assert cut.return_value == 3 and "the checkpoint has 5 levels" in cut.stderr
+    resumed = run()
+    assert resumed.return_value == 0 and "going on from the checkpoint" in resumed.stderr
+    refused = run(folder=files(tmp_path)[0] / "below a file")
+    assert refused.return_value == 2 and "error[no-checkpoint]" in refused.stdout
+    assert "is for the native engine" in str(run("--engine", "referee").exception)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kills", [2, pytest.param(50, marks=pytest.mark.full)])
+@pytest.mark.parametrize(
+    "call",
+    [
+        "benchmarks/models/twophase.model n7_bug --keep-going",
+        "benchmarks/models/fenced_fair.model three -D WRITES=1 -D LOG=2",
+    ],
+)
+def test_kills_at_random_moments_change_nothing(call: str, kills: int, tmp_path: Path) -> None:
+    """The moments lie between the opening of the checkpoint and the end of the process."""
+    command = [sys.executable, "-m", "modelcheck", "check", *call.split(), "--format", "json"]
+    command += ["--symmetry", "off"]
+    folder, random = tmp_path / "saved", Random(kills)
+
+    def start(*more: str) -> subprocess.Popen[bytes]:
+        pipes: dict[str, Any] = {"stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
+        return subprocess.Popen([*command, *more], cwd=ROOT, **pipes)
+
+    def result(process: subprocess.Popen[bytes]) -> tuple[dict[str, Any], int]:
+        (check,) = json.loads(process.communicate()[0])["files"][0]["checks"]
+        return timeless(check), process.returncode
+
+    def begin() -> subprocess.Popen[bytes]:
+        shutil.rmtree(folder, ignore_errors=True)
+        process = start("--checkpoint", str(folder))
+        while not folder.exists() and process.poll() is None:
+            time.sleep(0.002)
+        return process
+
+    straight, process, began = result(start()), begin(), time.monotonic()
+    assert result(process) == straight
+    seconds = time.monotonic() - began
+    while kills:
+        with begin() as process:
+            time.sleep(random.uniform(0, seconds))
+            process.kill()
+        if process.returncode == straight[1]:  # it was quicker this time
+            seconds *= 0.95
+            continue
+        kills -= 1
+        assert result(start("--checkpoint", str(folder))) == straight
