@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from modelcheck.model.progress import Progress
     from modelcheck.model.proof import Proved
     from modelcheck.model.sample import Sampled
+    from modelcheck.native.cluster.exchange import Exchange
     from modelcheck.native.simulation.simulate import Settings
     from modelcheck.parse import tree
     from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
@@ -347,6 +348,8 @@ def check(
     symmetry: bool = True,
     cache: str | os.PathLike[str] | None = None,
     checkpoint: str | os.PathLike[str] | None = None,
+    cluster: str | Exchange | None = None,
+    hand_over: int | None = None,
     progress: Progress | None = None,
 ) -> Outcome:
     """What a search of the check's model finds. Raises Refused if there is nothing to judge.
@@ -364,6 +367,8 @@ def check(
                 traces do not depend on it
     cache       a folder that keeps outcomes: what was searched before is not searched again
     checkpoint  a folder that keeps each finished level: a search that was stopped goes on there
+    cluster     "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short, or
+                a level has `hand_over` states (a million). The outcome does not depend on it
     progress    called now and then with the counts so far. If it returns true, the search ends as
                 soon as it can, and so it does if it is interrupted and progress then returns true
 
@@ -376,8 +381,8 @@ def check(
     """
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
-    if engine == "referee" and checkpoint is not None:
-        raise ValueError("checkpoints are for the native engine")
+    if engine == "referee" and (checkpoint or cluster):
+        raise ValueError("checkpoints and clusters are for the native engine")
     from modelcheck.combine.engines import search
     from modelcheck.native.search.settings import SearchSettings
     from modelcheck.why.edge import with_edge
@@ -388,6 +393,7 @@ def check(
         threads or processors(), keep_going, tuple(until), least, surprises, symmetry
     )
     how = evolve(how, checkpoint=None if checkpoint is None else Path(checkpoint))
+    how = evolve(how, cluster=cluster, hand_over=hand_over or how.hand_over)
     folder = None if cache is None else Path(cache)
     outcome = search(check, limits or Limits(), engine, how, folder, progress)
     nothing = nothing_to_judge(outcome)

@@ -10,7 +10,7 @@ from __future__ import annotations
 import gc
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 
 from attrs import evolve
 
@@ -24,6 +24,7 @@ from modelcheck.model.obligations import Binding
 from modelcheck.model.outcome import Found, Outcome, Stats
 from modelcheck.model.progress import Progress, Snapshot
 from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.cluster.exchange import NoCluster
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
@@ -85,12 +86,18 @@ def _search(
     check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
 ) -> Outcome:
     try:
-        run = Run(check, limits, settings, progress)
+        with closing(Run(check, limits, settings, progress)) as run:
+            return _outcome(run)
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     except NoCheckpoint as error:
         help = ("name another folder with `--checkpoint`, or leave it out",)
         raise Refused([Diagnostic("no-checkpoint", str(error), help=help)]) from None
+    except NoCluster as error:
+        raise Refused([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
+
+
+def _outcome(run: Run) -> Outcome:
     answers = run.found()
     judge = GraphChecker(run, _choices) if None in answers else None
     found = tuple(_all_found(run, answers, judge))

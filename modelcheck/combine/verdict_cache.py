@@ -20,7 +20,16 @@ from modelcheck.model.conclude import ENDED_EARLY
 from modelcheck.model.content import PLAIN, Content
 from modelcheck.model.estimate import Estimate
 from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.model.outcome import Coverage, Failure, Found, Measured, Outcome, Stats, Verdict
+from modelcheck.model.outcome import (
+    Coverage,
+    Failure,
+    Found,
+    Machines,
+    Measured,
+    Outcome,
+    Stats,
+    Verdict,
+)
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.referee.replay import retraced
 
@@ -28,7 +37,7 @@ _CLASSES = {
     each.__name__: each
     for each in (
         *(Outcome, Stats, Measured, Found, Verdict, Failure, Coverage),
-        *(Trace, Step, Process, ExpectHolds, Estimate),
+        *(Trace, Step, Process, ExpectHolds, Estimate, Machines),
     )
 }
 

@@ -124,7 +124,8 @@ class Checking:
         name = first.check.name
 
         def attempt(sizes: dict[str, int], limits: Limits) -> Proposal:
-            options = evolve(self.options.with_sizes(sizes), limits=limits, checkpoint=None)
+            options = evolve(self.options.with_sizes(sizes), limits=limits)
+            options = evolve(options, checkpoint=None, cluster=None)
             check = at_any_size(file.instance(name, options.settings, options.faults))
             holds = ExpectHolds() in expectations.wanted(check.expectations)
             until = (ANY_VIOLATION,) if holds else ()
@@ -282,6 +283,8 @@ def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
         "symmetry": options.symmetry == "on",
         "cache": options.cache,
         "checkpoint": options.checkpoint,
+        "cluster": options.cluster,
+        "hand_over": options.hand_over,
     }
     with progress(label) as advance:
         return api.check(check, options.limits, options.engine, progress=advance, **how)

@@ -109,6 +109,16 @@ _SHARED = (
         "command goes on from there.",
     ),
     click.option(
+        "--cluster", metavar="auto|HOST:PORT",
+        help="Hand a search over to this Ray cluster when it becomes large. "
+        "The results do not depend on it.",
+    ),
+    click.option(
+        "--hand-over", type=click.IntRange(min=1), metavar="N",
+        help="With --cluster: hand over when a level has N states (default: a million), or when "
+        "memory is short.",
+    ),
+    click.option(
         "--keep-going", is_flag=True,
         help="Search every state, even when all the check's expectations are decided.",
     ),
@@ -199,7 +209,10 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
                 given["settings"] += ((rule, "without"),)
             limits = Limits(**take_fields(Limits, given))
             options = Options(limits, least=least, **take_fields(Options, given))
-            native = {"--trace least": least, "--checkpoint": options.checkpoint}
+            native: dict[str, object] = {"--trace least": least, "--checkpoint": options.checkpoint}
+            native["--cluster"] = options.cluster
+            if options.hand_over and not options.cluster:
+                raise click.UsageError("`--hand-over` needs `--cluster`")
             for name in filter(native.get, native) if options.engine == "referee" else ():
                 raise click.UsageError(f"`{name}` is for the native engine")
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")

@@ -30,6 +30,7 @@ class Options:
     grow      seconds for larger instances of each check that holds
     cache     the folder of the cache of verdicts
     checkpoint  the folder in which searches keep their finished levels
+    cluster   the address of the one that takes over a search with `hand_over` states in a level
     """
 
     limits: Limits
@@ -48,6 +49,8 @@ class Options:
     shown: tuple[str, ...] = ()
     cache: Path | None = None
     checkpoint: Path | None = None
+    cluster: str | None = None
+    hand_over: int | None = None
 
     @property
     def as_written(self) -> bool:
@@ -57,7 +60,8 @@ class Options:
     @property
     def allows_workers(self) -> bool:
         """Whether this process can fork, and nothing is asked that workers would disturb."""
-        limited = {self.limits.seconds, self.limits.memory, self.grow, self.checkpoint} != {None}
+        limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
+        limited = limited or bool(self.checkpoint or self.cluster)
         special = self.stats or self.explain_fairness or self.cross_check or self.engine != "native"
         return (
             sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)

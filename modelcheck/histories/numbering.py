@@ -17,7 +17,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Iterator
 from itertools import starmap
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeAlias
 from weakref import WeakKeyDictionary
 
 from attrs import evolve
@@ -64,6 +64,10 @@ class Renaming(NamedTuple):
         return int(self.numbers[self.sorts.index(sort)][old]) if sort in self.sorts else old
 
 
+Question: TypeAlias = tuple[int, Event | Renaming]
+"""What follows the history of this number, with this event?"""
+
+
 class Tracker:
     """The histories of a model, by number. It may be asked by several threads.
 
@@ -78,8 +82,8 @@ class Tracker:
         self._lock = threading.RLock()
         self._numbers: dict[tuple[Possible, ...], int] = {}
         self._histories: list[tuple[Possible, ...]] = []
-        self._known: dict[tuple[int, Event | Renaming], int | Failure] = {}
-        self._origins: list[tuple[int, Event | Renaming]] = []
+        self._known: dict[Question, int | Failure] = {}
+        self._origins: list[Question] = []
         first = tuple(each.first() for each in self._orders)
         self._numbers[first] = BEGIN
         self._histories.append(first)
@@ -125,6 +129,11 @@ class Tracker:
     def count(self) -> int:
         """How many histories have come up."""
         return len(self._histories)
+
+    @property
+    def questions(self) -> list[Question]:
+        """Those that have been answered."""
+        return list(self._known)
 
     @property
     def bytes(self) -> int:

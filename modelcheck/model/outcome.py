@@ -230,6 +230,25 @@ class Needs:
 
 
 @frozen
+class Machines:
+    """What the machines of a cluster have done since they last began.
+
+    threads  of all together
+    fullest  the name of the one that has least room; it has allocated `bytes` of `allowed`
+    sent     bytes from machine to machine
+    waiting  the share of the time in which a machine has waited for the others
+    """
+
+    count: int
+    threads: int
+    fullest: str
+    bytes: int
+    allowed: int
+    sent: int
+    waiting: float
+
+
+@frozen
 class Measured:
     """Statistics of the native engine, for `--stats`.
 
@@ -253,6 +272,8 @@ class Measured:
     judging: float = 0.0
     estimate: Estimate | None = None
     """Of the whole search, if it ended early."""
+    machines: Machines | None = None
+    """Of the cluster, if one has taken part."""
 
 
 @frozen

@@ -19,7 +19,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.outcome import KINDS, Found, FoundKind, Verdict
+from modelcheck.model.outcome import KINDS, Found, FoundKind, Machines, Verdict
 
 _BETWEEN_REPORTS_SECONDS = 0.1
 
@@ -37,6 +37,7 @@ class Snapshot:
               `expanded` then count the states that are gone through for it
     stored    states up to renaming; 0 where that is not known
     estimate  of the whole search; None if there is none yet
+    machines  of the cluster, once that has taken over
     """
 
     distinct: int
@@ -50,6 +51,7 @@ class Snapshot:
     judging: str | None = None
     stored: int = 0
     estimate: Estimate | None = None
+    machines: Machines | None = None
 
 
 Progress: TypeAlias = Callable[[Snapshot], bool | None]

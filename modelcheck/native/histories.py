@@ -21,7 +21,7 @@ from functools import partial
 from weakref import WeakKeyDictionary
 
 from modelcheck.classes import frozen
-from modelcheck.histories.numbering import BITS, Renaming, Tracker, tracker_of
+from modelcheck.histories.numbering import BITS, Question, Renaming, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.model import ERROR_KINDS, History
 from modelcheck.model.outcome import Failure
@@ -68,6 +68,7 @@ class Histories:
         self._numbers: dict[tuple[object, ...], int] = {}
         self._failures: list[Failure] = []
         self._lock = threading.Lock()
+        self._follow: Callable[[Question], int | Failure] = self.follow
         # Pages of it that nobody writes take no memory.
         self._table = allocate(C.HISTORY_ENTRIES * struct("Transition").bytes // 8)
         kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * 3)
@@ -146,12 +147,32 @@ class Histories:
         for type_ in marker.types:
             values.append(value_at(type_, words, at))
             at += words_of(type_)
-        event = marker.make(tuple(values))
+        known = self._follow((number, marker.make(tuple(values))))
+        return self._as_failure(known) if isinstance(known, Failure) else known
+
+    def follow(self, question: Question) -> int | Failure:
+        """The answer of `@history`, or the failure."""
+        number, event = question
         known = self.tracker.answer(number, event)
-        if isinstance(known, Failure):
-            return self._as_failure(known)
-        holder = self.tracker.holder(number, event.caller) if isinstance(event, Returned) else None
-        return known | (holder or 0) << BITS
+        if isinstance(known, Failure) or not isinstance(event, Returned):
+            return known
+        return known | (self.tracker.holder(number, event.caller) or 0) << BITS
+
+    def answers(self) -> dict[Question, int | Failure]:
+        """All that the tracker knows so far."""
+        return {question: self.follow(question) for question in self.tracker.questions}
+
+    def rely_on(
+        self, ask: Callable[[Question], int | Failure], known: dict[Question, int | Failure]
+    ) -> None:
+        """Let another process number the histories: `ask` reaches its `follow`."""
+
+        def follow(question: Question) -> int | Failure:
+            if question not in known:
+                known[question] = ask(question)
+            return known[question]
+
+        self._follow = follow
 
     def _as_failure(self, failure: Failure) -> int:
         with self._lock:

@@ -173,6 +173,7 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
         "bytes_per_state": (None if cost is None else round(cost.bytes / max(1, cost.stored), 3)),
         "table_load": None if cost is None else round(cost.load, 4),
         "fairness_instances": _promises(outcome.check.model),
+        "machines": None if cost is None or cost.machines is None else asdict(cost.machines),
     }
 
 

@@ -125,7 +125,7 @@ def test_levels_give_back_the_pieces_they_were_made_of(
 
 
 def test_no_room_for_a_trace_is_a_memory_error(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.native.search.trace._CHUNK_WORDS", 1 << 55)
+    monkeypatch.setattr("modelcheck.native.search.marks._CHUNK_WORDS", 1 << 55)
     with pytest.raises(MemoryError):
         api.check(api.load("fencing/fenced_leader")["read_before_fence"])
 

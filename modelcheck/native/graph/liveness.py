@@ -53,7 +53,7 @@ from modelcheck.native.lower.claims import (
 )
 from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.search.levels import Range
-from modelcheck.native.search.trace import Goal, Test
+from modelcheck.native.search.marks import Goal, Test
 
 _STACK_WORDS = 1 << 15
 _FEW_STATES = 5_000_000

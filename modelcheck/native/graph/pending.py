@@ -12,6 +12,7 @@ from modelcheck.native.graph.passes import Bitmap
 from modelcheck.native.lower.pending import SearchAddresses, lower_pending
 from modelcheck.native.search.breadth_first import NEVER, explore
 from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
+from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import (
     AT_ONCE,
     FOR_LONG_SEARCHES,
@@ -19,7 +20,7 @@ from modelcheck.native.search.prepare import (
     prepare_code,
 )
 from modelcheck.native.search.stepper import Stepper
-from modelcheck.native.search.trace import Backtracker, Goal
+from modelcheck.native.search.trace import Backtracker
 
 _MANY_STATES = 200_000
 

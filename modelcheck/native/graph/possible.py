@@ -16,8 +16,8 @@ from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.lower.claims import without_faults
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.search.breadth_first import Explored
+from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import shape_of
-from modelcheck.native.search.trace import Goal, Test
 
 
 @frozen(eq=False)

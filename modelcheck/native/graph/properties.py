@@ -47,11 +47,12 @@ from modelcheck.native.graph.refinement import RefinementChecker
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.search.engine import Run, too_long
+from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
 from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Stopped
-from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath
+from modelcheck.native.search.trace import Backtracker, ShortestPath
 
 _LEAST_SECONDS = 0.3
 """A search that was cut by time still lets what it has found be judged for so long."""
@@ -130,10 +131,13 @@ class GraphChecker:
             for p in self.model.properties
             if isinstance(p, AlwaysPossible | Refinement | Liveness)
         ]
-        if run.explored.store is None:
-            assert run.why_open is not None
+        elsewhere = run.explored.elsewhere
+        if run.explored.store is None or elsewhere is not None:
+            self.cut = run.why_open if run.why_open or elsewhere is None else elsewhere.reason
+            assert self.cut is not None
             for each in late:
-                self._undecided(each, run.why_open)
+                self._undecided(each, self.cut)
+                self._unseen[each.name] = frozenset(ERROR_KINDS)
             return
         possible = [p for p in self.model.properties if isinstance(p, AlwaysPossible)]
         if possible and run.why_open is None:

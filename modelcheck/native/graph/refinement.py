@@ -20,9 +20,9 @@ from modelcheck.native.memory import state_words
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.initial import Combinations
+from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import combinations, shape_of
 from modelcheck.native.search.store import Store
-from modelcheck.native.search.trace import Goal, Test
 
 _CACHE_WORDS = 1 << 16
 _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10

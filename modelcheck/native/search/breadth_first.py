@@ -23,6 +23,7 @@ from modelcheck.classes import frozen
 from modelcheck.model.estimate import Estimate, estimate
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.members import Member
+from modelcheck.model.outcome import Machines
 from modelcheck.model.progress import Progress, Reports, Snapshot
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import struct
@@ -31,6 +32,7 @@ from modelcheck.native.record import joined
 from modelcheck.native.search.checkpoint import Checkpoint, Record, damage, read_packets, reason
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels
+from modelcheck.native.search.marks import Elsewhere
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.store import SearchCode, Store, job_of
 
@@ -69,6 +71,8 @@ class Explored:
     estimate   of the whole search, if it is not complete
     store      the states
     initial    the kernel's tables of the initial states
+    elsewhere  the levels that are not among `levels`, if a cluster has some
+    machines   of the cluster, if one has taken part
     """
 
     counts: Counts
@@ -84,6 +88,8 @@ class Explored:
     estimate: Estimate | None
     store: Store | None = field(repr=False)
     initial: InitialTables | None = field(repr=False)
+    elsewhere: Elsewhere | None = field(default=None, repr=False)
+    machines: Machines | None = None
 
     def initial_state(self, index: int) -> int:
         """The bits of the first initial state for which the stored one stands."""
@@ -238,9 +244,10 @@ class Search(Searcher):
         first = len(self.levels)
         if (record := self._readable(first)) is not None:
             assert self.checkpoint is not None
-            return self._restore(
-                record, read_packets(self.checkpoint.folder, first, record.extents)
-            )
+            packets = read_packets(self.checkpoint.folder, first, record.extents)
+            if finished := self._restore(record, packets):
+                self._take(record)
+            return finished
         self.between_levels = False
         if self.levels.size(first - 1) >= self.small.large:
             finished = self._expand_together()
@@ -347,7 +354,7 @@ class Search(Searcher):
         return record
 
     def _restore(self, record: Record, packets: Iterable[bytes]) -> bool:
-        """Take levels that were found before. If a limit is met, none of them counts."""
+        """Store levels that were found before. If a limit is met, none of them counts."""
         self.job = job_of([], 1)
         self._begin_level()
         if not self._run(self._absorbing(packets, in_order=len(record.sizes) > 1)):
@@ -358,7 +365,6 @@ class Search(Searcher):
         missing = record.counts - self._counts(record.counts.depth)
         assert self.levels.states == self._store.inserted and missing.distinct == 0
         self._not_stepped += missing
-        self._take(record)
         return True
 
     def _take(self, record: Record) -> None:
@@ -396,14 +402,17 @@ class Search(Searcher):
         )
 
     def _estimate(self) -> Estimate | None:
-        """From the finished levels, with those that only the kernel's log has so far."""
-        levels, logged = self.levels, self.small.logged
+        levels, (later, now) = self.levels, self._growth()
 
         def within(count: int) -> int:
             entry = count - len(levels) - 1
-            return levels.within(count) if entry < 0 else int(self.log[entry])
+            return levels.within(count) if entry < 0 else later[entry]
 
-        return estimate(within, len(levels) + logged, max(1, self._store.inserted))
+        return estimate(within, len(levels) + len(later), max(1, now))
+
+    def _growth(self) -> tuple[Sequence[int], int]:
+        """The number of states after each finished level that `levels` lacks, and now."""
+        return as_bytes(self.log).cast("q")[: self.small.logged], self._store.inserted
 
     # --- the result ---
 
@@ -423,7 +432,7 @@ class Search(Searcher):
             time.monotonic() - self.started,
             0 if store is None else store.bytes,
             0.0 if store is None else store.load,
-            None if store is None or self.complete else self._estimate(),
+            None if not self.levels or self.complete else self._estimate(),
             store,
             self.initial,
         )

@@ -62,12 +62,13 @@ from modelcheck.native.search.breadth_first import (
     memory_allowed,
 )
 from modelcheck.native.search.checkpoint import Checkpoint
+from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
 from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
-from modelcheck.native.search.trace import Backtracker, Goal, ShortestPath, step_failures
+from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
 from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 
 _MANY_STEPS = 4_000_000
@@ -106,7 +107,7 @@ Answer: TypeAlias = "Found | None"
 class Run:
     """A search of a check's model that has ended.
 
-    Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint.
+    Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
     """
 
     def __init__(
@@ -117,7 +118,7 @@ class Run:
         progress: Progress | None = None,
     ) -> None:
         self.settings = settings or SearchSettings()
-        if self.settings.checkpoint:
+        if self.settings.checkpoint or self.settings.cluster:
             check = evolve(check, model=with_new_history(check.model))
         self.check, self.model, self.limits = check, check.model, limits
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
@@ -134,37 +135,42 @@ class Run:
         self._stepper: Stepper | None = None
         keep_going, until = self.settings.keep_going, self.settings.until
         self.watch = Watch(check, progress, keep_going=keep_going, until=until)
-        self.explored = self._explore()
-        if self.model.history is not None:
-            histories_of(self.model.history).raise_if_broken()
-        self.why_open = why_open(self.explored.complete, self.explored.limits)
-        if symmetry and self.explored.initial and self.explored.initial.c.limited:
-            raise OrderMatters
-        kinds = enumerate(ERROR_KINDS, self.events.initial)
-        self.check_order(
-            [kind for event, kind in kinds if self._was_hit(event) or self.is_seen(kind)]
-        )
+        with ExitStack() as self._opened:
+            self.explored = self._explore()
+            if self.model.history is not None:
+                histories_of(self.model.history).raise_if_broken()
+            self.why_open = why_open(self.explored.complete, self.explored.limits)
+            if symmetry and self.explored.initial and self.explored.initial.c.limited:
+                raise OrderMatters
+            kinds = enumerate(ERROR_KINDS, self.events.initial)
+            self.check_order(
+                [kind for event, kind in kinds if self._was_hit(event) or self.is_seen(kind)]
+            )
+            if self.explored.elsewhere is not None:
+                self._opened = self._opened.pop_all()
 
     def _explore(self) -> Explored:
-        program, settings = self.prepared.program, self.settings
-        initial = combinations(self.prepared.lowered, program.native)
-        with ExitStack() as opened:
-            checkpoint = None
-            if settings.checkpoint is not None:
-                folder = settings.checkpoint / f"{self.model.name}-{self.prepared.digest}"
-                histories = histories_of(self.model.history) if self.model.history else None
-                checkpoint = opened.enter_context(closing(Checkpoint(folder, histories)))
-            search = Search(
-                program,
-                self.limits,
-                self._decided,
-                settings.threads,
-                self.watch.progress,
-                self._beside,
-                settings.spent + self.prepared.seconds,
-                checkpoint,
-            )
-            return opened.enter_context(closing(search)).run(initial)
+        prepared, settings, checkpoint = self.prepared, self.settings, None
+        if settings.checkpoint is not None:
+            folder = settings.checkpoint / f"{self.model.name}-{prepared.digest}"
+            histories = histories_of(self.model.history) if self.model.history else None
+            checkpoint = self._opened.enter_context(closing(Checkpoint(folder, histories)))
+        how = (
+            *(self.limits, self._decided, settings.threads, self.watch.progress),
+            *(self._beside, settings.spent + prepared.seconds, checkpoint),
+        )
+        if settings.cluster is None:
+            search = Search(prepared.program, *how)
+        else:
+            from modelcheck.native.cluster.driver import ClusterSearch
+
+            search = ClusterSearch(prepared, settings.cluster, settings.hand_over, *how)
+        self._opened.callback(search.close)
+        return search.run(combinations(prepared.lowered, prepared.program.native))
+
+    def close(self) -> None:
+        """Let the cluster go, if one still holds states. No trace can be had after that."""
+        self._opened.close()
 
     def pinning(
         self, members: Collection[Member], seconds: float | None, progress: Progress
@@ -218,6 +224,7 @@ class Run:
             explored.load,
             explored.counts.stored,
             estimate=explored.estimate,
+            machines=explored.machines,
         )
 
     # --- while it runs ---

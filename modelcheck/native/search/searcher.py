@@ -200,7 +200,7 @@ class Searcher:
                 store.c.stop = 0
                 self.growing = True
                 try:
-                    store.make_room(self.pool)
+                    self._make_room()
                 except OutOfMemory:
                     self._out_of_memory()
                     return False
@@ -208,6 +208,9 @@ class Searcher:
                     pass
                 self.growing = False
         return True
+
+    def _make_room(self) -> None:
+        self._store.make_room(self.pool)
 
     def _stop(self) -> None:
         if self.store is not None:

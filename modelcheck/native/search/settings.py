@@ -8,7 +8,10 @@ from typing import TYPE_CHECKING
 from modelcheck.classes import frozen
 
 if TYPE_CHECKING:
+    from modelcheck.native.cluster.exchange import Exchange
     from modelcheck.native.kernel.shape import Tuning
+
+HAND_OVER = 1_000_000
 
 
 @frozen(eq=False)
@@ -24,6 +27,8 @@ class SearchSettings:
     spent       seconds of the limit that are gone before it begins
     tuning      sizes and switches of the kernel, for tests
     checkpoint  the folder in which searches keep their finished levels
+    cluster     the address of a Ray cluster, or an exchange, that takes over a large search
+    hand_over   states in a level with which it does
     """
 
     threads: int = 1
@@ -35,3 +40,5 @@ class SearchSettings:
     spent: float = 0.0
     tuning: Tuning | None = None
     checkpoint: Path | None = None
+    cluster: Exchange | str | None = None
+    hand_over: int = HAND_OVER

@@ -20,7 +20,7 @@ from modelcheck.model.trace import Process
 from modelcheck.model.values import State, Value
 from modelcheck.native import record
 from modelcheck.native.histories import histories_of
-from modelcheck.native.kernel.abi import struct
+from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.layout import Layout
@@ -96,16 +96,24 @@ class Stepper:
         constants = {"RECORD_WORDS": program.record_words, "ENTRY_WORDS": self.entry_words}
         constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes) + 1}
         self.native = with_kernel("stepper", program.module, shape, level, **constants)
-        self.c = struct("Stepper")
+        self._shape = own
+        self.c = self.new_struct()
         self.hits, self.counts = own.allocate_reports(self.c)
         self._state = as_bytes(self.c.allocate("state", shape.words + 1))[: 8 * shape.words]
-        self.c.allocate("out", shape.words + 1)
-        self.c.allocate("record", program.record_words + 1)
         # An action takes few arguments, each in many states.
         self._known_arguments: list[dict[tuple[int, ...], tuple[Value, ...]]] = [
             {} for _ in model.actions
         ]
         self.make_room(64)
+
+    def new_struct(self) -> Struct:
+        """The kernel's `Stepper` without a list; each thread needs its own."""
+        c = struct("Stepper")
+        self._shape.allocate_reports(c)
+        for field_ in ("state", "out"):
+            c.allocate(field_, self._shape.words + 1)
+        c.allocate("record", self.program.record_words + 1)
+        return c
 
     def make_room(self, entries: int) -> None:
         """An empty list for so many records."""

@@ -1,0 +1,412 @@
+"""A search that begins on this machine, and is handed over to a cluster when it becomes large.
+
+This machine keeps the levels that it has found. The parts get the last of them as their level 1,
+all others together as their level 0, and find the rest. The driver says when a level begins and
+ends, and sums what the parts report. So verdicts and counts are those of one machine.
+
+After a loss all parts begin anew: they read what the checkpoint has, and search the rest again.
+That takes as long as for the lost part alone, and nothing of before can linger, such as the
+memory of what was sent to it. The machines may be others than before, and more or fewer.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Sequence
+from functools import partial, reduce
+from importlib.util import find_spec
+from itertools import islice
+from operator import add
+from typing import Any, TypeVar
+
+from attrs import evolve
+
+from modelcheck.model.conclude import why_open
+from modelcheck.model.model import AlwaysPossible, Liveness, Refinement
+from modelcheck.model.outcome import Machines
+from modelcheck.model.progress import Snapshot
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
+from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
+from modelcheck.native.cluster.part import Code, Part, Report
+from modelcheck.native.histories import histories_of
+from modelcheck.native.memory import SHARE, available_memory
+from modelcheck.native.search.breadth_first import NEVER, Explored, Search
+from modelcheck.native.search.checkpoint import Extent, Record
+from modelcheck.native.search.marks import Goal, Marked, joined
+from modelcheck.native.search.prepare import Prepared
+from modelcheck.native.search.searcher import Counts, memory_clause
+
+T = TypeVar("T")
+
+MOST_LOSSES = 10
+"""Without a new level in between."""
+
+UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
+"""A part with so many times its share shows that the learned bits were the wrong ones."""
+
+_STATES_TO_TELL = 10_000
+_PACKETS_A_TURN = 32
+_TABLE_BYTES = 9
+"""For each state, at least."""
+
+_log = logging.getLogger(__name__)
+
+
+class _Ended(Exception):
+    """A limit was met, which is in `cut`."""
+
+
+class _Uneven(Exception):
+    """The states must be divided anew."""
+
+
+class ClusterSearch(Search):
+    """Raises NoCluster. Its `Explored` may need it for traces: close it after these.
+
+    cluster    an exchange, or the address of a Ray cluster
+    hand_over  states in a level with which the cluster takes over; it also does if memory is short
+    how        as for `Search`
+    """
+
+    def __init__(self, prepared: Prepared, cluster: Exchange | str, hand_over: int, *how: Any):
+        self.exchange = _on_ray(cluster) if isinstance(cluster, str) else cluster
+        self.code, self.hand_over, self.model = Code(prepared), hand_over, prepared.lowered.model
+        self.first, self.reason = 0, ""
+        """See `Elsewhere`. While everything is here, `first` is 0."""
+        self.records: list[Record] = []
+        """Of the levels that the parts have found."""
+        self._handed: Counts | None = None
+        self._outgrown = self._ready = self._over = False
+        self._learns = True
+        self._names: Sequence[str] = ()
+        self._sizes: Sequence[tuple[int, int]] = ()
+        self._reports: Sequence[Report] = ()
+        self._ends: list[int] = []
+        self._before: Sequence[Report] = ()
+        """The reports of when the last level ended."""
+        self._set_up_at = 0.0
+        super().__init__(prepared.program, *how)
+
+    def close(self) -> None:
+        self.exchange.close()
+        super().close()
+
+    @property
+    def finished(self) -> int:
+        return self.first + len(self.records) if self.first else len(self.levels)
+
+    def _prepare(self) -> None:
+        super()._prepare()
+        self.small.large = min(self.small.large, self.hand_over)
+
+    def _advance(self) -> bool:
+        if not self.first:
+            if self.levels.size(len(self.levels) - 1) < self.hand_over:
+                if super()._advance():
+                    return True
+                if self.cut != (memory_clause(self.budget),):
+                    return False
+                self._forget_level()
+                self._outgrown, self.cut = True, ()
+            self.first, self._handed = len(self.levels), self.exact
+        try:
+            record = self._surviving(lambda: self._level(self.finished, self.exact))
+        except _Ended:
+            return False
+        self.records.append(record)
+        self._ends.append((self._ends or [self.levels.states])[-1] + record.sizes[0])
+        self._take(record)
+        return True
+
+    def _forget_level(self) -> None:
+        """What was found of the next level does not count."""
+        begun, self.between_levels = self.finished - 1, True
+        self.first_hit[:] = [NEVER if each == begun else each for each in self.first_hit]
+
+    # --- the parts ---
+
+    def _surviving(self, work: Callable[[], T]) -> T:
+        """The result of some work of the parts, whatever is lost meanwhile. Raises _Ended."""
+        losses = 0
+        while True:
+            try:
+                if not self._ready:
+                    self._set_up()
+                return work()
+            except Lost as lost:
+                _log.warning(f"{lost}; {self._what_follows()}")
+                losses += 1
+            except _Uneven:
+                _log.info(f"one machine has too many of the states; {self._what_follows()}")
+                self._learns = False
+            self._ready, self.between_levels = False, True
+            if losses == MOST_LOSSES:
+                self.cut += (f"{losses} losses of a machine in a row",)
+                raise _Ended
+
+    def _what_follows(self) -> str:
+        kept = max(self.first, 0 if self.checkpoint is None else self.checkpoint.end)
+        return f"all go on from depth {kept - 1}"
+
+    def _set_up(self) -> None:
+        """New parts, with all the levels that have ended."""
+        assert self._handed is not None
+        folder = None if self.checkpoint is None else self.checkpoint.folder
+        make = partial(Part, self.code, self.limits.memory, folder)
+        self._reports = self._before = ()
+        self._names = self.exchange.start(make, self._answer, self._waiting)
+        self._sizes = self._call("describe")
+        if not self.records:
+            _log.info(f"{len(self._names)} machines take over at depth {self.first - 1}")
+        self._set_up_at, last = time.monotonic(), self.first - 1
+        if self._learns:
+            owners = learned(self._store, self.levels.ranges(last), self._shares)
+        else:
+            owners = by_all_bits(self._shares)
+        self._learns = owners.mask != ALL_BITS
+        try:
+            self._call("own", owners)
+        except OutOfMemory:
+            self._end_full(min(range(len(self._sizes)), key=self._shares.__getitem__))
+        for first, end in ((0, last), (last, last + 1)):
+            packets, parts = iter(self._packed(first, end)), len(self._names)
+            while some := list(islice(packets, parts * _PACKETS_A_TURN)):
+                self._work("load", [(some[part::parts],) for part in range(parts)])
+            size = self._end_level_of_parts()
+            assert size == self.levels.within(end) - self.levels.within(first)
+        counts = self._handed
+        for record in self.records:
+            counts = self._level(record.first, counts).counts
+            assert counts == record.counts, "a level is the same each time"
+        self._ready = True
+
+    @property
+    def _shares(self) -> list[float]:
+        """Of the states, by the memory of each machine."""
+        memories = [max(1, memory) for _, memory in self._sizes]
+        return [each / sum(memories) for each in memories]
+
+    def _level(self, depth: int, before: Counts) -> Record:
+        """Have the parts read or find the level of a depth."""
+        if self._is_uneven(UNEVEN):
+            raise _Uneven
+        if (record := self._read(depth)) is not None:
+            return record
+        checkpoint, parts = self.checkpoint, len(self._names)
+        saves = checkpoint is not None and checkpoint.lacks(depth)
+        self.between_levels = not self._ready
+        counted = _sum(self._before)
+        self._work("expand", [()] * parts)
+        size = self._end_level_of_parts(depth if saves else None)
+        new = _sum(self._reports) - counted
+        counts = before + evolve(new, depth=int(new.stored > 0))
+        hits = [each for each in self._seen() if self.first_hit[each] in (NEVER, depth - 1)]
+        saved = [each.saved for each in self._reports]
+        extents = [each for each in saved if isinstance(each, Extent)]
+        record = Record(depth, [size], new.stored, counts, hits, extents)
+        if checkpoint is not None and saves and len(extents) == parts:
+            checkpoint.add(record)
+        elif checkpoint is not None and saves:
+            checkpoint.give_up(next(each for each in saved if isinstance(each, str)))
+        return record
+
+    def _read(self, depth: int) -> Record | None:
+        """A level from the checkpoint. Small ones that were written together are searched."""
+        checkpoint, parts = self.checkpoint, len(self._names)
+        if checkpoint is None or not (record := checkpoint.at(depth)) or len(record.sizes) > 1:
+            return None
+        shares = [(depth, record.extents[part::parts]) for part in range(parts)]
+        for why in filter(None, self.exchange.call("damage", shares, self._waiting)):
+            checkpoint.drop(record, why)
+            return None
+        self._work("read", shares)
+        size = self._end_level_of_parts()
+        assert size == record.sizes[0]
+        return record
+
+    def _work(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
+        """Turns, until all parts have done what the first tells them."""
+        while True:
+            if self._must_end():
+                raise _Ended
+            self._turn(method, arguments)
+            if all(each.done for each in self._reports):
+                return
+            method, arguments = "go_on", [()] * len(arguments)
+
+    def _end_level_of_parts(self, save: int | None = None) -> int:
+        """How many states it has."""
+        self._turn("end_level", [(save,)] * len(self._names))
+        before, self._before = self._before, self._reports
+        return sum(each.inserted for each in self._before) - sum(each.inserted for each in before)
+
+    def _turn(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
+        self._reports = self.exchange.turn(method, arguments, self._waiting)
+        for part in (part for part, report in enumerate(self._reports) if report.full):
+            if self._is_uneven(UNEVEN_WHEN_FULL):
+                raise _Uneven
+            self._end_full(part)
+        if self.beside() > self.budget:
+            self._out_of_memory()
+            raise _Ended
+
+    def _end_full(self, part: int) -> None:
+        self.cut += (f"{memory_clause(self._sizes[part][1])} on {self._names[part]}",)
+        raise _Ended
+
+    def _is_uneven(self, factor: float) -> bool:
+        total = sum(each.inserted for each in self._reports)
+        if not self._learns or total < _STATES_TO_TELL * len(self._reports):
+            return False
+        shares = zip(self._reports, self._shares, strict=True)
+        return any(report.inserted > factor * share * total for report, share in shares)
+
+    def _call(self, method: str, *arguments: Any) -> list[Any]:
+        return self.exchange.call(method, [arguments] * len(self._names), self._waiting)
+
+    def _waiting(self) -> None:
+        """Parts that are ready may finish their turn: they hold what a trace needs."""
+        if self._ending() is not None and not self._ready and self._must_end():
+            raise _Ended
+
+    def _answer(self, question: Any) -> Any:
+        """Histories get their numbers here, for all parts."""
+        assert self.model.history is not None
+        return histories_of(self.model.history).follow(question)
+
+    def _seen(self) -> list[int]:
+        return sorted({event for each in self._reports for event in each.hits})
+
+    # --- progress ---
+
+    def _ending(self) -> str | None:
+        return None if self._over else super()._ending()
+
+    def _so_far(self) -> Counts:
+        """With what the parts have found of the next level."""
+        if self.between_levels:
+            return self.exact
+        return self.exact + _sum(self._reports) - _sum(self._before)
+
+    def _growth(self) -> tuple[Sequence[int], int]:
+        if not self.first:
+            return super()._growth()
+        ends = self._ends[len(self.levels) - self.first :]
+        return ends, (self._ends or [self.levels.states])[-1] + (self._so_far() - self.exact).stored
+
+    def _snapshot(self) -> Snapshot:
+        if not self.first:
+            return super()._snapshot()
+        counts, machines = self._so_far(), self._machines()
+        return evolve(
+            super()._snapshot(),
+            distinct=counts.distinct,
+            generated=counts.generated,
+            stored=counts.stored,
+            frontier=sum(each.frontier for each in self._reports),
+            expanded=sum(each.expanded for each in self._reports),
+            bytes=sum(each.bytes for each in self._reports),
+            machines=machines,
+        )
+
+    def _machines(self) -> Machines | None:
+        if not (reports := self._reports):
+            return None
+        memories = [max(1, memory) for _, memory in self._sizes]
+        fullest = max(range(len(reports)), key=lambda part: reports[part].bytes / memories[part])
+        seconds = len(reports) * (time.monotonic() - self._set_up_at)
+        return Machines(
+            len(reports),
+            sum(threads for threads, _ in self._sizes),
+            self._names[fullest],
+            reports[fullest].bytes,
+            memories[fullest],
+            sum(each.sent for each in reports),
+            max(0.0, 1 - sum(each.busy for each in reports) / max(seconds, 1e-9)),
+        )
+
+    # --- the result ---
+
+    def _explored(self) -> Explored:
+        if not self.first:
+            return super()._explored()
+        machines, size = self._machines(), sum(each.bytes for each in self._reports)
+        explored = evolve(super()._explored(), machines=machines, bytes=size or self._store.bytes)
+        if not (self.records or explored.partial):
+            return explored
+        gathered = not explored.partial and self._needs_graph() and self._gather()
+        self._over = True
+        if gathered:
+            self.exchange.close()
+        seconds = time.monotonic() - self.started
+        return evolve(explored, seconds=seconds, elsewhere=None if gathered else self)
+
+    def _cut_level(self) -> Counts:
+        if not self.first:
+            return super()._cut_level()
+        counts = self._so_far()
+        try:
+            self._call("cut_level")
+        except Lost:
+            self._ready, self.between_levels = False, True
+            return self.exact
+        self._note_hits(self._seen(), self.finished - 1)
+        return counts
+
+    def _needs_graph(self) -> bool:
+        kinds = (Refinement, AlwaysPossible, Liveness) if self.complete else (Refinement,)
+        return any(isinstance(each, kinds) for each in self.model.properties)
+
+    def _gather(self) -> bool:
+        """Bring all levels here, for the properties of the whole graph; else note why not."""
+        store, cut = self._store, self.cut
+        if self.limits.memory is None:  # a part may have taken what was free
+            room = store.bytes + int(SHARE * available_memory())
+            self.budget = store.budget = min(self.budget, room)
+        self.reason = f"it needs all states on one machine ({memory_clause(self.budget)})"
+        if self._outgrown or self._ends[-1] * (store.shape.stride + _TABLE_BYTES) > self.budget:
+            return False
+        try:
+            for level, record in enumerate(self.records, 2):
+                packets = self._surviving(partial(self._call, "packets", level))
+                if not self._restore(record, (each for some in packets for each in some)):
+                    raise _Ended
+        except _Ended:
+            if (clause := (self.cut[len(cut) :] or cut)[0]) != memory_clause(self.budget):
+                self.reason = why_open(False, (clause,)) or ""
+            return False
+        finally:
+            self.cut = cut
+        return True
+
+    def mark(self, goal: Goal, after: Marked, least: bool) -> Marked:
+        """See `Elsewhere`. Raises NoCluster."""
+        own = evolve(goal, steps=goal.steps - self.first + 2)
+        cut_short = not self.between_levels
+
+        def work() -> Marked:
+            if cut_short and self.between_levels:  # the last level cannot be found again
+                raise _Ended
+            return joined(self._call("mark", own, after, least))
+
+        try:
+            return self._surviving(work)
+        except _Ended:
+            raise NoCluster(
+                "something was found, but the states of its trace were lost with a machine",
+                "repeat the command",
+            ) from None
+
+
+def _sum(reports: Sequence[Report]) -> Counts:
+    return reduce(add, (each.counts for each in reports))
+
+
+def _on_ray(address: str) -> Exchange:
+    if find_spec("ray") is None:
+        raise NoCluster("Ray is not installed", "install modelcheck with its extra `cluster`")
+    from modelcheck.native.cluster.ray_exchange import RayExchange
+
+    return RayExchange(address)

@@ -1,0 +1,281 @@
+"""One machine's part of the states, and what it does when the driver calls.
+
+Work comes in turns. In a turn a part inserts what the others have sent, and then works until it
+is done, its outboxes are full, or half a second has passed. It answers with a report, and with
+packets for each other part. A part knows nothing of how these travel.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import sys
+import time
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache
+from hashlib import sha256
+from itertools import chain, pairwise
+from math import inf
+from pathlib import Path
+from typing import Any, TypeAlias
+
+from attrs import evolve
+
+from modelcheck.classes import frozen
+from modelcheck.histories.numbering import with_new_history
+from modelcheck.native.cluster.exchange import NoCluster, Place
+from modelcheck.native.cluster.owners import Owners
+from modelcheck.native.histories import histories_of
+from modelcheck.native.kernel.abi import Struct
+from modelcheck.native.memory import allocate
+from modelcheck.native.search.checkpoint import (
+    INDEX,
+    Extent,
+    StatesFile,
+    damage,
+    read_packets,
+    reason,
+)
+from modelcheck.native.search.marks import Goal, Marked, Marker
+from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, Prepared, prepare
+from modelcheck.native.search.searcher import Counts, Searcher
+from modelcheck.native.search.stepper import Stepper
+from modelcheck.native.search.store import job_of
+
+TURN_SECONDS = 0.5
+OUTBOX_WORDS = 1 << 19
+_OUTBOX_SHARE = 1 / 64
+"""Of a part's memory, at most."""
+_MANY_STATES = 200_000
+
+Mail: TypeAlias = Sequence[Sequence[bytes]]
+"""Packets from each part, or for each."""
+
+
+class Code:
+    """A model's code for the parts. In another process it is compiled anew: processors differ."""
+
+    def __init__(self, prepared: Prepared) -> None:
+        self.prepared, self.is_copy = prepared, False
+        model, shape = prepared.lowered.model, prepared.program.shape
+        self.stepper = cache(lambda level: Stepper(model, level, shape))
+
+    def __getstate__(self) -> tuple[Any, ...]:
+        model, shape = self.prepared.lowered.model, self.prepared.program.shape
+        known = {} if model.history is None else histories_of(model.history).answers()
+        return model, shape.tuning, shape.symmetry, known, self._digest(), sys.getrecursionlimit()
+
+    def __setstate__(self, state: tuple[Any, ...]) -> None:
+        model, tuning, symmetry, self.answers, digest, depth = state
+        sys.setrecursionlimit(depth)
+        Code.__init__(self, prepare(with_new_history(model), tuning, symmetry))
+        assert self._digest() == digest, "a model has the same code on every machine"
+        self.is_copy = True
+
+    def _digest(self) -> bytes:
+        return sha256(self.prepared.lowered.module.text().encode()).digest()
+
+
+@frozen
+class Report:
+    """Where a part stands after a turn.
+
+    done      it has nothing left to do of what it was told
+    full      its memory has run out
+    counts    all its own
+    inserted  its stored states, those outside the constraint included
+    hits      the events that it has seen
+    frontier  its states of the level that is being expanded, of which it has `expanded` some
+    bytes     that it has allocated
+    sent      bytes, to all others together
+    busy      seconds that it has worked
+    saved     of a level that has just ended: where it was written, or why that failed
+    """
+
+    done: bool
+    full: bool
+    counts: Counts
+    inserted: int
+    hits: Sequence[int]
+    frontier: int
+    expanded: int
+    bytes: int
+    sent: int
+    busy: float
+    saved: Extent | str | None = None
+
+
+class Part(Searcher):
+    """The methods with `mail` are turns. Raises OutOfMemory, NoCluster, NoCheckpoint.
+
+    memory  a limit in bytes beside that of its place
+    folder  of the checkpoint
+    """
+
+    def __init__(self, code: Code, memory: int | None, folder: Path | None, place: Place) -> None:
+        if folder is not None and not (folder / INDEX).exists():
+            raise NoCluster(
+                f"not every machine has the folder `{folder.parent}`",
+                "for `--checkpoint`, name a folder that all machines share under the same path",
+            )
+        self.code, self.place, self.folder = code, place, folder
+        self._file = None if folder is None else StatesFile(folder)
+        history = code.prepared.lowered.model.history
+        self._histories = None if history is None else histories_of(history)
+        if self._histories is not None and code.is_copy:
+            self._histories.rely_on(place.ask, code.answers)
+        self._outboxes: list[Struct] = []
+        self._work: Sequence[Callable[[], int]] = ()
+        self._turn_ends, self._sent, self._busy = inf, 0, 0.0
+        budget = place.memory if memory is None else min(memory, place.memory)
+        super().__init__(code.prepared.program, place.threads, budget)
+
+    def describe(self) -> tuple[int, int]:
+        """Its threads, and the bytes that it may take."""
+        return self.pool.size, self.budget
+
+    def own(self, owners: Owners) -> None:
+        """Make an empty store for the states that are this part's."""
+        self.open()
+        store = self._store
+        words = min(OUTBOX_WORDS, int(self.budget * _OUTBOX_SHARE) // 8 // self.pool.size)
+        enough = max(1, words // store.shape.words)
+        for worker in store.workers:
+            box = owners.outbox(self.place.number, store, enough, enough + 2 * store.shape.buffer)
+            store.reserve(2 * box.bytes)  # and a sorted copy
+            worker.c.outbox = box.address
+            self._outboxes.append(box)
+        self._begin_level()
+
+    # --- turns ---
+
+    def expand(self, mail: Mail) -> tuple[Report, Mail]:
+        """Begin to step its states of the last level."""
+        self._work = self._expanding()
+        return self.go_on(mail)
+
+    def load(self, mail: Mail, packets: Iterable[bytes]) -> tuple[Report, Mail]:
+        """Begin to add states to the next level, whoever owns them."""
+        self._work = self._absorbing(packets)
+        return self.go_on(mail)
+
+    def read(self, mail: Mail, depth: int, extents: Sequence[Extent]) -> tuple[Report, Mail]:
+        """The same from the checkpoint."""
+        assert self.folder is not None
+        return self.load(mail, read_packets(self.folder, depth, extents))
+
+    def go_on(self, mail: Mail) -> tuple[Report, Mail]:
+        """With what it has begun."""
+        began = time.monotonic()
+        if self._receive(mail):
+            self._turn_ends = time.monotonic() + TURN_SECONDS
+            if self._run(self._work):
+                self._work = ()
+            self._turn_ends = inf
+        sent = self._send()
+        return self._report(began), sent
+
+    def end_level(self, mail: Mail, save: int | None) -> tuple[Report, Mail]:
+        """All parts are done, so the level is whole. Write it, if `save` gives its depth."""
+        began, saved = time.monotonic(), None
+        if self._receive(mail):
+            self._place_level()
+            self.levels.end(self._store.inserted)
+            self._begin_level()
+            self.job = job_of([], 1)
+            saved = None if save is None else self._save(save)
+        return evolve(self._report(began), saved=saved), [()] * self.place.workers
+
+    def _receive(self, mail: Mail) -> bool:
+        self.tier_up.is_ready(self._expected_seconds())
+        return not any(mail) or self._run(self._absorbing(chain.from_iterable(mail)))
+
+    def _send(self) -> Mail:
+        mail: list[list[bytes]] = [[] for _ in range(self.place.workers)]
+        for packets in self.pool.map(self._empty, [box for box in self._outboxes if box.count]):
+            for part, packet in packets:
+                mail[part].append(packet)
+                self._sent += len(packet)
+        return mail
+
+    def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
+        """The packets of an outbox, each with the part that it is for."""
+        packer, ends = self.packers.own, allocate(self.place.workers)
+        states = allocate(box.count * packer.words)
+        start, stride = ctypes.addressof(states), 8 * packer.words
+        self._kernel("sort_by_owner", box.address, start, ctypes.addressof(ends), len(ends))
+        return [
+            (part, packer.pack(start + at * stride, min(packer.most, end - at)))
+            for part, (first, end) in enumerate(pairwise([0, *ends]))
+            for at in range(first, end, packer.most)
+        ]
+
+    def _save(self, depth: int) -> Extent | str:
+        assert self._file is not None
+        try:
+            return self._file.append(depth, self._packed(len(self.levels) - 1, len(self.levels)))
+        except OSError as error:
+            return reason(error)
+
+    def _report(self, began: float) -> Report:
+        if self._histories is not None:
+            self._histories.raise_if_broken()
+        store, job = self._store, self.job
+        self._busy += time.monotonic() - began
+        return Report(
+            not self._work,
+            bool(self.cut),
+            self._counts(),
+            store.inserted,
+            self._hits(),
+            job.total,
+            min(job.cursor, job.total),
+            store.bytes,
+            self._sent,
+            self._busy,
+        )
+
+    def _make_room(self) -> None:
+        """An outbox grows if the successors of one state do not fit."""
+        size = 8 * self.program.shape.words
+        for box in (each for each in self._outboxes if each.count == each.room):
+            self._store.reserve(2 * box.room * size)
+            larger = allocate(2 * box.room * size // 8)
+            ctypes.memmove(larger, box.states, box.room * size)
+            box.point("states", larger)
+            box.room *= 2
+        super()._make_room()
+
+    def _tick(self) -> None:
+        super()._tick()
+        if time.monotonic() > self._turn_ends:
+            self._store.c.pause = 1
+
+    # --- other calls. A part counts its levels from 0: see `driver` ---
+
+    def damage(self, depth: int, extents: Sequence[Extent]) -> str | None:
+        """Why it cannot read these from the checkpoint; None if it can."""
+        assert self.folder is not None
+        return damage(self.folder, depth, extents)
+
+    def cut_level(self) -> None:
+        """The search ends within a level."""
+        self._place_level()
+        self.levels.cut(self._store.inserted, min(self.job.cursor, self.job.total))
+
+    def packets(self, level: int) -> list[bytes]:
+        """Its states of a level."""
+        return list(self._packed(level, level + 1))
+
+    def mark(self, goal: Goal, after: Marked, least: bool) -> Marked:
+        """See `Marker`."""
+        level = FOR_LONG_SEARCHES if self.levels.states > _MANY_STATES else AT_ONCE
+        marker = Marker(self.code.stepper(level), self._store, self.levels, least=least)
+        marked = marker.with_states(marker.mark(goal, after))
+        if self._histories is not None:
+            self._histories.raise_if_broken()
+        return marked
+
+    def close(self) -> None:
+        super().close()
+        if self.store is not None:
+            self.store.close()

@@ -1,0 +1,289 @@
+"""The process that talks to Ray. It serves `ray_exchange`, over a socket as its standard input.
+
+Arguments, results and the errors of workers pass as pickles. So every error here is one of Ray.
+"""
+
+from __future__ import annotations
+
+import os
+import pickle
+import sys
+import threading
+import time
+import traceback
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future
+from multiprocessing.connection import Connection
+from queue import Empty, SimpleQueue
+from typing import Any
+
+import ray
+from ray import exceptions
+from ray._common.utils import get_system_memory
+from ray.util.scheduling_strategies import NodeAffinitySchedulingStrategy
+
+from modelcheck.native.cluster.exchange import Lost, NoCluster
+
+_LARGE = 100_000
+"""Bytes from which an argument goes through the object store."""
+_MEMORY_MARGIN = 0.05
+"""Of a machine's memory, what stays free below the point where Ray kills workers."""
+_HOW_TO_START = (
+    "Kubernetes: start a RayCluster with KubeRay, and run modelcheck in its head pod",
+    "Slurm: srun ray symmetric-run --address HEAD:6379 --min-nodes N -- modelcheck check ...",
+    "virtual machines, all with one RAY_AUTH_TOKEN: `ray start --head` here, "
+    "`ray start --address HEAD:6379` on the others",
+)
+_SAME_VERSIONS = "install the same Python and the same modelcheck[cluster] on every machine"
+
+
+class ModelcheckActor:
+    """Holds a worker. Ray sends this class to the nodes, where modelcheck may be missing."""
+
+    def __init__(self) -> None:
+        self._asking = threading.Lock()
+        self._questions: SimpleQueue[bytes] = SimpleQueue()
+        self._answers: SimpleQueue[bytes] = SimpleQueue()
+
+    def survey(self) -> tuple[str | None, float]:
+        """The digest of the code here, and the bytes that the machine can give."""
+        try:
+            from modelcheck.cache import code_digest
+            from modelcheck.native.memory import available_memory
+        except ImportError:
+            return None, 0
+        threshold = float(os.environ.get("RAY_memory_usage_threshold", 0.95))  # noqa: SIM112
+        kept_free = (1 - threshold + _MEMORY_MARGIN) * get_system_memory()
+        return code_digest(), available_memory() - kept_free
+
+    def make(self, place: tuple[int, int, int, int], make: bytes) -> bytes:
+        from modelcheck.native.cluster.exchange import Place
+
+        def work() -> None:
+            self._worker = pickle.loads(make)(Place(*place, self._ask))
+
+        return _outcome(work)
+
+    def call(self, method: str, *arguments: bytes) -> bytes:
+        return _outcome(lambda: getattr(self._worker, method)(*map(pickle.loads, arguments)))
+
+    def turn(self, method: str, workers: int, own: int, *given: bytes) -> tuple[bytes, ...]:
+        """The outcome, and a buffer for each worker. Given are `own` arguments, then buffers."""
+        sent = [b""] * workers
+
+        def work() -> object:
+            arguments = map(pickle.loads, given[:own])
+            result, sent[:] = getattr(self._worker, method)(list(given[own:]), *arguments)
+            return result
+
+        return _outcome(work), *sent
+
+    def next_question(self, answer: bytes | None) -> bytes:
+        """Takes the answer to the last one. The driver always has one such call waiting."""
+        if answer is not None:
+            self._answers.put(answer)
+        return self._questions.get()
+
+    def _ask(self, question: object) -> Any:
+        with self._asking:
+            self._questions.put(pickle.dumps(question))
+            return pickle.loads(self._answers.get())
+
+
+def _outcome(work: Callable[[], object]) -> bytes:
+    """The pickle of a result and None, or of None and an error."""
+    try:
+        return pickle.dumps((work(), None))
+    except BaseException as error:
+        trace = traceback.format_exc()
+        try:
+            error.add_note(f"On the worker:\n{trace}")
+            pickle.loads(outcome := pickle.dumps((None, error)))
+        except Exception:
+            return pickle.dumps((None, RuntimeError(trace)))
+        return outcome
+
+
+class Driver:
+    """The public methods are the requests of `ray_exchange`. They raise Lost and NoCluster."""
+
+    def __init__(self, pipe: Connection) -> None:
+        self._pipe = pipe
+        self._actor_class: Any = ray.remote(ModelcheckActor)
+        self._actors: list[Any] = []
+        self._names: list[str] = []
+        self._places: list[tuple[int, int, int, int]] = []
+        self._mail: list[Sequence[Any]] = []
+        self._done: SimpleQueue[tuple[int, bool, Future[Any]]] = SimpleQueue()
+
+    def connect(self, address: str, runtime_env: dict[str, Any], seconds: float) -> None:
+        if tuple(map(int, ray.__version__.split(".")[:2])) < (2, 61):
+            raise NoCluster(f"Ray {ray.__version__} is older than 2.61", _SAME_VERSIONS)
+        absent = NoCluster("no Ray cluster runs on this machine", *_HOW_TO_START)
+        if address != "auto":
+            absent = NoCluster(
+                f"no Ray cluster answers at {address}, or this machine is none of its nodes",
+                "run modelcheck on the cluster's head; `ray status` tells whether that runs",
+            )
+        # Ray would try for minutes. Who gets the error ends this process.
+        timer = threading.Timer(seconds, self._pipe.send, [("error", absent)])
+        timer.start()
+        try:
+            if path := os.environ.get("RAY_AUTH_TOKEN_PATH"):
+                with open(path):  # Ray would abort
+                    os.environ["RAY_AUTH_TOKEN_PATH"] = os.path.abspath(path)
+            os.chdir("/")  # workers import from this folder
+            ray.init(address, runtime_env=runtime_env or None, log_to_driver=False)
+        except exceptions.AuthenticationError:
+            raise NoCluster(
+                "the token for the cluster is missing or wrong, or the cluster asks for none",
+                "`ray get-auth-token` on the head prints it: put it into RAY_AUTH_TOKEN",
+                "to use a cluster that is open to all who reach it, set RAY_AUTH_MODE=disabled",
+            ) from None
+        except ConnectionError:
+            raise absent from None
+        except Exception as error:
+            reason = " ".join(str(error).split())
+            help = [_SAME_VERSIONS] if reason.startswith("Version mismatch") else []
+            raise NoCluster(f"cannot connect to the cluster: {reason}", *help) from None
+        finally:
+            timer.cancel()
+
+    def start(self, digest: str, seconds: float) -> list[str]:
+        """An actor on each node; their names."""
+        self.close()
+        nodes = _nodes(seconds)
+        hosts = [node["NodeManagerHostname"] for node in nodes]
+        for number, (node, host) in enumerate(zip(nodes, hosts, strict=True)):
+            shared = hosts.count(host) > 1
+            self._names.append(f"{host}/{hosts[: number + 1].count(host)}" if shared else host)
+            actor = self._actor_class.options(
+                num_cpus=int(node["Resources"]["CPU"]),
+                scheduling_strategy=NodeAffinitySchedulingStrategy(node["NodeID"], soft=False),
+                max_concurrency=2,  # a call, and `next_question`
+                max_restarts=0,
+                max_task_retries=0,
+                enable_task_events=False,
+            )
+            self._actors.append(actor.remote())
+        surveys = self._gather([actor.survey.remote() for actor in self._actors], seconds)
+        for number, (code, free) in enumerate(surveys):
+            if code != digest:
+                what = "is missing" if code is None else "is not the same as here"
+                raise NoCluster(f"modelcheck on {self._names[number]} {what}", _SAME_VERSIONS)
+            has = nodes[number]["Resources"]
+            share = free / hosts.count(hosts[number]) - has.get("object_store_memory", 0)
+            memory = max(0, int(min(share, has.get("memory", share))))
+            self._places.append((number, len(nodes), int(has["CPU"]), memory))
+            self._mail.append([])
+            self._listen(number, None)
+        return self._names
+
+    def run(self, kind: str, method: str, arguments: list[list[bytes]]) -> list[bytes]:
+        """The outcomes of `make`, `call` or `turn` of all actors."""
+        count = len(self._actors)
+        if not count:
+            raise Lost("the workers have ended")
+        large = {id(each): each for own in arguments for each in own if len(each) >= _LARGE}
+        stored = {key: ray.put(each) for key, each in large.items()}
+        calls, sent = [], []
+        for actor, place, mail, own in zip(
+            self._actors, self._places, self._mail, arguments, strict=True
+        ):
+            given = [stored.get(id(each), each) for each in own]
+            if kind == "turn":
+                turn = actor.turn.options(num_returns=1 + count)
+                outcome, *buffers = turn.remote(method, count, len(given), *given, *mail)
+                calls.append(outcome)
+                sent.append(buffers)
+            elif kind == "call":
+                calls.append(actor.call.remote(method, *given))
+            else:
+                calls.append(actor.make.remote(place, *given))
+        if sent:
+            self._mail = list(zip(*sent, strict=True))
+        return self._gather(calls)
+
+    def close(self) -> None:
+        while self._actors:
+            ray.kill(self._actors.pop())
+        self._names, self._places, self._mail, self._done = [], [], [], SimpleQueue()
+
+    def _listen(self, number: int, answer: bytes | None) -> None:
+        self._watch(number, self._actors[number].next_question.remote(answer), asks=True)
+
+    def _watch(self, number: int, call: Any, *, asks: bool) -> None:
+        done = self._done  # `close` makes another: what ended actors still say is not heard
+        call.future().add_done_callback(lambda future: done.put((number, asks, future)))
+
+    def _gather(self, calls: list[Any], seconds: float | None = None) -> list[Any]:
+        """The results of a call of each actor. Meanwhile their questions are passed on."""
+        for number, call in enumerate(calls):
+            self._watch(number, call, asks=False)
+        results: dict[int, Any] = {}
+        while len(results) < len(calls):
+            try:
+                number, asks, future = self._done.get(timeout=seconds)
+            except Empty:
+                late = next(name for n, name in enumerate(self._names) if n not in results)
+                raise NoCluster(
+                    f"the processors of {late} did not become free within {seconds:g} s",
+                    "a search takes all processors of the cluster; `ray status` shows their use",
+                ) from None
+            if (error := future.exception()) is not None:
+                raise _explained(error, self._names[number])
+            if asks:
+                self._pipe.send(("question", future.result()))
+                self._listen(number, self._pipe.recv())
+            else:
+                results[number] = future.result()
+        return [results[number] for number in range(len(calls))]
+
+
+def _nodes(seconds: float) -> list[dict[str, Any]]:
+    deadline = time.monotonic() + seconds
+    while time.monotonic() < deadline:
+        nodes = [e for e in ray.nodes() if e["Alive"] and e["Resources"].get("CPU", 0) >= 1]
+        if nodes:
+            return sorted(nodes, key=lambda node: (node["NodeManagerHostname"], node["NodeID"]))
+        time.sleep(0.2)
+    raise NoCluster(
+        f"the cluster has had no node with processors for {seconds:g} s",
+        "add one with `ray start --address HEAD:6379`",
+    )
+
+
+def _explained(error: BaseException, name: str) -> BaseException:
+    """Lost for an error of Ray, met on the machine of this name; any other error as it is."""
+    cause = error.cause if isinstance(error, exceptions.RayTaskError) else error
+    if isinstance(cause, exceptions.OutOfMemoryError):
+        return Lost(f"Ray ended the worker on {name}, because memory ran short")
+    if isinstance(cause, exceptions.RayActorError | exceptions.ActorUnschedulableError):
+        return Lost(f"the worker on {name} is gone")
+    if isinstance(cause, exceptions.RayError):
+        return Lost(f"data on the way to or from {name} was lost ({type(cause).__name__})")
+    return cause
+
+
+def _end_with(parent: int) -> None:
+    while os.getppid() == parent:
+        time.sleep(0.2)
+    os._exit(0)
+
+
+def _serve(pipe: Connection) -> None:
+    driver = Driver(pipe)
+    while True:
+        name, arguments = pipe.recv()
+        try:
+            reply = "result", getattr(driver, name)(*arguments)
+        except Exception as error:
+            reply = "error", _explained(error, "this machine")
+            driver.close()
+        if name != "close":
+            pipe.send(reply)
+
+
+if __name__ == "__main__":
+    threading.Thread(target=_end_with, args=[int(sys.argv[1])], daemon=True).start()
+    _serve(Connection(0))

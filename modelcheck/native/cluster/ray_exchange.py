@@ -1,0 +1,192 @@
+"""An Exchange on a Ray cluster. Importing this raises ImportError if Ray is not installed.
+
+Ray takes over the process that connects: it prints, replaces signal handlers, blocks for minutes,
+and exits with code 1 when the head is gone. So a child process connects: `ray_driver`.
+"""
+
+from __future__ import annotations
+
+import atexit
+import json
+import os
+import pickle
+import re
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from importlib.util import find_spec
+from multiprocessing import Pipe
+from typing import Any
+
+from modelcheck.cache import code_digest
+from modelcheck.native.cluster.exchange import Lost, NoCluster, Place, Tick
+
+if find_spec("ray") is None:
+    raise ModuleNotFoundError("No module named 'ray'", name="ray")
+
+CONNECT_SECONDS = 10.0
+"""How long the head has to answer."""
+START_SECONDS = 60.0
+"""How long to wait for a node with processors, and for those that another job holds."""
+_TICK_SECONDS = 0.1
+
+
+class RayExchange:
+    """One worker on each node that has processors. See `Exchange`.
+
+    address  HOST:PORT, or `auto`: the cluster of this program's own `ray.init`, or else that of
+             RAY_ADDRESS, or else the one that runs on this machine
+
+    What a worker raises comes when all have ended the call. What `tick` or `answer` raises comes at
+    once, and ends all workers. `answer` runs in the thread that waits.
+    """
+
+    def __init__(self, address: str) -> None:
+        self._address = address
+        self._driver: _Driver | None = None
+
+    def start(
+        self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
+    ) -> Sequence[str]:
+        self.close()
+        self._answer = answer
+        address, runtime_env = _cluster(self._address)
+        self._driver = _idle.pop(address, None)
+        if self._driver is None or self._driver.process.poll() is not None:
+            self._driver = _Driver(address)
+            try:
+                self._request(tick, "connect", address, runtime_env, CONNECT_SECONDS)
+            except NoCluster:
+                self._driver.end()
+                raise
+        names: list[str] = self._request(tick, "start", code_digest(), START_SECONDS)
+        self._run("make", "", [(make,)] * len(names), tick)
+        return names
+
+    def call(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        return self._run("call", method, arguments, tick)
+
+    def turn(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        return self._run("turn", method, arguments, tick)
+
+    def close(self) -> None:
+        driver, self._driver = self._driver, None
+        if driver is not None:
+            with suppress(OSError):
+                driver.pipe.send(("close", ()))
+            if _idle.setdefault(driver.address, driver) is not driver:
+                driver.end()
+
+    def _run(
+        self, kind: str, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick
+    ) -> list[Any]:
+        distinct = {id(each): each for own in arguments for each in own}
+        pickled = {key: pickle.dumps(each) for key, each in distinct.items()}
+        packed = [[pickled[id(each)] for each in own] for own in arguments]
+        return list(map(_result, self._request(tick, "run", kind, method, packed)))
+
+    def _request(self, tick: Tick, name: str, *arguments: object) -> Any:
+        """The result of a method of `ray_driver.Driver`."""
+        driver = self._driver
+        if driver is None or driver.pipe.closed:
+            raise Lost("the workers have ended")
+        try:
+            driver.send((name, arguments))
+            due = 0.0
+            while True:
+                if time.monotonic() >= due:
+                    tick()
+                    due = time.monotonic() + _TICK_SECONDS
+                if driver.pipe.poll(_TICK_SECONDS):
+                    kind, content = driver.receive()
+                    if kind != "question":
+                        break
+                    driver.send(pickle.dumps(self._answer(pickle.loads(content))))
+        except BaseException:
+            driver.end()
+            raise
+        if kind == "error":
+            raise content
+        return content
+
+
+class _Driver:
+    """The child process. Ray ends the workers when it ends."""
+
+    def __init__(self, address: str) -> None:
+        self.address = address
+        environment = os.environ | {
+            "PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path)),
+            "RAY_ADDRESS": address,
+            "RAY_USAGE_STATS_ENABLED": "0",
+            # Or else Ray reads 127.0.0.1 as the address that this machine has in the network.
+            "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0",
+        }
+        environment.setdefault("RAY_gcs_rpc_server_reconnect_timeout_s", "20")  # for a lost head
+        if environment.get("RAY_AUTH_MODE", "").lower() != "disabled":
+            environment["RAY_AUTH_MODE"] = "token"
+        self.pipe, theirs = Pipe()
+        with theirs:
+            self.process = subprocess.Popen(
+                [sys.executable, "-P", "-m", f"{__package__}.ray_driver", str(os.getpid())],
+                stdin=theirs.fileno(),
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL,
+                env=environment,
+                start_new_session=True,
+            )
+
+    def send(self, message: object) -> None:
+        with suppress(OSError):  # `receive` will tell
+            self.pipe.send(message)
+
+    def receive(self) -> Any:
+        try:
+            return self.pipe.recv()
+        except (EOFError, OSError):
+            raise NoCluster(
+                "the connection to the cluster has ended",
+                "`ray status` tells whether its head and the node on this machine still run",
+            ) from None
+
+    def end(self) -> None:
+        self.pipe.close()
+        self.process.kill()
+        self.process.wait()
+
+
+_idle: dict[str, _Driver] = {}
+"""Connections that wait for the next search, by address."""
+
+
+@atexit.register
+def disconnect() -> None:
+    """End the connections that are not in use. The next `start` connects anew."""
+    while _idle:
+        _idle.popitem()[1].end()
+
+
+def _cluster(address: str) -> tuple[str, dict[str, Any]]:
+    """The address for Ray, and the runtime environment of the workers. Raises NoCluster."""
+    ray, runtime_env = sys.modules.get("ray"), {}
+    if ray is not None and ray.is_initialized():
+        context = ray.get_runtime_context()
+        if address in ("auto", context.gcs_address):
+            address, runtime_env = context.gcs_address, json.loads(context.get_runtime_env_string())
+    if address == "auto":
+        address = os.environ.get("RAY_ADDRESS") or address
+    if not re.fullmatch(r"auto|[^/\s]+:\d+", address):
+        raise NoCluster(
+            f"`{address}` is neither `auto` nor the HOST:PORT of a cluster's head",
+            "run modelcheck on a machine of the cluster: ray:// and http:// do not work",
+        )
+    return address, runtime_env
+
+
+def _result(outcome: bytes) -> Any:
+    result, error = pickle.loads(outcome)
+    if error is not None:
+        raise error
+    return result

@@ -1,0 +1,192 @@
+"""Marks the states of a level that lie on a shortest way to a goal: see `trace`."""
+
+from __future__ import annotations
+
+import ctypes
+import threading
+from array import array
+from collections.abc import Iterable, Sequence
+from contextlib import closing
+from typing import Protocol
+
+from attrs import Factory
+
+from modelcheck.classes import define, frozen
+from modelcheck.model.collective import is_collective
+from modelcheck.native.jit import NativeFunction
+from modelcheck.native.kernel.abi import Struct, struct
+from modelcheck.native.memory import as_bytes, state_words
+from modelcheck.native.search.levels import Levels, Range
+from modelcheck.native.search.stepper import Stepper
+from modelcheck.native.search.store import Store
+from modelcheck.native.threads import ThreadPool
+
+_CHUNK_WORDS = 1 << 16
+"""Room for the rows that one call of the kernel may mark."""
+
+_FEW_CHUNKS = 4
+
+
+@frozen(eq=False)
+class Test:
+    """What native code says of a state (and its index) or of a step (two states).
+
+    data  the first operand of the function
+    """
+
+    function: NativeFunction
+    data: int
+
+    @property
+    def address(self) -> int:
+        """Of the function."""
+        return ctypes.cast(self.function, ctypes.c_void_p).value or 0  # type: ignore[arg-type]
+
+
+@frozen
+class Goal:
+    """What a trace is to lead to, all of it `steps` away.
+
+    judging    the event of a new state
+    expanding  the event of a state's expansion, if states so far away were expanded
+    stepping   the event of a step, which is then the last one
+    state      the test that a state passes
+    step       the test that a step passes
+    """
+
+    steps: int
+    judging: int | None = None
+    expanding: int | None = None
+    stepping: int | None = None
+    state: Test | None = None
+    step: Test | None = None
+
+
+@define(eq=False)
+class Marked:
+    """The marked states of one level, and a row of costs for each: see `Marks` in `stepper.c`.
+
+    indices  in the arena, ascending; none if the states are of other stores
+    states   in that case their words
+    """
+
+    count: int = 0
+    rows: array[int] = Factory(lambda: array("q"))
+    indices: array[int] = Factory(lambda: array("q"))
+    states: array[int] = Factory(lambda: array("q"))
+
+
+class Elsewhere(Protocol):
+    """The last levels of a search, which other machines hold.
+
+    first   the depth of the first of them
+    reason  why they are not here
+    """
+
+    first: int
+    reason: str
+
+    def mark(self, goal: Goal, after: Marked, least: bool) -> Marked:
+        """As `Marker.mark`, for a goal without tests."""
+
+
+class Marker:
+    """Marks states of a store; large levels in as many threads as have searched.
+
+    least  every step costs the same, whoever acts
+    """
+
+    def __init__(self, stepper: Stepper, store: Store, levels: Levels, *, least: bool) -> None:
+        self.stepper, self.store, self.levels = stepper, store, levels
+        self.columns = len(stepper.processes) + 2
+        self.faults = [int(action.fault and not least) for action in stepper.model.actions]
+        self.collective = [least or is_collective(each) for each in stepper.model.actions]
+        self._chunk = _CHUNK_WORDS // (self.columns + 1) + 1
+        self._next = struct("Marks", store=store.c.address)
+        self._local = threading.local()
+
+    def mark(self, goal: Goal, after: Marked) -> Marked:
+        """The states `goal.steps` away that show the goal, or have a step to one of `after`."""
+        self.look_among(after)
+        c = self._next
+        events = goal.judging, goal.expanding, goal.stepping
+        c.judging, c.expanding, c.stepping = (-1 if each is None else each for each in events)
+        c.state_test, c.state_data = (goal.state.address, goal.state.data) if goal.state else (0, 0)
+        c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
+        # Of a level that was cut short, only the expanded states have steps.
+        whole = goal.judging is not None or goal.state is not None
+        chunks = [
+            (at, min(end, at + self._chunk))
+            for first, end in (self.levels.ranges if whole else self.levels.expanded)(goal.steps)
+            for at in range(first, end, self._chunk)
+        ]
+        threads = len(self.store.workers)
+        if goal.state or goal.step or threads == 1 or len(chunks) <= _FEW_CHUNKS:
+            return joined(map(self._mark_chunk, chunks))  # a test has room for one thread
+        with closing(ThreadPool(threads, stop=lambda: None, tick=lambda: None)) as pool:
+            return joined(pool.map(self._mark_chunk, chunks))
+
+    def _mark_chunk(self, chunk: Range) -> Marked:
+        stepper, c, indices, rows = self._own()
+        for name in _OF_THE_LEVEL:
+            setattr(c, name, getattr(self._next, name))
+        self.stepper.native.function("mark", 3)(stepper.address, *chunk)
+        marked = Marked(c.count)
+        marked.indices.frombytes(indices[: 8 * c.count])
+        marked.rows.frombytes(rows[: 8 * c.count * (self.columns + 1)])
+        return marked
+
+    def _own(self) -> tuple[Struct, Struct, memoryview, memoryview]:
+        """This thread's `Stepper` and `Marks`, and where these put their result."""
+        if not hasattr(self._local, "own"):
+            stepper, c = self.stepper.new_struct(), struct("Marks", store=self.store.c.address)
+            stepper.marks = c.address
+            c.allocate("collective", len(self.faults))[:] = self.collective
+            c.allocate("faults", len(self.faults))[:] = self.faults
+            indices = as_bytes(c.allocate("indices", self._chunk))
+            rows = as_bytes(c.allocate("rows", self._chunk * (self.columns + 1)))
+            self._local.own = stepper, c, indices, rows
+        own: tuple[Struct, Struct, memoryview, memoryview] = self._local.own
+        return own
+
+    def look_among(self, marked: Marked) -> None:
+        """Make the table in which `find` looks. The caller keeps `marked` alive."""
+        c = self._next
+        c.next_count, c.mask = marked.count, (1 << (2 * marked.count).bit_length()) - 1
+        c.next_indices = marked.indices.buffer_info()[0] if marked.indices else 0
+        c.next_states, c.next_rows = marked.states.buffer_info()[0], marked.rows.buffer_info()[0]
+        c.allocate("table", c.mask + 1)
+        self.stepper.native.function("index_marks", 1)(c.address)
+
+    def find(self, code: int, process: int) -> tuple[int, int]:
+        """The row of a state among the marked ones, or -1; and what the process is there."""
+        room, c = state_words(code, self.store.shape.words), self._next
+        c.process = process
+        row = self.stepper.native.function("find_mark", 2)(c.address, ctypes.addressof(room))
+        return row, c.process
+
+    def with_states(self, marked: Marked) -> Marked:
+        """The same for another store: states instead of indices."""
+        words = self.store.shape.words
+        states = array("q", bytes(8 * words * marked.count))
+        start = states.buffer_info()[0]
+        for row, index in enumerate(marked.indices):
+            self.store.copy_states(index, index + 1, start + 8 * words * row)
+        return Marked(marked.count, marked.rows, states=states)
+
+
+_OF_THE_LEVEL: Sequence[str] = (
+    *("judging", "expanding", "stepping", "state_test", "state_data", "step_test", "step_data"),
+    *("next_count", "next_indices", "next_states", "next_rows", "table", "mask"),
+)
+
+
+def joined(several: Iterable[Marked]) -> Marked:
+    """One behind the other."""
+    whole = Marked()
+    for each in several:
+        whole.count += each.count
+        whole.rows += each.rows
+        whole.indices += each.indices
+        whole.states += each.states
+    return whole
