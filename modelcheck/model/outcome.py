@@ -235,8 +235,10 @@ class Machines:
 
     threads  of all together
     fullest  the name of the one that has least room; it has allocated `bytes` of `allowed`
+    uneven   the most states that one has, divided by its share of all
     sent     bytes from machine to machine
     waiting  the share of the time in which a machine has waited for the others
+    starting  seconds to connect, start the workers and compile there; also before a loss
     """
 
     count: int
@@ -244,8 +246,10 @@ class Machines:
     fullest: str
     bytes: int
     allowed: int
+    uneven: float
     sent: int
     waiting: float
+    starting: float
 
 
 @frozen

@@ -205,12 +205,13 @@ def measured(outcome: Outcome) -> list[str]:
             f"compiled in {cost.compile:.2f} s",
         ]
         if (machines := cost.machines) is not None:
-            lines.append(
+            lines += [
                 f"            {plural(machines.count, 'machine')} with "
-                f"{plural(machines.threads, 'thread')}, {machines.waiting:.0%} waiting; "
-                f"{machines.sent / max(1, cost.stored):.1f} bytes sent a state; the fullest has "
-                f"{machines.bytes * machines.count / cost.bytes:.2f} times the mean"
-            )
+                f"{plural(machines.threads, 'thread')}, started in {machines.starting:.2f} s; "
+                f"waiting {machines.waiting:.0%} of the time",
+                f"            {machines.sent / max(1, cost.stored):.1f} bytes sent a state; the "
+                f"fullest has {machines.uneven:.2f} times its share",
+            ]
         if cost.judging:
             late = "liveness, `refines` and `always possible`"
             lines.append(f"            {late} judged in {cost.judging:.2f} s")

@@ -16,7 +16,7 @@ from modelcheck import api
 from modelcheck.combine.search import native
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Machines, Outcome
 from modelcheck.native.cluster import driver, owners, part
 from modelcheck.native.cluster.exchange import InProcess, Lost, Place, Tick
@@ -26,6 +26,7 @@ from modelcheck.native.search.settings import SearchSettings
 from modelcheck.source import Source
 from tests import declared
 from tests.explore.test_outcomes import drawn
+from tests.refinement.test_refinement import SEEDED, Seeded
 
 from .same import KINDS, ROOT, check_of, said
 
@@ -189,6 +190,57 @@ def test_limits_mean_what_they_do_on_one_machine() -> None:
 def test_a_small_search_never_meets_the_cluster() -> None:
     parts = Losing()
     assert api.check(check_of("one word"), cluster=parts).as_expected and not parts.calls
+
+
+# --- refinement, which the parts judge themselves ---
+
+
+@pytest.mark.parametrize("seeded", SEEDED.values(), ids=SEEDED)
+def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(part, "PIECE_STATES", 7)
+    text = seeded.path.read_text("utf-8").replace(seeded.right, seeded.wrong)
+    check = api.load_source(Source(str(seeded.path), text))[seeded.check]
+    kept = tuple(each for each in check.model.properties if each.name == seeded.abstract)
+    safety = tuple(evolve(each, liveness=False) for each in kept)
+    check = evolve(
+        check, model=evolve(check.model, properties=safety), expectations=(ExpectHolds(),)
+    )
+    whole = Losing()
+    assert compare(check, whole)[seeded.abstract].steps == seeded.steps
+    assert "refine" in whole.calls and "packets" not in whole.calls
+    compare(
+        check,
+        Losing(*(n for n, call in enumerate(whole.calls) if call == "refine" and n % 20 == 0)),
+    )
+
+
+CHOOSER = """
+protocol Chooser
+import "consensus.model" (Consensus)
+type Place = 0..2
+state
+  world
+    n: 0..6 = 0
+    q: seq of Place up to 1 = [1]
+action tick
+  when world.n < 6
+  world.n += 1
+stops when true
+refines Consensus with (Value = Place, outcome.chosen = if world.n < 4 then {} else {MAPPED})
+check small
+  expect holds
+"""
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("mapped", "broken"),
+    [("1", None), ("world.q[world.n]", "undefined"), ("world.n", "Consensus")],
+)
+def test_a_mapping_without_a_value_or_outside_its_type(mapped: str, broken: str | None) -> None:
+    check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", mapped)))["small"]
+    outcome = compare(check, Apart(2))
+    assert outcome.as_expected if broken is None else outcome[broken].steps == 4
 
 
 # --- losses ---

@@ -30,6 +30,7 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
 from modelcheck.native.cluster.part import Code, Part, Report
+from modelcheck.native.graph.refinement import Seen
 from modelcheck.native.histories import histories_of
 from modelcheck.native.memory import SHARE, available_memory
 from modelcheck.native.search.breadth_first import NEVER, Explored, Search
@@ -78,7 +79,7 @@ class ClusterSearch(Search):
         self.records: list[Record] = []
         """Of the levels that the parts have found."""
         self._handed: Counts | None = None
-        self._outgrown = self._ready = self._over = False
+        self._outgrown = self._ready = self._over = self._cut_short = False
         self._learns = True
         self._names: Sequence[str] = ()
         self._sizes: Sequence[tuple[int, int]] = ()
@@ -86,7 +87,7 @@ class ClusterSearch(Search):
         self._ends: list[int] = []
         self._before: Sequence[Report] = ()
         """The reports of when the last level ended."""
-        self._set_up_at = 0.0
+        self._set_up_at = self._starting = 0.0
         super().__init__(prepared.program, *how)
 
     def close(self) -> None:
@@ -156,10 +157,13 @@ class ClusterSearch(Search):
         folder = None if self.checkpoint is None else self.checkpoint.folder
         make = partial(Part, self.code, self.limits.memory, folder)
         self._reports = self._before = ()
+        began = time.monotonic()
         self._names = self.exchange.start(make, self._answer, self._waiting)
+        self._starting += time.monotonic() - began
         self._sizes = self._call("describe")
         if not self.records:
-            _log.info(f"{len(self._names)} machines take over at depth {self.first - 1}")
+            machines = f"{len(self._names)} machine{'s' * (len(self._names) > 1)}"
+            _log.info(f"the cluster takes over at depth {self.first - 1}, with {machines}")
         self._set_up_at, last = time.monotonic(), self.first - 1
         if self._learns:
             owners = learned(self._store, self.levels.ranges(last), self._shares)
@@ -258,10 +262,13 @@ class ClusterSearch(Search):
 
     def _is_uneven(self, factor: float) -> bool:
         total = sum(each.inserted for each in self._reports)
-        if not self._learns or total < _STATES_TO_TELL * len(self._reports):
-            return False
+        return self._learns and total > _STATES_TO_TELL * len(self._names) and self._uneven > factor
+
+    @property
+    def _uneven(self) -> float:
+        total = max(1, sum(each.inserted for each in self._reports))
         shares = zip(self._reports, self._shares, strict=True)
-        return any(report.inserted > factor * share * total for report, share in shares)
+        return max(report.inserted / (share * total) for report, share in shares)
 
     def _call(self, method: str, *arguments: Any) -> list[Any]:
         return self.exchange.call(method, [arguments] * len(self._names), self._waiting)
@@ -323,8 +330,10 @@ class ClusterSearch(Search):
             self._names[fullest],
             reports[fullest].bytes,
             memories[fullest],
+            self._uneven,
             sum(each.sent for each in reports),
             max(0.0, 1 - sum(each.busy for each in reports) / max(seconds, 1e-9)),
+            self._starting,
         )
 
     # --- the result ---
@@ -336,8 +345,8 @@ class ClusterSearch(Search):
         explored = evolve(super()._explored(), machines=machines, bytes=size or self._store.bytes)
         if not (self.records or explored.partial):
             return explored
-        gathered = not explored.partial and self._needs_graph() and self._gather()
-        self._over = True
+        gathered = self._needs_graph() and self._gather()
+        self._over, self._cut_short = True, explored.partial
         if gathered:
             self.exchange.close()
         seconds = time.monotonic() - self.started
@@ -356,12 +365,16 @@ class ClusterSearch(Search):
         return counts
 
     def _needs_graph(self) -> bool:
-        kinds = (Refinement, AlwaysPossible, Liveness) if self.complete else (Refinement,)
-        return any(isinstance(each, kinds) for each in self.model.properties)
+        return self.complete and any(
+            each.liveness
+            if isinstance(each, Refinement)
+            else isinstance(each, AlwaysPossible | Liveness)
+            for each in self.model.properties
+        )
 
     def _gather(self) -> bool:
         """Bring all levels here, for the properties of the whole graph; else note why not."""
-        store, cut = self._store, self.cut
+        store = self._store
         if self.limits.memory is None:  # a part may have taken what was free
             room = store.bytes + int(SHARE * available_memory())
             self.budget = store.budget = min(self.budget, room)
@@ -374,28 +387,50 @@ class ClusterSearch(Search):
                 if not self._restore(record, (each for some in packets for each in some)):
                     raise _Ended
         except _Ended:
-            if (clause := (self.cut[len(cut) :] or cut)[0]) != memory_clause(self.budget):
+            if (clause := self.cut[0]) != memory_clause(self.budget):
                 self.reason = why_open(False, (clause,)) or ""
             return False
         finally:
-            self.cut = cut
+            self.cut = ()
         return True
 
-    def mark(self, goal: Goal, after: Marked, least: bool) -> Marked:
-        """See `Elsewhere`. Raises NoCluster."""
-        own = evolve(goal, steps=goal.steps - self.first + 2)
-        cut_short = not self.between_levels
+    # --- see `Elsewhere`. These raise NoCluster ---
 
-        def work() -> Marked:
-            if cut_short and self.between_levels:  # the last level cannot be found again
+    def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
+        tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
+        own = evolve(goal, steps=self._level_of_parts(goal.steps), state=None, step=None)
+        return joined(self._afterwards("mark", own, tests, after, least, mappings))
+
+    def refine(self, name: str, depth: int, steps: bool, check: Callable[[], None]) -> list[Seen]:
+        found, piece = list[Seen](), 0
+        while True:
+            check()
+            parts = self._set_up_at
+            seen = self._afterwards("refine", name, self._level_of_parts(depth), steps, piece)
+            found += filter(None, seen)
+            if self._set_up_at != parts:  # new parts have other pieces
+                piece = 0
+            elif any(seen):
+                piece += 1
+            else:
+                return found
+
+    def _level_of_parts(self, depth: int) -> int:
+        return depth - self.first + 2
+
+    def _afterwards(self, method: str, *arguments: Any) -> list[Any]:
+        """A call of all parts when the search has ended."""
+
+        def work() -> list[Any]:
+            if self._cut_short and self.between_levels:  # a part of a level cannot be found again
                 raise _Ended
-            return joined(self._call("mark", own, after, least))
+            return self._call(method, *arguments)
 
         try:
             return self._surviving(work)
         except _Ended:
             raise NoCluster(
-                "something was found, but the states of its trace were lost with a machine",
+                "the search has ended, but the states that its report needs were lost",
                 "repeat the command",
             ) from None
 

@@ -11,6 +11,7 @@ import ctypes
 import sys
 import time
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import closing
 from functools import cache
 from hashlib import sha256
 from itertools import chain, pairwise
@@ -22,10 +23,17 @@ from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.histories.numbering import with_new_history
+from modelcheck.model.model import Refinement
+from modelcheck.model.progress import NOTHING, Reports
 from modelcheck.native.cluster.exchange import NoCluster, Place
 from modelcheck.native.cluster.owners import Owners
+from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.graph.passes import Passes
+from modelcheck.native.graph.refinement import RefinementChecker, Seen
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct
+from modelcheck.native.lower.claims import Predicate, lower_claims
+from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.memory import allocate
 from modelcheck.native.search.checkpoint import (
     INDEX,
@@ -45,6 +53,8 @@ TURN_SECONDS = 0.5
 OUTBOX_WORDS = 1 << 19
 _OUTBOX_SHARE = 1 / 64
 """Of a part's memory, at most."""
+PIECE_STATES = 1 << 18
+"""For each thread, what one call of `refine` looks at."""
 _MANY_STATES = 200_000
 
 Mail: TypeAlias = Sequence[Sequence[bytes]]
@@ -56,11 +66,21 @@ class Code:
 
     def __init__(self, prepared: Prepared) -> None:
         self.prepared, self.is_copy = prepared, False
-        model, shape = prepared.lowered.model, prepared.program.shape
-        self.stepper = cache(lambda level: Stepper(model, level, shape))
+        self.model, self.shape = prepared.lowered.model, prepared.program.shape
+        self.stepper = cache(self._stepper)
+
+    def refinement(self, name: str) -> Refinement:
+        (found,) = (each for each in self.model.properties if each.name == name)
+        assert isinstance(found, Refinement)
+        return found
+
+    def _stepper(self, level: int, mappings: Sequence[str]) -> Stepper:
+        judged = tuple(Predicate(evaluated(self.refinement(name))) for name in mappings)
+        program = lower_claims(self.model, judged, level, detailed=True) if judged else None
+        return Stepper(self.model, level, self.shape, program)
 
     def __getstate__(self) -> tuple[Any, ...]:
-        model, shape = self.prepared.lowered.model, self.prepared.program.shape
+        model, shape = self.model, self.shape
         known = {} if model.history is None else histories_of(model.history).answers()
         return model, shape.tuning, shape.symmetry, known, self._digest(), sys.getrecursionlimit()
 
@@ -119,11 +139,12 @@ class Part(Searcher):
             )
         self.code, self.place, self.folder = code, place, folder
         self._file = None if folder is None else StatesFile(folder)
-        history = code.prepared.lowered.model.history
+        history = code.model.history
         self._histories = None if history is None else histories_of(history)
         if self._histories is not None and code.is_copy:
             self._histories.rely_on(place.ask, code.answers)
         self._outboxes: list[Struct] = []
+        self._checkers: dict[str, RefinementChecker] = {}
         self._work: Sequence[Callable[[], int]] = ()
         self._turn_ends, self._sent, self._busy = inf, 0, 0.0
         budget = place.memory if memory is None else min(memory, place.memory)
@@ -217,8 +238,7 @@ class Part(Searcher):
             return reason(error)
 
     def _report(self, began: float) -> Report:
-        if self._histories is not None:
-            self._histories.raise_if_broken()
+        self._raise_if_broken()
         store, job = self._store, self.job
         self._busy += time.monotonic() - began
         return Report(
@@ -266,14 +286,47 @@ class Part(Searcher):
         """Its states of a level."""
         return list(self._packed(level, level + 1))
 
-    def mark(self, goal: Goal, after: Marked, least: bool) -> Marked:
-        """See `Marker`."""
-        level = FOR_LONG_SEARCHES if self.levels.states > _MANY_STATES else AT_ONCE
-        marker = Marker(self.code.stepper(level), self._store, self.levels, least=least)
+    def refine(self, name: str, level: int, steps: bool, piece: int) -> Seen | None:
+        """See `RefinementChecker.level`; None if its states of the level have no such piece."""
+        size = self.pool.size * PIECE_STATES
+        first = self.levels.within(level) + piece * size
+        end = min(first + size, self.levels.within(level + 1))
+        if first >= end:
+            return None
+        checker = self._checker(name)
+        with closing(Passes(self._store, checker.places, Deadline(Reports(None), NOTHING))) as all_:
+            seen = checker.level(self.levels.between(first, end), steps, all_)
+        self._raise_if_broken()
+        return seen
+
+    def mark(
+        self, goal: Goal, tests: Sequence[str], after: Marked, least: bool, mappings: Sequence[str]
+    ) -> Marked:
+        """See `Elsewhere`. `tests` name the refinements of the goal's two, where it has them."""
+        state, step = (name and self._checker(name).goal(0) for name in tests)
+        goal = evolve(goal, state=state.state if state else None, step=step.step if step else None)
+        stepper = self.code.stepper(self._level, tuple(mappings))
+        marker = Marker(stepper, self._store, self.levels, least=least)
         marked = marker.with_states(marker.mark(goal, after))
+        self._raise_if_broken()
+        return marked
+
+    @property
+    def _level(self) -> int:
+        """How much code is optimised that goes over all its states."""
+        return FOR_LONG_SEARCHES if self.levels.states > _MANY_STATES else AT_ONCE
+
+    def _checker(self, name: str) -> RefinementChecker:
+        if name not in self._checkers:
+            code = self.code
+            self._checkers[name] = RefinementChecker(
+                code.model, code.refinement(name), code.shape, self.pool.size, self._level
+            )
+        return self._checkers[name]
+
+    def _raise_if_broken(self) -> None:
         if self._histories is not None:
             self._histories.raise_if_broken()
-        return marked
 
     def close(self) -> None:
         super().close()

@@ -110,6 +110,7 @@ class GraphChecker:
         self._broken: set[str] = set()
         """The liveness properties that are violated, as soon as that is known."""
         self._judged: list[tuple[Predicate, str]] = []
+        self._mappings: list[str] = []
         self._whole_stepper: Stepper | None = None
         began, end = time.monotonic(), None
         if limits.seconds is not None:
@@ -131,22 +132,19 @@ class GraphChecker:
             for p in self.model.properties
             if isinstance(p, AlwaysPossible | Refinement | Liveness)
         ]
-        elsewhere = run.explored.elsewhere
-        if run.explored.store is None or elsewhere is not None:
-            self.cut = run.why_open if run.why_open or elsewhere is None else elsewhere.reason
-            assert self.cut is not None
+        if run.explored.store is None:
+            assert run.why_open is not None
             for each in late:
-                self._undecided(each, self.cut)
-                self._unseen[each.name] = frozenset(ERROR_KINDS)
+                self._undecided(each, run.why_open)
             return
         possible = [p for p in self.model.properties if isinstance(p, AlwaysPossible)]
-        if possible and run.why_open is None:
+        if possible and not self._lacks_graph(*possible):
             self._possible(possible)
         lively = self._lively([p for p in self.model.properties if isinstance(p, Liveness)])
         for each in late:
             match each:
-                case AlwaysPossible() if run.why_open is not None:
-                    self._undecided(each, run.why_open)
+                case AlwaysPossible() if self._lacks_graph():
+                    pass
                 case AlwaysPossible():
                     self._judged.append((Predicate(as_invariant(each)), f"in `{each.name}`"))
                 case Refinement() if self._is_enough():
@@ -156,6 +154,7 @@ class GraphChecker:
                 case Refinement():
                     where = f"in the mapping of `{each.name}`"
                     self._judged.append((Predicate(evaluated(each)), where))
+                    self._mappings.append(each.name)
                     self._refined(each)
                     self._its_liveness(each)
                 case Liveness():
@@ -164,6 +163,19 @@ class GraphChecker:
     def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: str) -> None:
         found = Found(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
         self.found[each.name] = GraphFinding(found)
+
+    def _lacks_graph(self, *properties: AlwaysPossible | Refinement | Liveness) -> bool:
+        """Whether some states are not known, or not here. Then the properties are undecided."""
+        reason, elsewhere = self.run.why_open, self.run.explored.elsewhere
+        if reason is None and elsewhere is not None:
+            reason = elsewhere.reason
+            for each in properties:
+                self.cut, self._unseen[each.name] = reason, frozenset(ERROR_KINDS)
+        if reason is None:
+            return False
+        for each in properties:
+            self._undecided(each, reason)
+        return True
 
     def _is_enough(self) -> bool:
         """Whether all that is wanted was found violated."""
@@ -282,12 +294,11 @@ class GraphChecker:
 
     def _lively(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
         """Judge them all; the predicates of each, by its name."""
-        open_ = self.run.why_open
         if self.run.explored.counts.outside:
-            open_ = CONSTRAINED
-        if open_ is not None:
             for each in properties:
-                self._undecided(each, open_)
+                self._undecided(each, CONSTRAINED)
+            return {}
+        if self._lacks_graph(*properties):
             return {}
         wanted = self.run.settings.until
         first = sorted(properties, key=lambda each: each.name not in wanted)
@@ -308,6 +319,8 @@ class GraphChecker:
             return
         if self.run.explored.counts.outside:
             self._undecided(each, CONSTRAINED)
+            return
+        if self._lacks_graph(each):
             return
         asked = [
             NamedObligations(
@@ -383,7 +396,9 @@ class GraphChecker:
             return found
         stepper = self._stepper()
         goal = self._error_goal(kind, late, stepper, met_early=early == late)
-        backtracker = Backtracker(stepper, self.run.explored, least=self.run.settings.least)
+        backtracker = Backtracker(
+            stepper, self.run.explored, least=self.run.settings.least, mappings=self._mappings
+        )
         way = backtracker.way(goal)
         failure, where = self._explain(kind, way, expanded=goal.expanding is not None)
         return Found(kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where)

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Sequence
+from functools import reduce
+from operator import or_
+from typing import NamedTuple
 
 from attrs import field
 
@@ -20,6 +23,7 @@ from modelcheck.native.memory import state_words
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.initial import Combinations
+from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import combinations, shape_of
 from modelcheck.native.search.store import Store
@@ -45,6 +49,14 @@ class RefinementResult:
     _keeps: object = field(default=None, repr=False)
 
 
+class Seen(NamedTuple):
+    """In some states: see `Pass` in `passes.h`."""
+
+    failed: int
+    misfit: bool
+    no_step: bool
+
+
 class RefinementChecker:
     """Code of a model and of the abstract one, and where it works. Raises Unsupported.
 
@@ -56,7 +68,7 @@ class RefinementChecker:
         self, model: Model, each: Refinement, shape: Shape, threads: int, level: int
     ) -> None:
         program, layout = lower_mapped(model, each, level)
-        self.words, self.may_meet = layout.words, program.may_meet
+        self.name, self.words, self.may_meet = each.name, layout.words, program.may_meet
         self.native = with_kernel(
             "refinement", program.module, shape, level, ABSTRACT_WORDS=self.words
         )
@@ -79,35 +91,47 @@ class RefinementChecker:
         errors: dict[ErrorKind, int] = {}
         nearest: int | None = None
         initial: int | None = None
-        expanded = len(levels) - (0 if explored.complete else 1)
-        for depth in range(len(levels)):
-            for place in self.places:
-                place.c.steps, place.c.misfit = nearest is None and depth < expanded, False
-            passes.go(self.native, "refine", levels.ranges(depth))
+        elsewhere = explored.elsewhere
+        finished = len(levels) if elsewhere is None else elsewhere.finished
+        for depth in range(finished):
+            steps = nearest is None and depth < finished - (0 if explored.complete else 1)
+            if elsewhere is not None and depth >= elsewhere.first:
+                seen = list(elsewhere.refine(self.name, depth, steps, passes.deadline.check))
+            else:
+                seen = [self.level(levels.ranges(depth), steps, passes)]
             if depth == 0:
                 initial = self._not_initial(store, levels.ranges(0), passes)
             for number, kind in enumerate(ERROR_KINDS):
-                if any(p.c.failed >> number & 1 for p in self.places):
+                if any(each.failed >> number & 1 for each in seen):
                     errors.setdefault(kind, depth)
             if initial is not None:
                 nearest = 0
-            elif (nearest is None or nearest > depth) and any(p.c.misfit for p in self.places):
+            elif (nearest is None or nearest > depth) and any(each.misfit for each in seen):
                 nearest = depth
-            elif nearest is None and any(p.c.no_step for p in self.places):
+            elif nearest is None and any(each.no_step for each in seen):
                 nearest = depth + 1
-        data = self.places[0].c.address
-        goal = None
-        if nearest is not None:
-            goal = Goal(
-                nearest,
-                state=Test(self.native.function("is_misfit", 3), data),
-                step=Test(self.native.function("is_no_step", 3), data),
-            )
+        goal = None if nearest is None else self.goal(nearest)
         return RefinementResult(goal, initial, bool(errors), errors, self)
 
-    def _not_initial(
-        self, store: Store, ranges: Sequence[tuple[int, int]], passes: Passes
-    ) -> int | None:
+    def level(self, ranges: Sequence[Range], steps: bool, passes: Passes) -> Seen:
+        """Map some states, and with `steps` their steps too. Raises OutOfTime."""
+        places = [place.c for place in self.places]
+        for c in places:
+            c.steps, c.failed, c.misfit, c.no_step = steps, 0, False, False
+        passes.go(self.native, "refine", ranges)
+        failed = reduce(or_, (c.failed for c in places))
+        return Seen(failed, any(c.misfit for c in places), any(c.no_step for c in places))
+
+    def goal(self, steps: int) -> Goal:
+        """The states and steps so far away that the abstract model does not allow."""
+        data = self.places[0].c.address
+        state, step = (
+            Test(self.native.function(name, 3), data, self.name)
+            for name in ("is_misfit", "is_no_step")
+        )
+        return Goal(steps, state=state, step=step)
+
+    def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
         """The first initial state that is none there, or does not fit the types there."""
         place, known = self.places[0], dict[int, bool]()
         map_state, accepts = (

@@ -45,26 +45,22 @@ class Levels:
         """Those of the levels from a depth on."""
         return list(map(sub, self._bounds[first + 1 :], self._bounds[first:]))
 
-    def spanning(self, first: int, end: int) -> list[Range]:
-        """Where the states of the levels from `first` to below `end` lie, level by level."""
-        return self._between(self._bounds[first], self._bounds[end])
-
     def ranges(self, depth: int) -> list[Range]:
         """Where a level's states lie; as sets of states, the same for any number of threads.
 
         Behind the last level: those that were found of one that was cut.
         """
         last = self._bounds[depth + 1] if depth < len(self) else self._all
-        return self._between(self._bounds[depth], last)
+        return self.between(self._bounds[depth], last)
 
     def expanded(self, depth: int) -> list[Range]:
         """Where those of them lie that were expanded, and perhaps a few more."""
         if depth < len(self) - 1 or not self._all:
             return self.ranges(depth)
         first = self._bounds[depth]
-        return self._between(first, first + self._expanded) if depth < len(self) else []
+        return self.between(first, first + self._expanded) if depth < len(self) else []
 
-    def _between(self, first: int, last: int) -> list[Range]:
+    def between(self, first: int, last: int) -> list[Range]:
         """Where the states with these counts lie."""
         found = []
         piece = bisect_right(self._piece_counts, first) - 1

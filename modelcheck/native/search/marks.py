@@ -5,9 +5,9 @@ from __future__ import annotations
 import ctypes
 import threading
 from array import array
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing
-from typing import Protocol
+from typing import Any, Protocol
 
 from attrs import Factory
 
@@ -31,11 +31,13 @@ _FEW_CHUNKS = 4
 class Test:
     """What native code says of a state (and its index) or of a step (two states).
 
-    data  the first operand of the function
+    data        the first operand of the function
+    refinement  the name of the one that it is about: another machine can make such a test too
     """
 
     function: NativeFunction
     data: int
+    refinement: str = ""
 
     @property
     def address(self) -> int:
@@ -79,15 +81,24 @@ class Marked:
 class Elsewhere(Protocol):
     """The last levels of a search, which other machines hold.
 
-    first   the depth of the first of them
-    reason  why they are not here
+    first     the depth of the first of them
+    finished  how many levels are known as a whole, here and there
+    reason    why they were not brought here, if that was tried
     """
 
     first: int
     reason: str
 
-    def mark(self, goal: Goal, after: Marked, least: bool) -> Marked:
-        """As `Marker.mark`, for a goal without tests."""
+    @property
+    def finished(self) -> int: ...
+
+    def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
+        """As `Marker.mark`, with a stepper that also judges the mappings of these refinements."""
+
+    def refine(
+        self, name: str, depth: int, steps: bool, check: Callable[[], None]
+    ) -> Iterable[Any]:
+        """What `RefinementChecker.level` says of a level, piece by piece; `check` may end it."""
 
 
 class Marker:

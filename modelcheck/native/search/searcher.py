@@ -147,7 +147,7 @@ class Searcher:
 
     def _packed(self, first: int, end: int, *, in_order: bool = False) -> Iterable[bytes]:
         """The states of the levels from `first` to below `end`."""
-        ranges = self.levels.spanning(first, end)
+        ranges = self.levels.between(self.levels.within(first), self.levels.within(end))
         return packed(self._store, ranges, self.pool, self.packers, in_order=in_order)
 
     # --- counts ---

@@ -20,6 +20,7 @@ Cost: about one more search of the levels before the goal, and memory for every 
 from __future__ import annotations
 
 import ctypes
+from collections.abc import Sequence
 
 from attrs import evolve
 
@@ -54,12 +55,21 @@ class ShortestPath:
 class Backtracker:
     """Finds ways through the states that a search has stored.
 
-    least  take the least of all shortest ways, whoever acts
+    least     take the least of all shortest ways, whoever acts
+    mappings  the refinements whose mappings the stepper judges too
     """
 
-    def __init__(self, stepper: Stepper, explored: Explored, *, least: bool = False) -> None:
+    def __init__(
+        self,
+        stepper: Stepper,
+        explored: Explored,
+        *,
+        least: bool = False,
+        mappings: Sequence[str] = (),
+    ) -> None:
         assert explored.store is not None
         self.stepper, self.explored, self.least = stepper, explored, least
+        self.mappings = mappings
         self.marker = Marker(stepper, explored.store, explored.levels, least=least)
         self.columns = self.marker.columns
         self._number = {process: i for i, process in enumerate(stepper.processes)}
@@ -81,7 +91,7 @@ class Backtracker:
             if each == Goal(each.steps) and not found[-1].count:
                 found.append(Marked())
             elif elsewhere is not None and each.steps >= elsewhere.first:
-                found.append(elsewhere.mark(each, found[-1], self.least))
+                found.append(elsewhere.mark(each, found[-1], self.least, self.mappings))
             else:
                 found.append(self.marker.mark(each, found[-1]))
         return found[:0:-1]
