@@ -80,7 +80,9 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
 
 
 def run(name: str, checks: int) -> None:
-    """A file's first checks: searched by one thread and by two, and the last one simulated."""
+    """A file's first checks: searched by one thread and by two, the last also in parts, from a
+    checkpoint, and simulated."""
+    from modelcheck.native.cluster.exchange import InProcess
     from modelcheck.native.simulation.simulate import Settings
 
     file = api.load(name)
@@ -89,6 +91,12 @@ def run(name: str, checks: int) -> None:
         assert one.as_expected is not False and one.found == two.found, check.name
         assert one.stats.distinct == two.stats.distinct, check.name
         print(name, check.name, one.verdict, one.stats.distinct)
+    with tempfile.TemporaryDirectory() as folder:
+        for parts in (InProcess(3, threads=2), None):  # the second reads what the first has written
+            other = api.check(
+                check, Limits(states=_STATES), checkpoint=folder, cluster=parts, hand_over=10
+            )
+            assert other.stats == one.stats, check.name
     api.simulate(check, Settings(runs=200, threads=2))
 
 
@@ -114,6 +122,9 @@ def main() -> None:
             "search.breadth_first._LARGE_LEVEL": 64,
             "search.tier_up._AFTER_SECONDS": float("inf"),
             "search.prepare.is_cached": lambda _: False,
+            "search.packets.PACKET_WORDS": 200,
+            "search.marks._CHUNK_WORDS": 200,
+            "cluster.part.OUTBOX_WORDS": 400,
             "graph.passes._FEW": 64,
             "graph.passes.CHUNK": 100,
         }.items():
