@@ -91,7 +91,7 @@ def _search(
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     except NoCheckpoint as error:
-        help = ("name another folder with `--checkpoint`, or leave it out",)
+        help = ("try again, name another folder with `--checkpoint`, or leave it out",)
         raise Refused([Diagnostic("no-checkpoint", str(error), help=help)]) from None
     except NoCluster as error:
         raise Refused([Diagnostic("no-cluster", error.reason, help=error.help)]) from None

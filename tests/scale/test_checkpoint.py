@@ -113,6 +113,23 @@ def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) 
         assert 0.8 < kept / sizes["states"] < 1.2  # it is whole again, and nothing is left over
 
 
+def test_an_error_that_may_pass_deletes_nothing(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    api.check(check_of("one word"), checkpoint=tmp_path)
+    before, real = [each.read_bytes() for each in files(tmp_path)], Path.open
+
+    def stale(path: Path, *how: Any, **more: Any) -> Any:
+        if path.name.startswith("states-"):
+            raise OSError(errno.EIO, "Input/output error")
+        return real(path, *how, **more)
+
+    with monkeypatch.context() as patched, pytest.raises(Refused, match="input/output error"):
+        patched.setattr(Path, "open", stale)
+        api.check(check_of("one word"), checkpoint=tmp_path)
+    assert [each.read_bytes() for each in files(tmp_path)] == before
+
+
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("room", [0, 150, 3000])
 def test_a_full_disk_is_a_warning_and_what_was_written_stays(

@@ -34,7 +34,7 @@ from modelcheck.native.graph.refinement import Seen
 from modelcheck.native.histories import histories_of
 from modelcheck.native.memory import SHARE, available_memory
 from modelcheck.native.search.breadth_first import NEVER, Explored, Search
-from modelcheck.native.search.checkpoint import Extent, Record
+from modelcheck.native.search.checkpoint import Extent, NoCheckpoint, Record, damage
 from modelcheck.native.search.marks import Goal, Marked, joined
 from modelcheck.native.search.prepare import Prepared
 from modelcheck.native.search.searcher import Counts, memory_clause
@@ -222,9 +222,13 @@ class ClusterSearch(Search):
         if checkpoint is None or not (record := checkpoint.at(depth)) or len(record.sizes) > 1:
             return None
         shares = [(depth, record.extents[part::parts]) for part in range(parts)]
-        for why in filter(None, self.exchange.call("damage", shares, self._waiting)):
-            checkpoint.drop(record, why)
-            return None
+        found = self.exchange.call("damage", shares, self._waiting)
+        for name, share, why in zip(self._names, shares, found, strict=True):
+            if why and damage(checkpoint.folder, *share):
+                checkpoint.drop(record, why)
+                return None
+            if why:
+                raise NoCheckpoint(f"on {name}, but not here: {why}")
         self._work("read", shares)
         size = self._end_level_of_parts()
         assert size == record.sizes[0]

@@ -273,7 +273,7 @@ class Part(Searcher):
     # --- other calls. A part counts its levels from 0: see `driver` ---
 
     def damage(self, depth: int, extents: Sequence[Extent]) -> str | None:
-        """Why it cannot read these from the checkpoint; None if it can."""
+        """See `checkpoint.damage`."""
         assert self.folder is not None
         return damage(self.folder, depth, extents)
 

@@ -45,6 +45,10 @@ class NoCheckpoint(Exception):
     """The folder cannot be used; the text says why."""
 
 
+class _Damaged(NoCheckpoint):
+    """A file is gone, or not what was written."""
+
+
 class Extent(NamedTuple):
     """Some packets in a file of the folder."""
 
@@ -112,18 +116,20 @@ def read_packets(folder: Path, depth: int, extents: Iterable[Extent]) -> Iterato
                     if not packet or zlib.crc32(packet, depth) != checksum:
                         raise struct.error
                     yield packet
+        except FileNotFoundError:
+            raise _Damaged(f"`{folder / name}` is gone") from None
         except OSError as error:
             raise NoCheckpoint(f"cannot read `{folder / name}`: {reason(error)}") from None
         except struct.error:
-            raise NoCheckpoint(f"`{folder / name}` is damaged") from None
+            raise _Damaged(f"`{folder / name}` is damaged") from None
 
 
 def damage(folder: Path, depth: int, extents: Iterable[Extent]) -> str | None:
-    """Why the packets cannot be read; None if they can."""
+    """What is wrong with the packets, if anything. Raises NoCheckpoint for what may pass."""
     try:
         for _ in read_packets(folder, depth, extents):
             pass
-    except NoCheckpoint as error:
+    except _Damaged as error:
         return str(error)
     return None
 
@@ -153,6 +159,9 @@ class Checkpoint:
         try:
             self._lock()
             self._read()
+        except OSError as error:
+            self.close()
+            raise NoCheckpoint(f"cannot read `{folder / INDEX}`: {reason(error)}") from None
         except BaseException:
             self.close()
             raise
