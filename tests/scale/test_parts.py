@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from random import Random
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from attrs import evolve
@@ -19,7 +20,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Machines, Outcome
 from modelcheck.native.cluster import driver, owners, part
-from modelcheck.native.cluster.exchange import InProcess, Lost, Place, Tick
+from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place, Tick
 from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search import breadth_first, marks, packets
 from modelcheck.native.search.settings import SearchSettings
@@ -271,6 +272,30 @@ def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path)
 def test_losses_without_end_leave_the_check_unfinished() -> None:
     outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
     assert outcome.as_expected is None and outcome.limits == ("10 losses of a machine in a row",)
+
+
+@pytest.mark.parametrize("end", ["interruption", "memory", "no cluster"])
+def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
+    class Failing(Losing):
+        def start(self, make: Any, answer: Any, tick: Tick) -> Sequence[str]:
+            if self.calls and end == "no cluster":
+                raise NoCluster("the head is gone")
+            self._memory = 1 if self.calls and end == "memory" else self._memory
+            return super().start(make, answer, tick)
+
+        def call(self, method: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            if self.calls.count("expand") == 12 and not self.fatal:
+                self.fatal = (len(self.calls),)
+            return super().call(method, arguments, tick)
+
+    def is_enough(_: object) -> bool:
+        return end == "interruption" and bool(parts.fatal)
+
+    check, parts = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
+    with patch("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1):
+        outcome = api.check(check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough)
+    assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
+    assert outcome["Consistent"].steps == 11 and parts.calls.count("expand") == 12
 
 
 @pytest.mark.parametrize("kind", ["violated", "histories", "compressed"])

@@ -35,7 +35,7 @@ from modelcheck.native.histories import histories_of
 from modelcheck.native.memory import SHARE, available_memory
 from modelcheck.native.search.breadth_first import NEVER, Explored, Search
 from modelcheck.native.search.checkpoint import Extent, NoCheckpoint, Record, damage
-from modelcheck.native.search.marks import Goal, Marked, joined
+from modelcheck.native.search.marks import Goal, Marked, StatesLost, joined
 from modelcheck.native.search.prepare import Prepared
 from modelcheck.native.search.searcher import Counts, memory_clause
 
@@ -47,6 +47,7 @@ MOST_LOSSES = 10
 UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
 """A part with so many times its share shows that the learned bits were the wrong ones."""
 
+_LOST = "the loss of a machine"
 _STATES_TO_TELL = 10_000
 _PACKETS_A_TURN = 32
 _TABLE_BYTES = 9
@@ -139,6 +140,12 @@ class ClusterSearch(Search):
             except Lost as lost:
                 _log.warning(f"{lost}; {self._what_follows()}")
                 losses += 1
+            except NoCluster as error:
+                if not self.records:
+                    raise
+                _log.warning(error.reason)
+                self._ready, self.between_levels, self.cut = False, True, (*self.cut, _LOST)
+                raise _Ended from None
             except _Uneven:
                 _log.info(f"one machine has too many of the states; {self._what_follows()}")
                 self._learns = False
@@ -293,7 +300,7 @@ class ClusterSearch(Search):
     # --- progress ---
 
     def _ending(self) -> str | None:
-        return None if self._over else super()._ending()
+        return None if self._over and self._ready else super()._ending()
 
     def _so_far(self) -> Counts:
         """With what the parts have found of the next level."""
@@ -362,7 +369,7 @@ class ClusterSearch(Search):
         counts = self._so_far()
         try:
             self._call("cut_level")
-        except Lost:
+        except (Lost, NoCluster):
             self._ready, self.between_levels = False, True
             return self.exact
         self._note_hits(self._seen(), self.finished - 1)
@@ -398,7 +405,7 @@ class ClusterSearch(Search):
             self.cut = ()
         return True
 
-    # --- see `Elsewhere`. These raise NoCluster ---
+    # --- see `Elsewhere`. These raise StatesLost ---
 
     def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
         tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
@@ -433,10 +440,7 @@ class ClusterSearch(Search):
         try:
             return self._surviving(work)
         except _Ended:
-            raise NoCluster(
-                "the search has ended, but the states that its report needs were lost",
-                "repeat the command",
-            ) from None
+            raise StatesLost(self.cut[0] if self.cut else _LOST) from None
 
 
 def _sum(reports: Sequence[Report]) -> Counts:

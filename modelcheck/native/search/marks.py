@@ -78,8 +78,12 @@ class Marked:
     states: array[int] = Factory(lambda: array("q"))
 
 
+class StatesLost(Exception):
+    """Other machines had them, and a limit keeps them from finding them again: its clause."""
+
+
 class Elsewhere(Protocol):
-    """The last levels of a search, which other machines hold.
+    """The last levels of a search, which other machines hold. The methods raise StatesLost.
 
     first     the depth of the first of them
     finished  how many levels are known as a whole, here and there
