@@ -196,12 +196,12 @@ def _property(model: Model, prop: Property, found: Found) -> Explanation:
     whole = prop.span
     match prop:
         case Invariant(name, parts):
-            headline = f"violated[{kind}]: {name}, {_after(trace)}"
+            headline = f"violated[{kind}]: {name}, {_after(found)}"
             if trace is None:
                 return _plain(headline, whole)
             return _with_values(headline, found, parts, Frame(trace.states[-1], {}), whole)
         case StepProperty(name, _, parts):
-            headline = f"violated[{kind}]: {name}, {_in_step(trace)}"
+            headline = f"violated[{kind}]: {name}, {_in_step(found)}"
             if trace is None or len(trace.states) != len(trace.steps) + 1:
                 return _plain(headline, whole)
             frame = Frame(
@@ -216,7 +216,7 @@ def _property(model: Model, prop: Property, found: Found) -> Explanation:
         case Reachable(name, parts):
             return _plain(f"violated[{kind}]: {name}, in no state reached", _span_of(parts, whole))
         case AlwaysPossible(name, parts):
-            headline = f"violated[{kind}]: {name}, out of reach {_after(trace)}"
+            headline = f"violated[{kind}]: {name}, out of reach {_after(found)}"
             note = "no path of actions, faults excluded, leads from there to a state where it holds"
             return evolve(
                 _plain(headline, _span_of(parts, whole)), notes=(note, *only_faults(model, trace))
@@ -225,19 +225,19 @@ def _property(model: Model, prop: Property, found: Found) -> Explanation:
             headline = f"violated[{kind}]: {name} {found.verdict.value}"
             marks, notes = broken_promise(model, prop, found)
             if found.verdict is Verdict.BLOCKS:
-                headline += f" {_after(trace)}"
+                headline += f" {_after(found)}"
             at = marks[0].span if marks else None
             return Explanation(headline, at, marks, notes)
         case Refinement(name) if found.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
             headline = f"violated[{kind}]: {name} {found.verdict.value}"
             if found.verdict is Verdict.BLOCKS:
-                headline += f" {_after(trace)}"
+                headline += f" {_after(found)}"
             owed = found.part if isinstance(found.part, Obligation) else None
             return evolve(_plain(headline, whole), notes=manner(model, owed, found))
         case Refinement(name):
-            return _plain(f"violated[{kind}]: {name}, {_in_step(trace)}", whole)
+            return _plain(f"violated[{kind}]: {name}, {_in_step(found)}", whole)
         case _:
-            return _plain(f"violated[{kind}]: {found.name}, {_after(trace)}", whole)
+            return _plain(f"violated[{kind}]: {found.name}, {_after(found)}", whole)
 
 
 def _plain(headline: str, span: Span | None) -> Explanation:
@@ -302,7 +302,7 @@ def told_by(headline: str, why: Blame, whole: Span | None) -> Explanation:
 
 
 def _deadlock(model: Model, found: Found) -> Explanation:
-    headline = f"violated[deadlock]: no action can be taken {_after(found.trace)}"
+    headline = f"violated[deadlock]: no action can be taken {_after(found)}"
     if found.trace is None:
         return Explanation(headline)
     # Faults do not count: the environment need not help.
@@ -326,7 +326,7 @@ def _failure(found: Found) -> Explanation:
     assert failure is not None
     trace = found.trace
     taken = trace is None or len(trace.steps) < len(trace.states)
-    where = _after(trace) if taken else _in_step(trace)
+    where = _after(found) if taken else _in_step(found)
     headline = f"violated[{failure.kind}]: {failure.reason}, {where}"
     marks = [] if failure.span is None else [Mark(failure.span)]
     if failure.other is not None:
@@ -341,13 +341,14 @@ def _failure(found: Found) -> Explanation:
 # --- where in the trace --------------------------------------------------------------
 
 
-def _after(trace: Trace | None) -> str:
-    if trace is None or not trace.steps:
+def _after(found: Found) -> str:
+    """A finding may lack its trace: that was too long, or the search was broken off."""
+    trace = found.trace
+    if not (found.steps if trace is None else trace.steps):
         return "in the initial state"
-    return f"after step {len(trace.states) - 1}"
+    return f"after step {found.steps if trace is None else len(trace.states) - 1}"
 
 
-def _in_step(trace: Trace | None) -> str:
-    if trace is None or not trace.steps:
-        return "in the initial state"
-    return f"in step {len(trace.steps)} of {len(trace.steps)}"
+def _in_step(found: Found) -> str:
+    steps = found.steps if found.trace is None else len(found.trace.steps)
+    return f"in step {steps} of {steps}" if steps else "in the initial state"

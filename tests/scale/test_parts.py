@@ -24,6 +24,7 @@ from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place
 from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search import breadth_first, marks, packets
 from modelcheck.native.search.settings import SearchSettings
+from modelcheck.report import violation
 from modelcheck.source import Source
 from tests import declared
 from tests.explore.test_outcomes import drawn
@@ -296,6 +297,9 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
         outcome = api.check(check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough)
     assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
     assert outcome["Consistent"].steps == 11 and parts.calls.count("expand") == 12
+    assert "Consistent, after step 11" in violation.report(
+        outcome, outcome["Consistent"], width=100
+    )
 
 
 @pytest.mark.parametrize("kind", ["violated", "histories", "compressed"])
