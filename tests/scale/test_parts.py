@@ -275,6 +275,31 @@ def test_losses_without_end_leave_the_check_unfinished() -> None:
     assert outcome.as_expected is None and outcome.limits == ("10 losses of a machine in a row",)
 
 
+@pytest.mark.parametrize("method", ["go_on", "end_level", "cut_level"])
+def test_a_part_that_hangs_does_not_outlast_the_end(
+    method: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    class Hanging(Losing):
+        def call(self, name: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            while name == method and self.calls.count("expand") > 5:
+                self.fatal = (-1,)
+                tick()
+            return super().call(name, arguments, tick)
+
+    def is_enough(_: object) -> bool:
+        within = parts.calls.count("expand") > 5 and method == "cut_level"
+        return bool(parts.fatal) or (within and parts.calls[-1] == "go_on")
+
+    monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
+    monkeypatch.setattr(part, "OUTBOX_WORDS", 10)
+    monkeypatch.setattr("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1)
+    parts = Hanging()
+    outcome = api.check(
+        two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
+    )
+    assert parts.fatal and (outcome.verdict, outcome.limits) == ("unfinished", ("an interruption",))
+
+
 @pytest.mark.parametrize("end", ["interruption", "memory", "no cluster"])
 def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
     class Failing(Losing):

@@ -17,6 +17,7 @@ from collections.abc import Callable, Sequence
 from functools import partial, reduce
 from importlib.util import find_spec
 from itertools import islice
+from math import inf
 from operator import add
 from typing import Any, TypeVar
 
@@ -43,6 +44,9 @@ T = TypeVar("T")
 
 MOST_LOSSES = 10
 """Without a new level in between."""
+
+GRACE_SECONDS = 5.0
+"""When the search is to end, how long it waits for a part that does not answer."""
 
 UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
 """A part with so many times its share shows that the learned bits were the wrong ones."""
@@ -81,7 +85,7 @@ class ClusterSearch(Search):
         """Of the levels that the parts have found."""
         self._handed: Counts | None = None
         self._outgrown = self._ready = self._over = self._cut_short = False
-        self._learns = True
+        self._learns, self._given_up_at = True, inf
         self._names: Sequence[str] = ()
         self._sizes: Sequence[tuple[int, int]] = ()
         self._reports: Sequence[Report] = ()
@@ -285,8 +289,13 @@ class ClusterSearch(Search):
         return self.exchange.call(method, [arguments] * len(self._names), self._waiting)
 
     def _waiting(self) -> None:
-        """Parts that are ready may finish their turn: they hold what a trace needs."""
-        if self._ending() is not None and not self._ready and self._must_end():
+        """Parts that are ready get some time to finish their turn: a trace needs their states."""
+        if self._ending() is None:
+            return
+        self._given_up_at = min(self._given_up_at, time.monotonic() + GRACE_SECONDS)
+        if not self._ready or time.monotonic() > self._given_up_at:
+            self._must_end()
+            self._ready, self.between_levels = False, True
             raise _Ended
 
     def _answer(self, question: Any) -> Any:
@@ -369,7 +378,7 @@ class ClusterSearch(Search):
         counts = self._so_far()
         try:
             self._call("cut_level")
-        except (Lost, NoCluster):
+        except (Lost, NoCluster, _Ended):
             self._ready, self.between_levels = False, True
             return self.exact
         self._note_hits(self._seen(), self.finished - 1)
