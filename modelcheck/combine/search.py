@@ -15,6 +15,7 @@ from contextlib import closing, contextmanager
 from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.histories.numbering import with_new_history
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.conclude import broken_off, conclude
@@ -34,6 +35,7 @@ from modelcheck.native.search.marks import StatesLost
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.native.symmetry import symmetry_of
 from modelcheck.referee.refinement import map_state, mapped_misfit
+from modelcheck.referee.replay import with_own_histories
 from modelcheck.referee.semantics import Semantics
 
 _MANY_BYTES = 1 << 25
@@ -84,6 +86,16 @@ def _freed(outcome: Outcome) -> Outcome:
 
 
 def _search(
+    check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
+) -> Outcome:
+    if check.model.history is None or not (settings.checkpoint or settings.cluster):
+        return _run(check, limits, settings, progress)
+    # Histories get the numbers that other processes have for them.
+    outcome = _run(evolve(check, model=with_new_history(check.model)), limits, settings, progress)
+    return with_own_histories(evolve(outcome, check=check))
+
+
+def _run(
     check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
 ) -> Outcome:
     try:

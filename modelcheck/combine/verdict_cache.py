@@ -31,7 +31,7 @@ from modelcheck.model.outcome import (
     Verdict,
 )
 from modelcheck.model.trace import Process, Step, Trace
-from modelcheck.referee.replay import retraced
+from modelcheck.referee.replay import with_own_histories
 
 _CLASSES = {
     each.__name__: each
@@ -52,7 +52,8 @@ def cached_search(
     parts = _Parts(check)
     key = [code_digest(), options, parts.text]
     if (content := load(folder, key)) is not None:
-        return _restored(parts.decode(json.loads(content)))
+        kept = with_own_histories(parts.decode(json.loads(content)))
+        return evolve(kept, stats=evolve(kept.stats, cached=True))
     outcome = search()
     if _is_final(outcome):
         with suppress(_Foreign):
@@ -64,13 +65,6 @@ def _is_final(outcome: Outcome) -> bool:
     """Whether no limit had a part in it. One may also stop the passes after a search."""
     left_open = (each for each in outcome.found if each.verdict is Verdict.UNDECIDED)
     return not outcome.limits and all(each.reason == ENDED_EARLY for each in left_open)
-
-
-def _restored(outcome: Outcome) -> Outcome:
-    model, found = outcome.check.model, outcome.found
-    if model.history:
-        found = tuple(evolve(e, trace=e.trace and retraced(model, e.trace)) for e in found)
-    return evolve(outcome, found=found, stats=evolve(outcome.stats, cached=True))
 
 
 class _Foreign(Exception):

@@ -29,10 +29,8 @@ from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.members import Member
 from modelcheck.model.model import Claim, History, Model
 from modelcheck.model.outcome import Failure
-from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.types import INT, Int, Range, Sort, Type, identity
 from modelcheck.model.values import show
-from modelcheck.model.visit import walk
 
 BITS = 32
 """Of a number; a history takes some hundred bytes, so nobody has more."""
@@ -248,17 +246,9 @@ def _tuples(data: Any) -> Any:
 
 
 def with_new_history(model: Model) -> Model:
-    """The same model with a tracker of its own, in which an event means what it does in any other
-    process: the types have their numbers in the order of the file."""
-    if model.history is None:
-        return model
-    history = History(model.history.claims)
-    for each in walk(model.actions):
-        if isinstance(each, CallOperation | ReturnOperation | AbandonOperation):
-            answer = each.value if isinstance(each, ReturnOperation) else None
-            for term in filter(None, (each.caller, answer)):
-                tracker_of(history).kind(term.type)
-    return evolve(model, history=history)
+    """The same model with a tracker of its own. Once the same code is written for it, an event
+    means what it does in any other process: writing gives the types their numbers."""
+    return evolve(model, history=model.history and History(model.history.claims))
 
 
 _TRACKERS: WeakKeyDictionary[History, Tracker] = WeakKeyDictionary()

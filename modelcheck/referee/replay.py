@@ -5,6 +5,7 @@ from __future__ import annotations
 from attrs import evolve
 
 from modelcheck.model.model import Action, Model
+from modelcheck.model.outcome import Outcome
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.referee.semantics import Instance, Semantics
@@ -42,6 +43,15 @@ def retraced(model: Model, trace: Trace) -> Trace:
         assert instance is not None and instance.after is not None
         states.append(instance.after)
     return evolve(trace, states=tuple(states))
+
+
+def with_own_histories(outcome: Outcome) -> Outcome:
+    """An outcome whose traces have other numbers for histories than its model: see `retraced`."""
+    model = outcome.check.model
+    if model.history is None:
+        return outcome
+    found = (evolve(e, trace=e.trace and retraced(model, e.trace)) for e in outcome.found)
+    return evolve(outcome, found=tuple(found))
 
 
 def _replay_step(

@@ -115,7 +115,9 @@ def _either(words: list[str]) -> str:
 
 def _drawn(line: Timeline) -> list[str]:
     columns, edge = _columns(line)
-    callers = sorted({each.caller for each in line.intervals})
+    # Types in the order of their first calls: their numbers depend on who has searched.
+    kinds = [each.caller.kind for each in line.intervals]
+    callers = sorted({e.caller for e in line.intervals}, key=lambda c: (kinds.index(c.kind), c))
     names = {caller: _caller(line, caller) for caller in callers}
     head = max(len("step"), *map(len, names.values())) + 2
     rows = {caller: [" "] * edge for caller in callers}

@@ -212,6 +212,20 @@ def test_only_the_same_model_goes_on(tmp_path: Path) -> None:
     assert verdict(REGISTER.replace("    value := 1", "    value := 0")) == "violated"
 
 
+def test_callers_keep_their_order_and_the_outcome_its_check(tmp_path: Path) -> None:
+    """The first caller in the file is in an action for which no code is written."""
+    early = "action never(b in Other)\n  when false\n  call cell.get() by b\naction put("
+    text = REGISTER.replace("action put(", early).replace(
+        "sort Client", "sort Client\ntype Other = 5..5"
+    )
+    text = text.replace("get(c in Client)", "get(c in Other)").replace("store.value by", "0 by")
+    straight, check = (api.load_source(Source("p.model", text))["small"] for _ in range(2))
+    how: dict[str, Any] = {"checkpoint": tmp_path / "saved", "cache": tmp_path / "cache"}
+    outcome = api.check(check, **how)
+    assert outcome.verdict == "violated" and said(outcome) == said(api.check(straight))
+    assert api.check(check, **how).stats.cached
+
+
 @pytest.mark.skipif(sys.platform == "win32", reason="there is no lock")
 def test_a_folder_has_one_user(tmp_path: Path) -> None:
     api.check(check_of("one word"), checkpoint=tmp_path)

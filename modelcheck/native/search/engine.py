@@ -13,9 +13,6 @@ from contextlib import ExitStack, closing
 from copy import copy
 from typing import TypeAlias
 
-from attrs import evolve
-
-from modelcheck.histories.numbering import with_new_history
 from modelcheck.model.conclude import NO_VALUE, why_open
 from modelcheck.model.expectations import all_decided, foresees, matters
 from modelcheck.model.limits import Limits
@@ -118,8 +115,6 @@ class Run:
         progress: Progress | None = None,
     ) -> None:
         self.settings = settings or SearchSettings()
-        if self.settings.checkpoint or self.settings.cluster:
-            check = evolve(check, model=with_new_history(check.model))
         self.check, self.model, self.limits = check, check.model, limits
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         memory = memory_allowed(limits)

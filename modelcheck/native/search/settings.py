@@ -29,6 +29,8 @@ class SearchSettings:
     checkpoint  the folder in which searches keep their finished levels
     cluster     the address of a Ray cluster, or an exchange, that takes over a large search
     hand_over   states in a level with which it does
+
+    The last three need a model whose histories have no numbers yet: see `with_new_history`.
     """
 
     threads: int = 1
