@@ -54,6 +54,11 @@ def result(process: subprocess.Popen[str]) -> tuple[dict[str, Any], str]:
     return timeless(json.loads(out)["files"][0]["checks"][0]), errors
 
 
+def test_a_malformed_address_is_refused_for_a_small_check_too() -> None:
+    process = start("fencing/fenced_leader fenced --cluster nonsense")
+    assert '"no-cluster"' in process.communicate()[0] and process.returncode == 2
+
+
 @pytest.mark.usefixtures("nodes")
 def test_histories_and_traces_are_those_of_one_machine() -> None:
     call = "registers/quorums repairs_later"

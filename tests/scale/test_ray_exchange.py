@@ -45,7 +45,7 @@ def start(exchange: Exchange, answer: Callable[[object], object] = repr) -> list
 def refusal(address: str = "auto") -> str:
     """Reason and help, from a new connection."""
     disconnect()
-    with closing(RayExchange(address)) as exchange, pytest.raises(NoCluster) as caught:
+    with pytest.raises(NoCluster) as caught, closing(RayExchange(address)) as exchange:
         start(exchange)
     return "\n".join(caught.value.args)
 

@@ -37,13 +37,14 @@ class RayExchange:
     """One worker on each node that has processors. See `Exchange`.
 
     address  HOST:PORT, or `auto`: the cluster of this program's own `ray.init`, or else that of
-             RAY_ADDRESS, or else the one that runs on this machine
+             RAY_ADDRESS, or else the one that runs on this machine. Raises NoCluster
 
     What a worker raises comes when all have ended the call. What `tick` or `answer` raises comes at
     once, and ends all workers. `answer` runs in the thread that waits.
     """
 
     def __init__(self, address: str) -> None:
+        _cluster(address)  # a wrong one is refused before any search
         self._address = address
         self._driver: _Driver | None = None
 
