@@ -50,7 +50,9 @@ class ThreadPool:
     tick  called about 20 times a second while native code runs, in the thread that waits
     """
 
-    def __init__(self, size: int, stop: Callable[[], None], tick: Callable[[], None]) -> None:
+    def __init__(
+        self, size: int, stop: Callable[[], object] = bool, tick: Callable[[], object] = bool
+    ) -> None:
         self._pool, self.size = start_threads(size, "search")
         self._stop = stop
         self._tick = tick

@@ -116,6 +116,7 @@ class ClusterSearch(Search):
                     return False
                 self._forget_level()
                 self._outgrown, self.cut = True, ()
+            self._written()
             self.first, self._handed = len(self.levels), self.exact
         try:
             record = self._surviving(lambda: self._level(self.finished, self.exact))

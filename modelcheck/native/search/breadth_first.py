@@ -29,7 +29,7 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import struct
 from modelcheck.native.memory import SHARE, Words, as_bytes, available_memory, state_words
 from modelcheck.native.record import joined
-from modelcheck.native.search.checkpoint import Checkpoint, Record, damage, read_packets, reason
+from modelcheck.native.search.checkpoint import Checkpoint, Record, Writer, damage, read_packets
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels
 from modelcheck.native.search.marks import Elsewhere
@@ -178,6 +178,12 @@ class Search(Searcher):
         self._not_stepped = self.exact
         """What this store has not counted, since levels were read."""
         super().__init__(program, threads, memory_allowed(limits), beside)
+        self.writer = Writer(checkpoint, self.pool.size, self.packers) if checkpoint else None
+
+    def close(self) -> None:
+        if self.writer is not None:
+            self.writer.close()
+        super().close()
 
     # --- the search ---
 
@@ -197,6 +203,7 @@ class Search(Searcher):
                 goes_on = not self.cut and self._advance()
         except OutOfMemory:
             self._out_of_memory()
+        self._written()
         if self.cut and self.checkpoint is not None:
             self.checkpoint.say_what_is_kept()
         return self._explored()
@@ -254,12 +261,11 @@ class Search(Searcher):
         else:
             finished = self._expand_alone()
         news = self._note_hits(self._hits(), len(self.levels) - 1 - finished)
-        if (
-            self.checkpoint is not None
-            and self.checkpoint.lacks(first)
-            and len(self.levels) > first
-        ):
-            self._save(self.checkpoint, first, news if finished else [])
+        if self.writer is not None and len(self.levels) > first:
+            self._written()
+            sizes, hits = self.levels.sizes(first), news if finished else []
+            record = Record(first, sizes, self.level_inside, self.exact, hits)
+            self.writer.write(record, self._store, self.levels.spanning(first, record.end))
         return finished
 
     def _expand_together(self) -> bool:
@@ -327,17 +333,15 @@ class Search(Searcher):
 
     # --- the checkpoint ---
 
-    def _save(self, checkpoint: Checkpoint, first: int, hits: Sequence[int]) -> None:
-        """Write the levels from a depth on."""
-        end = len(self.levels)
-        packets = self._packed(first, end, in_order=end > first + 1)
-        try:
-            extent = checkpoint.states.append(first, packets)
-        except OSError as error:
-            checkpoint.give_up(reason(error))
-            return
-        sizes = self.levels.sizes(first)
-        checkpoint.add(Record(first, sizes, self.level_inside, self.exact, hits, [extent]))
+    def _written(self) -> None:
+        """Wait until the checkpoint has all levels that have ended."""
+        if self.writer is not None:
+            self.writer.wait(self._tick)
+
+    def _make_room(self) -> None:
+        if self._store.has_full_dictionary:  # it will move, and the writer reads it
+            self._written()
+        super()._make_room()
 
     def _readable(self, depth: int) -> Record | None:
         """The record for a depth, unless it is damaged or a limit lies among its levels."""

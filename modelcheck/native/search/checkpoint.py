@@ -18,8 +18,10 @@ import os
 import struct
 import time
 import zlib
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from concurrent.futures import Future, wait
 from contextlib import suppress
+from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -27,7 +29,11 @@ from attrs import astuple, evolve
 
 from modelcheck.classes import frozen
 from modelcheck.native.histories import Histories
+from modelcheck.native.search.levels import Range
+from modelcheck.native.search.packets import Packers, packed
 from modelcheck.native.search.searcher import Counts
+from modelcheck.native.search.store import Store
+from modelcheck.native.threads import ThreadPool, start_threads
 
 try:
     import fcntl
@@ -37,6 +43,7 @@ except ImportError:  # not on Windows
 INDEX = "levels"
 _FRAME = struct.Struct("<II")
 _BETWEEN_SYNCS_SECONDS = 2.0
+_TICK_SECONDS = 0.05
 
 _log = logging.getLogger(__name__)
 
@@ -183,14 +190,14 @@ class Checkpoint:
 
     def lacks(self, depth: int) -> bool:
         """Whether a record that begins at this depth is wanted."""
+        if self._histories is not None:
+            self._histories.raise_if_broken()  # a level that has just ended would lack states
         return depth == self.end and not self._failed
 
     def add(self, record: Record) -> None:
         """Enter a record whose states have been written."""
-        before, origins = self._before[record.first], []
-        if self._histories is not None:
-            self._histories.raise_if_broken()  # the level would lack states
-            origins = self._histories.tracker.origins(before.histories)
+        before, histories = self._before[record.first], self._histories
+        origins = [] if histories is None else histories.tracker.origins(before.histories)
         text = json.dumps([astuple(record), origins], separators=(",", ":")).encode()
         line = b"%08x %b\n" % (zlib.crc32(text, before.checksum), text)
         try:
@@ -262,6 +269,48 @@ class Checkpoint:
                     path.unlink()
                 elif path.stat().st_size > sizes[path.name]:
                     os.truncate(path, sizes[path.name])
+
+
+class Writer:
+    """Writes levels of a store while the next is searched: a search leaves processors idle at the
+    end of a level, and while its table grows. Nobody else may change the checkpoint meanwhile."""
+
+    def __init__(self, checkpoint: Checkpoint, threads: int, packers: Packers) -> None:
+        self._checkpoint, self._packers = checkpoint, packers
+        self._thread, _ = start_threads(1, "checkpoint")
+        self._pool = ThreadPool(threads)
+        self._writing: Future[None] | None = None
+        self._closing = False
+
+    def write(self, record: Record, store: Store, ranges: Sequence[Range]) -> None:
+        """Begin to write a record and its states, if it is wanted. `wait` must come first."""
+        if self._checkpoint.lacks(record.first):
+            self._writing = self._thread.submit(self._write, record, store, ranges)
+
+    def wait(self, tick: Callable[[], None]) -> None:
+        """Until nothing is being written."""
+        if self._writing is not None:
+            while wait([self._writing], _TICK_SECONDS).not_done:
+                tick()
+            self._writing.result()
+
+    def close(self) -> None:
+        """What is still being written is given up."""
+        self._closing = True
+        self._thread.shutdown()
+        self._pool.close()
+
+    def _write(self, record: Record, store: Store, ranges: Sequence[Range]) -> None:
+        checkpoint, in_order = self._checkpoint, len(record.sizes) > 1
+        packets = packed(store, ranges, self._pool, self._packers, in_order=in_order)
+        try:
+            wanted = takewhile(lambda _: not self._closing, packets)
+            extent = checkpoint.states.append(record.first, wanted)
+        except OSError as error:
+            checkpoint.give_up(reason(error))
+        else:
+            if not self._closing:
+                checkpoint.add(evolve(record, extents=[extent]))
 
 
 class _Position(NamedTuple):

@@ -45,6 +45,10 @@ class Levels:
         """Those of the levels from a depth on."""
         return list(map(sub, self._bounds[first + 1 :], self._bounds[first:]))
 
+    def spanning(self, first: int, end: int) -> list[Range]:
+        """Where the states of the levels from `first` to below `end` lie, level by level."""
+        return self.between(self._bounds[first], self._bounds[end])
+
     def ranges(self, depth: int) -> list[Range]:
         """Where a level's states lie; as sets of states, the same for any number of threads.
 

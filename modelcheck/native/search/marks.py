@@ -138,7 +138,7 @@ class Marker:
         threads = len(self.store.workers)
         if goal.state or goal.step or threads == 1 or len(chunks) <= _FEW_CHUNKS:
             return joined(map(self._mark_chunk, chunks))  # a test has room for one thread
-        with closing(ThreadPool(threads, stop=lambda: None, tick=lambda: None)) as pool:
+        with closing(ThreadPool(threads)) as pool:
             return joined(pool.map(self._mark_chunk, chunks))
 
     def _mark_chunk(self, chunk: Range) -> Marked:

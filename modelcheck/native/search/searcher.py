@@ -145,10 +145,10 @@ class Searcher:
         shared = Absorbing(self._store, packets)
         return [partial(shared.absorb, w) for w in self._store.workers[: 1 if in_order else None]]
 
-    def _packed(self, first: int, end: int, *, in_order: bool = False) -> Iterable[bytes]:
+    def _packed(self, first: int, end: int) -> Iterable[bytes]:
         """The states of the levels from `first` to below `end`."""
-        ranges = self.levels.between(self.levels.within(first), self.levels.within(end))
-        return packed(self._store, ranges, self.pool, self.packers, in_order=in_order)
+        ranges = self.levels.spanning(first, end)
+        return packed(self._store, ranges, self.pool, self.packers, in_order=False)
 
     # --- counts ---
 

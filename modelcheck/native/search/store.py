@@ -193,7 +193,8 @@ class Store:
 
     def copy_states(self, first: int, end: int, address: int) -> None:
         """Write the states of a range, not compressed, one behind the other."""
-        self._native.function("copy_states", 4)(self.c.address, first, end, address)
+        native = self._native  # stays alive, if another thread changes to better code
+        native.function("copy_states", 4)(self.c.address, first, end, address)
 
     def find(self, state: Sequence[int]) -> int | None:
         """The index of a state's representative; the table must be sound and know it."""
@@ -223,6 +224,10 @@ class Store:
         if int(self.slots * self._most_load) < wanted:
             self._grow_table(pool, wanted)
         self._set_limit()
+
+    @property
+    def has_full_dictionary(self) -> bool:
+        return any(c.count >= c.room for c, _ in self._dictionaries)
 
     def _grow_dictionaries(self) -> None:
         for c, words in self._dictionaries:
