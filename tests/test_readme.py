@@ -120,8 +120,8 @@ def _plain(line: str) -> str:
 @pytest.mark.parametrize(
     "command",
     [
-        # Commands that share a cache run in their order, in one worker.
-        pytest.param(c, marks=[pytest.mark.xdist_group("cache")] if "--cache" in c.text else [])
+        # Commands that share a folder run in their order, in one worker.
+        pytest.param(c, marks=[pytest.mark.xdist_group("build")] if " build/" in c.text else [])
         for c in commands()
         if not c.text.startswith(ELSEWHERE)
     ],

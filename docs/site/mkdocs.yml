@@ -30,6 +30,7 @@ nav:
       - Ask why a step is disabled: docs/why-not.md
       - Find vacuous properties: docs/vacuity.md
       - Try larger instances: docs/grow.md
+      - Run a large search: docs/scale.md
       - Try every combination: docs/matrix.md
       - Simulate: docs/simulate.md
       - Prove for every size: docs/prove.md

@@ -107,10 +107,10 @@ class Nodes:
 
     def kill_node(self) -> None:
         """SIGKILL to all processes of any one node but the head."""
-        _kill(self._nodes.pop(random.randrange(len(self._nodes))))
+        kill(self._nodes.pop(random.randrange(len(self._nodes))))
 
     def kill_head(self) -> None:
-        _kill(self._head)
+        kill(self._head)
 
     def _start(self, *options: str) -> subprocess.Popen[bytes]:
         """One at a time: two nodes that start together take the same names for their sockets."""
@@ -126,7 +126,7 @@ class Nodes:
                 env=os.environ | self.environment | own,
                 start_new_session=True,
             )
-            self._stack.callback(_kill, node)
+            self._stack.callback(kill, node)
             deadline = time.monotonic() + 180
             while "Ray runtime started" not in (said := Path(log.name).read_text("utf-8")):
                 assert node.poll() is None and time.monotonic() < deadline, said
@@ -140,7 +140,8 @@ def _family(node: subprocess.Popen[bytes]) -> list[psutil.Process]:
     return []
 
 
-def _kill(node: subprocess.Popen[bytes]) -> None:
+def kill(node: subprocess.Popen[bytes]) -> None:
+    """SIGKILL to a node and all that it has started."""
     if node.returncode is None:
         family = _family(node)  # workers have process groups of their own
         with suppress(ProcessLookupError):

@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 import json
+import os
+import re
+import secrets
 import signal
+import socket
 import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from contextlib import ExitStack
 from importlib.util import find_spec
 from pathlib import Path
 from random import Random
+from tempfile import TemporaryDirectory
 from typing import Any
 
 import pytest
@@ -18,7 +24,7 @@ import pytest
 if find_spec("ray") is None or sys.platform != "linux":
     pytest.skip("needs Ray, and Linux", allow_module_level=True)
 
-from .nodes import Nodes
+from .nodes import Nodes, kill
 from .same import ROOT, timeless
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("ray")]
@@ -105,3 +111,38 @@ def test_a_loss_at_a_random_moment_changes_nothing(
             losses -= 1
         else:
             seconds *= 0.8
+
+
+@pytest.mark.full
+def test_the_lines_for_virtual_machines_start_a_cluster(tmp_path: Path) -> None:
+    """With a token in the home folder, on another port, and with less memory."""
+    page = (ROOT / "docs/scale.md").read_text("utf-8").partition("### Virtual machines")[2]
+    head, other, check = page.split("```")[1].splitlines()[1:]
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = str(free.getsockname()[1])
+    (tmp_path / ".ray").mkdir()
+    (tmp_path / ".ray/auth_token").write_text(secrets.token_hex(32), "ascii")
+    environment = {key: value for key, value in os.environ.items() if not key.startswith("RAY_")}
+    replaced = {
+        "6379": port,
+        "HEAD": "127.0.0.1",
+        "4000000000": "100000000 --block --num-cpus=1 --min-worker-port=0 --max-worker-port=0",
+        "FILE CHECK": "fencing/fenced_leader fenced --hand-over 1",
+        "/shared": str(tmp_path),
+    }
+
+    def words(line: str) -> list[str]:
+        name, *rest = re.sub("|".join(replaced), lambda found: replaced[found[0]], line).split()
+        return [str(Path(sys.executable).with_name(name)), *rest]
+
+    with ExitStack() as stack:
+        short = stack.enter_context(TemporaryDirectory(dir="/tmp", ignore_cleanup_errors=True))
+        environment |= {"HOME": str(tmp_path), "RAY_TMPDIR": short, "PYTHONUNBUFFERED": "1"}
+        how: dict[str, Any] = {"env": environment, "stdout": subprocess.PIPE, "text": True}
+        for line in (head, other):
+            node = subprocess.Popen(words(line), start_new_session=True, **how)
+            stack.callback(kill, node)
+            assert any("Ray runtime started" in said for said in node.stdout or ())
+        environment["RAY_ADDRESS"] = f"127.0.0.1:{port}"  # other tests run a cluster too
+        done = subprocess.run(words(check), stderr=subprocess.STDOUT, timeout=200, **how)
+    assert done.returncode == 0 and "with 2 machines" in done.stdout, done.stdout
