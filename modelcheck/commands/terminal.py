@@ -185,16 +185,13 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
     if so_far.judging is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
+    if (machines := so_far.machines) is not None:
+        shown["fullest"] = f"{machines.fullest} {machines.bytes / machines.allowed:.0%}"
+        shown["room for"] = _rounded(so_far.distinct * machines.allowed // machines.bytes)
+        shown["waiting"] = f"{machines.waiting:.0%}"
     if so_far.estimate is not None:
         shown["estimate"] = _expected(so_far, so_far.estimate)
-    if (machines := so_far.machines) is not None:
-        room = so_far.distinct * machines.allowed // max(1, machines.bytes)
-        shown["fullest"] = (
-            f"{machines.fullest} with {size_text(machines.bytes)} of {size_text(machines.allowed)}"
-        )
-        shown["room for"] = f"about {_rounded(room)} states"
-        shown["waiting"] = f"{machines.waiting:.0%}"
-    elif so_far.bytes:
+    if so_far.bytes:
         shown["memory"] = size_text(so_far.bytes)
     return shown
 

@@ -15,16 +15,18 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.combine.search import native
+from modelcheck.commands import terminal
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Machines, Outcome
+from modelcheck.model.progress import Snapshot
 from modelcheck.native.cluster import driver, owners, part
 from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place, Tick
 from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search import breadth_first, marks, packets
 from modelcheck.native.search.settings import SearchSettings
-from modelcheck.report import violation
+from modelcheck.report import json_output, summary, violation
 from modelcheck.source import Source
 from tests import declared
 from tests.explore.test_outcomes import drawn
@@ -412,6 +414,15 @@ def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
     assert outcome.complete and outcome["NoOlderAfterNewer"].verdict.value == "holds"
     assert outcome["AckArrives"].verdict.value == "undecided" and not outcome.as_expected
     assert outcome["AckArrives"].reason == "it needs all states on one machine (memory: 24M)"
+
+
+def test_progress_and_statistics_tell_of_the_machines() -> None:
+    seen = Machines(3, 96, "node-3", 150 << 30, 200 << 30, 1.2, 4000, 0.07, 2.5)
+    line = terminal._counts(Snapshot(3_000_000, 0, 9, 0, 0, 0, 10, machines=seen))
+    assert line == {"depth": "9", "fullest": "node-3 75%", "room for": "4.0M", "waiting": "7%"}
+    outcome = api.check(two_phase("n4"), cluster=InProcess(3, threads=2), hand_over=1)
+    assert "3 machines with 6 threads" in "".join(summary.measured(outcome))
+    assert json_output.check(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
 
 
 def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -> None:
