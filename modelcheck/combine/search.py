@@ -31,7 +31,6 @@ from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
 from modelcheck.native.search.checkpoint import NoCheckpoint
 from modelcheck.native.search.engine import Answer, NotCompiled, OrderMatters, Run
-from modelcheck.native.search.marks import StatesLost
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.native.symmetry import symmetry_of
 from modelcheck.referee.refinement import map_state, mapped_misfit
@@ -100,10 +99,7 @@ def _run(
 ) -> Outcome:
     try:
         with closing(Run(check, limits, settings, progress)) as run:
-            try:
-                return _outcome(run)
-            except StatesLost as lost:
-                return broken_off(run.check, run.watch.told(run.explored.snapshot), str(lost))
+            return _outcome(run)
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     except NoCheckpoint as error:

@@ -137,13 +137,9 @@ class Watch:
         """The check's progress, which is also told what is violated."""
         return None if self._progress is None else self._tell
 
-    def told(self, so_far: Snapshot) -> Snapshot:
-        """With what is violated."""
-        return evolve(so_far, violated=self._violated)
-
     def _tell(self, so_far: Snapshot) -> bool:
         assert self._progress is not None
-        self._ended = self._ended or bool(self._progress(self.told(so_far)))
+        self._ended = self._ended or bool(self._progress(evolve(so_far, violated=self._violated)))
         return self._ended
 
     def is_over(self, steps: Callable[[str], int | None]) -> bool:

@@ -302,6 +302,26 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
     assert parts.fatal and (outcome.verdict, outcome.limits) == ("unfinished", ("an interruption",))
 
 
+@pytest.mark.parametrize(
+    ("mapped", "broken"), [("world.q[world.n]", "undefined"), ("world.n", "Consensus")]
+)
+def test_every_finding_outlasts_the_loss_of_its_trace(mapped: str, broken: str) -> None:
+    class Gone(InProcess):
+        def call(self, method: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            if method == "mark":
+                raise NoCluster("the head is gone")
+            return super().call(method, arguments, tick)
+
+    text = CHOOSER.replace("MAPPED", mapped).replace("stops when true", "")
+    check = api.load_source(Source("chooser.model", text))["small"]
+    outcome = api.check(check, keep_going=True, cluster=Gone(2), hand_over=1)
+    assert outcome.as_expected is False and outcome["deadlock"].steps == 6
+    assert (outcome[broken].steps, outcome[broken].trace) == (4, None)
+    for name in ("deadlock", broken):
+        assert "violated[" in violation.report(outcome, outcome[name], width=100)
+    assert said(outcome)["verdict"] == "violated"
+
+
 @pytest.mark.parametrize("end", ["interruption", "memory", "no cluster"])
 def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
     class Failing(Losing):

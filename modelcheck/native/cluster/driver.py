@@ -14,6 +14,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import partial, reduce
 from importlib.util import find_spec
 from itertools import islice
@@ -84,7 +85,7 @@ class ClusterSearch(Search):
         self.records: list[Record] = []
         """Of the levels that the parts have found."""
         self._handed: Counts | None = None
-        self._outgrown = self._ready = self._over = self._cut_short = False
+        self._outgrown = self._ready = self._over = self._cut_short = self._lost = False
         self._learns, self._given_up_at = True, inf
         self._names: Sequence[str] = ()
         self._sizes: Sequence[tuple[int, int]] = ()
@@ -447,10 +448,12 @@ class ClusterSearch(Search):
                 raise _Ended
             return self._call(method, *arguments)
 
-        try:
-            return self._surviving(work)
-        except _Ended:
-            raise StatesLost(self.cut[0] if self.cut else _LOST) from None
+        self._given_up_at = inf
+        if not self._lost:
+            with suppress(_Ended):
+                return self._surviving(work)
+        self._lost = True
+        raise StatesLost(self.cut[0] if self.cut else _LOST)
 
 
 def _sum(reports: Sequence[Report]) -> Counts:

@@ -46,8 +46,8 @@ from modelcheck.native.graph.possible import PossibilityChecker, as_invariant
 from modelcheck.native.graph.refinement import RefinementChecker
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
-from modelcheck.native.search.engine import Run, too_long
-from modelcheck.native.search.marks import Goal
+from modelcheck.native.search.engine import TRACE_LOST, Run, too_long
+from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
 from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.stepper import Record, Stepper
@@ -203,6 +203,8 @@ class GraphChecker:
             clause = self._deadline.clause
         except OutOfMemory:
             clause = memory_clause(self.run.store.budget)
+        except StatesLost as lost:
+            clause = self._deadline.clause if self._deadline.is_over() else str(lost)
         except KeyboardInterrupt:
             if not self._deadline.reports.ask(self._deadline.snapshot):
                 raise
@@ -278,9 +280,15 @@ class GraphChecker:
                 found = Found(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
                 self.found[each.name] = GraphFinding(found, "state")
             elif refined.goal is not None:
-                way = run.way(refined.goal)
-                found = Found(each.name, "refines", Verdict.FAILS, refined.goal.steps, way.trace)
-                self.found[each.name] = GraphFinding(found, "state" if way.end is None else "step")
+                way = run.way_or_reason(refined.goal)
+                found = Found(each.name, "refines", Verdict.FAILS, refined.goal.steps)
+                self.found[each.name] = (
+                    GraphFinding(evolve(found, reason=way))
+                    if isinstance(way, str)
+                    else GraphFinding(
+                        evolve(found, trace=way.trace), "step" if way.end else "state"
+                    )
+                )
             elif run.why_open is not None:
                 self._undecided(each, run.why_open)
             else:
@@ -399,7 +407,10 @@ class GraphChecker:
         backtracker = Backtracker(
             stepper, self.run.explored, least=self.run.settings.least, mappings=self._mappings
         )
-        way = backtracker.way(goal)
+        try:
+            way = backtracker.way(goal)
+        except StatesLost:
+            return Found(kind, kind, Verdict.FAILS, late, reason=TRACE_LOST)
         failure, where = self._explain(kind, way, expanded=goal.expanding is not None)
         return Found(kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where)
 

@@ -59,7 +59,7 @@ from modelcheck.native.search.breadth_first import (
     memory_allowed,
 )
 from modelcheck.native.search.checkpoint import Checkpoint
-from modelcheck.native.search.marks import Goal
+from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
 from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.settings import SearchSettings
@@ -72,6 +72,8 @@ _MANY_STEPS = 4_000_000
 
 MOST_STEPS = 200_000
 """Of a trace: nobody reads a longer one, and it would take minutes to put together."""
+
+TRACE_LOST = "the states of its trace were lost with a machine"
 
 
 class TooLong(Exception):
@@ -276,13 +278,12 @@ class Run:
             return Found(each.name, kind, verdict, reason=reason, said=said)
         if self._is_foreseen(each.name, steps):
             return Found(each.name, kind, Verdict.FAILS, steps, said=said)
-        if steps > MOST_STEPS:
-            reason = too_long(steps)
-            return Found(each.name, kind, Verdict.FAILS, steps, reason=reason, said=said)
         if isinstance(each, StepProperty):
-            way = self.way(Goal(steps, stepping=number))
+            way = self.way_or_reason(Goal(steps, stepping=number))
         else:
-            way = self.way(Goal(steps, judging=number))
+            way = self.way_or_reason(Goal(steps, judging=number))
+        if isinstance(way, str):
+            return Found(each.name, kind, Verdict.FAILS, steps, reason=way, said=said)
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
         part = self._broken_line(number, parts, way)
         return Found(each.name, kind, Verdict.FAILS, steps, way.trace, part, said=said)
@@ -302,11 +303,10 @@ class Run:
         steps = self._steps(each.name, self.explored.first_hit)
         if steps is not None and self.settings.surprises:
             return Found(each.name, "reachable", Verdict.HOLDS, steps)
-        if steps is not None and steps > MOST_STEPS:
-            long = too_long(steps)
-            return Found(each.name, "reachable", Verdict.HOLDS, steps, reason=long)
         if steps is not None:
-            way = self.way(Goal(steps, judging=number))
+            way = self.way_or_reason(Goal(steps, judging=number))
+            if isinstance(way, str):
+                return Found(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
             return Found(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
         reason = self._why_undecided(number)
         verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
@@ -338,10 +338,9 @@ class Run:
             return self._absent("deadlock")
         if self._is_foreseen("deadlock", steps):
             return Found("deadlock", "deadlock", Verdict.FAILS, steps)
-        if steps > MOST_STEPS:
-            reason = too_long(steps)
-            return Found("deadlock", "deadlock", Verdict.FAILS, steps, reason=reason)
-        way = self.way(Goal(steps, expanding=self.events.deadlock))
+        way = self.way_or_reason(Goal(steps, expanding=self.events.deadlock))
+        if isinstance(way, str):
+            return Found("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
         return Found("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
 
     def error(self, kind: ErrorKind) -> Found:
@@ -357,7 +356,9 @@ class Run:
         if steps > MOST_STEPS:
             failure = Failure(kind, too_long(steps))
             return Found(kind, kind, Verdict.FAILS, steps, failure=failure)
-        way = self.way(self.error_goal(kind, steps))
+        way = self.way_or_reason(self.error_goal(kind, steps))
+        if isinstance(way, str):
+            return Found(kind, kind, Verdict.FAILS, steps, reason=way)
         failure, where = self._explain(kind, way, steps)
         return Found(kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where)
 
@@ -427,8 +428,17 @@ class Run:
         return self._stepper
 
     def way(self, goal: Goal) -> ShortestPath:
-        """The one trace to a goal."""
+        """The one trace to a goal. Raises StatesLost."""
         return Backtracker(self.stepper, self.explored, least=self.settings.least).way(goal)
+
+    def way_or_reason(self, goal: Goal) -> ShortestPath | str:
+        """The same, or why there is none."""
+        if goal.steps > MOST_STEPS:
+            return too_long(goal.steps)
+        try:
+            return self.way(goal)
+        except StatesLost:
+            return TRACE_LOST
 
     def _explain(
         self, kind: ErrorKind, way: ShortestPath, steps: int
