@@ -247,6 +247,23 @@ def test_a_mapping_without_a_value_or_outside_its_type(mapped: str, broken: str 
     assert outcome.as_expected if broken is None else outcome[broken].steps == 4
 
 
+def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    class Hanging(Losing):
+        def call(self, method: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            while method == "refine":
+                self.fatal = (-1,)
+                tick()
+            return super().call(method, arguments, tick)
+
+    monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
+    check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
+    parts = Hanging()
+    outcome = api.check(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
+    assert outcome.as_expected is None and "interruption" in str(outcome["Consensus"].reason)
+
+
 # --- losses ---
 
 

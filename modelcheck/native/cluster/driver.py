@@ -28,7 +28,7 @@ from modelcheck.model.conclude import why_open
 from modelcheck.model.model import AlwaysPossible, Liveness, Refinement
 from modelcheck.model.outcome import Machines
 from modelcheck.model.progress import Snapshot
-from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
 from modelcheck.native.cluster.part import Code, Part, Report
@@ -87,6 +87,7 @@ class ClusterSearch(Search):
         self._handed: Counts | None = None
         self._outgrown = self._ready = self._over = self._cut_short = self._lost = False
         self._learns, self._given_up_at = True, inf
+        self._is_over: Callable[[], bool] = bool
         self._names: Sequence[str] = ()
         self._sizes: Sequence[tuple[int, int]] = ()
         self._reports: Sequence[Report] = ()
@@ -292,7 +293,7 @@ class ClusterSearch(Search):
 
     def _waiting(self) -> None:
         """Parts that are ready get some time to finish their turn: a trace needs their states."""
-        if self._ending() is None:
+        if self._ending() is None and not self._is_over():
             return
         self._given_up_at = min(self._given_up_at, time.monotonic() + GRACE_SECONDS)
         if not self._ready or time.monotonic() > self._given_up_at:
@@ -421,14 +422,15 @@ class ClusterSearch(Search):
     def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
         tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
         own = evolve(goal, steps=self._level_of_parts(goal.steps), state=None, step=None)
-        return joined(self._afterwards("mark", own, tests, after, least, mappings))
+        return joined(self._afterwards(bool, "mark", own, tests, after, least, mappings))
 
-    def refine(self, name: str, depth: int, steps: bool, check: Callable[[], None]) -> list[Seen]:
+    def refine(self, name: str, depth: int, steps: bool, is_over: Callable[[], bool]) -> list[Seen]:
         found, piece = list[Seen](), 0
-        while True:
-            check()
+        while not is_over():
             parts = self._set_up_at
-            seen = self._afterwards("refine", name, self._level_of_parts(depth), steps, piece)
+            seen = self._afterwards(
+                is_over, "refine", name, self._level_of_parts(depth), steps, piece
+            )
             found += filter(None, seen)
             if self._set_up_at != parts:  # new parts have other pieces
                 piece = 0
@@ -436,11 +438,12 @@ class ClusterSearch(Search):
                 piece += 1
             else:
                 return found
+        raise OutOfTime
 
     def _level_of_parts(self, depth: int) -> int:
         return depth - self.first + 2
 
-    def _afterwards(self, method: str, *arguments: Any) -> list[Any]:
+    def _afterwards(self, is_over: Callable[[], bool], method: str, *arguments: Any) -> list[Any]:
         """A call of all parts when the search has ended."""
 
         def work() -> list[Any]:
@@ -448,7 +451,7 @@ class ClusterSearch(Search):
                 raise _Ended
             return self._call(method, *arguments)
 
-        self._given_up_at = inf
+        self._is_over, self._given_up_at = is_over, inf
         if not self._lost:
             with suppress(_Ended):
                 return self._surviving(work)

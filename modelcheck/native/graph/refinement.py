@@ -96,7 +96,7 @@ class RefinementChecker:
         for depth in range(finished):
             steps = nearest is None and depth < finished - (0 if explored.complete else 1)
             if elsewhere is not None and depth >= elsewhere.first:
-                seen = list(elsewhere.refine(self.name, depth, steps, passes.deadline.check))
+                seen = list(elsewhere.refine(self.name, depth, steps, passes.deadline.is_over))
             else:
                 seen = [self.level(levels.ranges(depth), steps, passes)]
             if depth == 0:

@@ -100,9 +100,9 @@ class Elsewhere(Protocol):
         """As `Marker.mark`, with a stepper that also judges the mappings of these refinements."""
 
     def refine(
-        self, name: str, depth: int, steps: bool, check: Callable[[], None]
+        self, name: str, depth: int, steps: bool, is_over: Callable[[], bool]
     ) -> Iterable[Any]:
-        """What `RefinementChecker.level` says of a level, piece by piece; `check` may end it."""
+        """What `RefinementChecker.level` says of a level, piece by piece. Raises OutOfTime."""
 
 
 class Marker:
