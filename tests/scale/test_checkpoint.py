@@ -152,6 +152,14 @@ def test_a_full_disk_is_a_warning_and_what_was_written_stays(
     assert f"stays at {expansions[0] + 1} levels" in warning and (expansions[0] > 0 or room < 200)
 
 
+def test_no_memory_for_packets_is_a_warning_too(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr(packets, "PACKET_WORDS", 1 << 55)
+    assert api.check(check_of("one word"), checkpoint=tmp_path).as_expected
+    assert "out of memory; the search goes on" in caplog.text
+
+
 def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: list[int]) -> None:
     check = api.load(ROOT / "benchmarks/models/twophase.model")["n8"]
     for memory in (16, 12):  # the second has no room for what the first has written

@@ -28,6 +28,7 @@ from typing import NamedTuple
 from attrs import astuple, evolve
 
 from modelcheck.classes import frozen
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.histories import Histories
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.packets import Packers, packed
@@ -308,6 +309,8 @@ class Writer:
             extent = checkpoint.states.append(record.first, wanted)
         except OSError as error:
             checkpoint.give_up(reason(error))
+        except OutOfMemory:
+            checkpoint.give_up("out of memory")
         else:
             if not self._closing:
                 checkpoint.add(evolve(record, extents=[extent]))
