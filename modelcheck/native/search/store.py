@@ -139,11 +139,12 @@ class Store:
 
     def use_latest_code(self) -> None:
         """Point the kernel at the program's functions, and keep these alive."""
-        self._native = self.program.native
+        native = self.program.native
         for name in ("canonical", "orbit", "rename_process") if self.shape.symmetry else ():
-            setattr(self.group.c, name, self._native.address(name))
+            setattr(self.group.c, name, native.address(name))
         for name in ("compress", "flush", "decompress") if self.shape.compressed else ():
-            setattr(self.c, name, self._native.address(name))
+            setattr(self.c, name, native.address(name))
+        self._native = native  # last: the writer of a checkpoint may be calling the old ones
 
     # --- what is there ---
 
