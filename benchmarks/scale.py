@@ -107,7 +107,7 @@ def parts(runs: int) -> None:
         figures = median(spread), each, sent, written, cost.machines.uneven
         rates = (f"{median(rate) / 1e6:.2f}M" for rate in (alone, spread))
         row(model, *rates, *(f"{figure:.1f}" for figure in figures[1:4]), f"{figures[4]:.2f}")
-        measured.append((model, *figures))
+        measured.append((model, median(alone), *figures))
     print()
     table(
         "like", "states", "machines", "minutes", "of these network, disk", "checkpoint", "dollars"
@@ -117,7 +117,7 @@ def parts(runs: int) -> None:
 
 
 def on_paper(
-    model: str, rate: float, each: float, sent: float, written: float, fullest: float
+    model: str, plain: float, rate: float, each: float, sent: float, written: float, fullest: float
 ) -> None:
     """The fullest machine sets the pace. It computes, receives and writes one after the other."""
     for exponent in (10, 11, 12):
@@ -127,7 +127,7 @@ def on_paper(
         most = states if alone else states * fullest / count
         network = 0 if alone else most * sent / NETWORK_BYTES_A_SECOND / 60
         disk = most * written / DISK_BYTES_A_SECOND / 60
-        minutes = most / (rate * AS_FAST_AS_CORES) / 60 + network + disk
+        minutes = most / ((plain if alone else rate) * AS_FAST_AS_CORES) / 60 + network + disk
         times = f"{minutes:.0f}", f"{network:.0f}, {disk:.0f}"
         dollars = count * minutes / 60 * DOLLARS_AN_HOUR
         row(

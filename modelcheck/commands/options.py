@@ -111,7 +111,7 @@ _SHARED = (
     click.option(
         "--cluster", metavar="auto|HOST:PORT",
         help="Hand a search over to this Ray cluster when it becomes large. "
-        "The results do not depend on it.",
+        "Liveness still needs room for all states on this machine.",
     ),
     click.option(
         "--hand-over", type=click.IntRange(min=1), metavar="N",

@@ -139,6 +139,7 @@ class Driver:
                 "the token for the cluster is missing or wrong, or the cluster asks for none",
                 "`ray get-auth-token` on the head prints it: put it into RAY_AUTH_TOKEN",
                 "to use a cluster that is open to all who reach it, set RAY_AUTH_MODE=disabled",
+                "if there is no cluster yet, see `modelcheck explain start-cluster`",
             ) from None
         except ConnectionError:
             raise absent from None
