@@ -368,7 +368,7 @@ def check(
     cache       a folder that keeps outcomes: what was searched before is not searched again
     checkpoint  a folder that keeps each finished level: a search that was stopped goes on there
     cluster     "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short, or
-                a level has `hand_over` states (a million). The outcome does not depend on it
+                a level has `hand_over` states (a million). Liveness must still fit here
     progress    called now and then with the counts so far. If it returns true, the search ends as
                 soon as it can, and so it does if it is interrupted and progress then returns true
 

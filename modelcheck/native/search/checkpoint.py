@@ -5,7 +5,7 @@ Each search has a folder of its own, named after all that its states depend on. 
     levels        a line for each record: a checksum, and JSON
     states-...    packets, each behind its length and checksum; a file for each writer
 
-Files only grow, and nothing is trusted that a checksum does not confirm. So a write that was cut
+Nothing is rewritten, and nothing trusted that a checksum does not confirm. So a write that was cut
 short costs the levels from there on, and never a wrong result. Threads, machines and limits leave
 no trace: one machine can go on where many have ended, and the other way round.
 """
