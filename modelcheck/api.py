@@ -436,14 +436,14 @@ def prove(
     file: File,
     name: str | None = None,
     settings: ProofSettings | None = None,
-    progress: Callable[[int, int], None] | None = None,
+    progress: Callable[[str], None] | None = None,
     replaced: Sequence[tuple[str, str]] = (),
 ) -> tuple[Proved, ...]:
     """What comes of the proof `name`, or of each of the file's. Raises Refused.
 
     replaced  parameters and sorts by name, each with a value as the file would write it; what a
               proof holds for any of, it then holds for this value of
-    progress  called with how many queries of an argument are answered, and how many there are
+    progress  called with what is being done, in a few words
     """
     from modelcheck.combine.prove import prove
     from modelcheck.report.refusals import no_proofs

@@ -437,8 +437,7 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
 @program.command()
 @click.argument("arguments", nargs=-1, required=True, metavar="FILE... [PROOF]...")
 @click.option(
-    "--seconds",
-    "patience",
+    "--query-seconds",
     type=Seconds(min=0, min_open=True),
     metavar="T",
     help="Give up a query after T seconds.  [default: 20]",
@@ -460,7 +459,7 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
     help="Instead of proofs, run bounded model checking on CHECKs, to depth K.",
 )  # fmt: skip
 @reports
-@shared("-D", "--without", "--faults", "-j", "--color")
+@shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
 def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
     """Run all proofs in the files, or only the named ones.
 
@@ -474,7 +473,7 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
     """
     from modelcheck.commands.prove import Proving
 
-    bound, how["seconds"] = how.pop("bound"), how.pop("patience")
+    bound, how["seconds"] = how.pop("bound"), how.pop("query_seconds")
     if bound is None and options.faults is not None:
         raise click.UsageError("`--faults` is for checks: a proof has the budgets of the file")
     if bound is not None and how["certificate"] is not None:

@@ -60,8 +60,9 @@ def check(
     progress  called with the steps that are done, of how many
     seconds   for all of it; `settings` has those for one question
     """
+    settings = settings or Settings()
     try:
-        found = bounded.search(check, most, settings or Settings(), progress, seconds)
+        found = bounded.search(check, most, settings, progress, settings.left(seconds))
     except Unsupported as unsupported:
         reason = f"the encoding has no formula for {unsupported.what}"
         return outcome(check, Bounded(-1, {}, {}), reason)

@@ -37,6 +37,7 @@ from modelcheck.model.proof import (
     Concluded,
     Counterexample,
     Instances,
+    Interrupted,
     Proof,
     Proved,
     Reach,
@@ -54,7 +55,7 @@ from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import LARGEST, Example, scopes
 from modelcheck.solver.lemmas import Sample, judge_pdr, suggest_lemma
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import TIME_UP, Settings
 
 FIRST = "the first state"
 """The name of the claim that a state is reached."""
@@ -74,33 +75,47 @@ def prove(
     proof: Proof,
     instances: Instances,
     settings: Settings,
-    told: Callable[[int, int], None] | None = None,
+    told: Callable[[str], None] | None = None,
 ) -> Proved:
-    """What comes of a proof.
+    """What comes of a proof, or has come of it by the deadline of the settings.
 
-    told  called with how many questions of an argument are answered, and how many there are
+    told  called with what is being done, in a few words
 
-    Raises Disagreement if solver and referee do not agree, and OSError where a certificate is
-    wanted and cannot be written.
+    Raises Interrupted at Ctrl-C, Disagreement if solver and referee do not agree, and OSError
+    where a certificate is wanted and cannot be written.
     """
+    told = told or (lambda _: None)
     started = time.monotonic()
     certificate = None
     if settings.certificate is not None:
         certificate = Certificate(settings.certificate / proof.name, proof.name)
-    alive = engine.alive(proof, instances, settings, certificate)
-    known: tuple[Invariant, ...] = ()
-    concluded: list[Concluded] = []
-    for argument in proof.arguments:
-        judged = _judge(proof, argument, known, instances, settings, certificate, told)
-        each = _conclude(proof, argument, judged, instances, settings)
-        if each.counterexample is not None and judged.example is not None:
-            each = _with_suggestion(proof, each, judged.example, known, instances, settings)
-        concluded.append(each)
-        if each.standing is Standing.PROVED:
-            known = _with(known, (*argument.goals, *argument.lemmas))
-    if certificate is not None:
-        certificate.close()
-    return Proved(proof, tuple(concluded), alive, time.monotonic() - started)
+    concluded = [Concluded(each, Standing.UNKNOWN, ()) for each in proof.arguments]
+    alive = None
+
+    def so_far(stopped: str | None = None) -> Proved:
+        proved = Proved(proof, tuple(concluded), alive, time.monotonic() - started)
+        return proved if proved.standing is Standing.PROVED else evolve(proved, stopped=stopped)
+
+    try:
+        alive = engine.alive(proof, instances, settings, certificate)
+        known: tuple[Invariant, ...] = ()
+        for number, argument in enumerate(proof.arguments):
+            if settings.late:
+                break
+            judged = _judge(proof, argument, known, instances, settings, certificate, told)
+            each = concluded[number] = _conclude(proof, argument, judged, instances, settings)
+            if settings.suggest and each.counterexample is not None and judged.example is not None:
+                concluded[number] = _with_suggestion(
+                    proof, each, judged.example, known, instances, settings, told
+                )
+            if each.standing is Standing.PROVED:
+                known = _with(known, (*argument.goals, *argument.lemmas))
+    except KeyboardInterrupt:
+        raise Interrupted(so_far("it was interrupted")) from None
+    finally:
+        if certificate is not None:
+            certificate.close()
+    return so_far(TIME_UP if settings.late else None)
 
 
 def _judge(
@@ -110,11 +125,11 @@ def _judge(
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None,
-    told: Callable[[int, int], None] | None,
+    told: Callable[[str], None],
 ) -> engine.Judged:
     """What the solver says of an argument."""
     if argument.method == "pdr":
-        return judge_pdr(proof, argument, known, instances, settings, reachable, told)
+        return judge_pdr(proof, argument, known, instances, settings, reachable)
     return engine.judge(proof, argument, known, instances, settings, certificate, told)
 
 
@@ -165,6 +180,7 @@ def _with_suggestion(
     known: tuple[Invariant, ...],
     instances: Instances,
     settings: Settings,
+    told: Callable[[str], None],
 ) -> Concluded:
     """With a lemma that would help, where one is missing and the file's atoms give one."""
     found = each.counterexample
@@ -325,7 +341,8 @@ def _searched(model: Model, claims: tuple[Property, ...], settings: Settings) ->
     """The search ends when something was found of each of the claims."""
     expected = tuple(ExpectProperty(each.name, "fails") for each in claims)
     check = Check("scope", evolve(model, properties=claims, history=None), expected)
-    return search.native(check, LIMITS, Threads(settings.threads))
+    limits = evolve(LIMITS, seconds=settings.left(LIMITS.seconds))
+    return search.native(check, limits, Threads(settings.threads))
 
 
 def is_state(model: Model, state: State) -> Term | None:

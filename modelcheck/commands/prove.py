@@ -6,9 +6,12 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
+from attrs import field
+
 from modelcheck import api, shipped
 from modelcheck.classes import frozen
 from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, instance
 from modelcheck.commands.reports import STATUS
 from modelcheck.commands.settings import Options
@@ -24,7 +27,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import VIOLATED
-from modelcheck.model.proof import Proved, Standing
+from modelcheck.model.proof import Interrupted, Proved, Standing
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
@@ -43,38 +46,53 @@ _CODES = {
 class Proving:
     """Asks the solver, and shows its answers.
 
-    given  the solver's settings that the call names: seconds, seed, certificate
+    given  the solver's settings that the call names: seconds (of a query), seed, certificate
     """
 
     options: Options
     out: Console
     given: dict[str, Any]
+    settings: Settings = field(init=False)
+
+    @settings.default
+    def _settings(self) -> Settings:
+        threads = self.options.threads or api.processors()
+        return Settings(threads=threads, **self.given).within(self.options.limits.seconds)
 
     def prove(self, arguments: Sequence[str]) -> None:
         """Carry out the proofs that are asked for."""
         loader = Loader(self.out, proofs=True)
         for file, names in loader.load(arguments):
-            results = self.out.files.setdefault(file.path, {"proofs": []})["proofs"]
+            self.out.files.setdefault(file.path, {"proofs": []})
             passed_over = file in loader.inside and any(each.proofs for each in loader.files)
             if not file.proofs and not passed_over:
                 self.out.tell([no_proofs(file.path)])
             for name in names or [each.name for each in file.proofs]:
-                for proved in self._proved(file, name):
-                    self.out.codes.append(_CODES[proved.standing])
-                    results.append(proof_json.record(proved))
-                    say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
-                    with self.out.guarded(f"report of {name} of {file.path}"):
-                        command = self._command(file, name)
-                        say(proof.report(proved, command, terminal_width()))
-                        if self.out.wants_cases:
-                            at = next(each.span for each in file.proofs if each.name == name)
-                            status = STATUS[_CODES[proved.standing]]
-                            self.out.record(cases.of_proof(file.path, at, proved, status, command))
+                try:
+                    for proved in self._proved(file, name):
+                        self._show(file, proved)
+                except Interrupted as interrupted:
+                    with interruption.held():
+                        self._show(file, interrupted.proved)
+                    raise
+
+    def _show(self, file: api.File, proved: Proved) -> None:
+        name = proved.proof.name
+        self.out.codes.append(_CODES[proved.standing])
+        self.out.files[file.path]["proofs"].append(proof_json.record(proved))
+        say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
+        with self.out.guarded(f"report of {name} of {file.path}"):
+            command = self._command(file, name)
+            say(proof.report(proved, command, terminal_width()))
+            if self.out.wants_cases:
+                at = next(each.span for each in file.proofs if each.name == name)
+                status = STATUS[_CODES[proved.standing]]
+                self.out.record(cases.of_proof(file.path, at, proved, status, command))
 
     def _proved(self, file: api.File, name: str) -> tuple[Proved, ...]:
         with self.out.guarded(f"proof {name} of {file.path}"), asking(name) as advance:
             try:
-                return api.prove(file, name, self._settings(), advance, self.options.settings)
+                return api.prove(file, name, self.settings, advance, self.options.settings)
             except OSError as error:
                 if "certificate" not in self.given:
                     raise
@@ -95,7 +113,9 @@ class Proving:
 
     def _search_one(self, file: api.File, check: Check, bound: int) -> None:
         with asking(check.name) as advance:
-            outcome = api.bounded(check, bound, self._settings(), advance)
+            outcome = api.bounded(
+                check, bound, self.settings, lambda done, _: advance(f"{done} of {bound} steps")
+            )
         self.out.count(outcome)
         self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))
         with self.out.guarded(f"report of {check.name} of {file.path}"):
@@ -108,12 +128,9 @@ class Proving:
                 case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], told)
                 self.out.record(cases.with_violations(case, outcome, lambda _: command))
 
-    def _settings(self) -> Settings:
-        return Settings(threads=self.options.threads or api.processors(), **self.given)
-
     def _command(self, file: api.File, name: str, *mode: str) -> str:
         words = ["modelcheck", "prove", *mode]
-        for option, style in (("seconds", "g"), ("seed", "d")):
-            if option in self.given:
-                words += [f"--{option}", format(self.given[option], style)]
+        for key, option, style in (("seconds", "--query-seconds", "g"), ("seed", "--seed", "d")):
+            if key in self.given:
+                words += [option, format(self.given[key], style)]
         return shlex.join([*words, shipped.called(file.path), name, *self.options.words])

@@ -229,18 +229,19 @@ def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]
 
 
 @contextmanager
-def asking(label: str) -> Iterator[Callable[[int, int], None] | None]:
-    """As `progress`, for the queries of a proof: how many are answered, and how many there are."""
+def asking(label: str) -> Iterator[Callable[[str], None]]:
+    """As `progress`, for the solver: what is being done, in a few words."""
     if not sys.stderr.isatty():
-        yield None
+        yield lambda _: None
         return
     from tqdm import tqdm
 
-    with tqdm(desc=label, unit=" queries", delay=1.0, leave=False, file=sys.stderr) as bar:
+    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
+    with tqdm(desc=label, bar_format="{desc} [{elapsed}]", **how) as bar:
 
-        def advance(answered: int, total: int) -> None:
-            bar.total = total
-            bar.update(answered - bar.n)
+        def advance(text: str) -> None:
+            bar.set_description_str(f"{label}: {text}", refresh=False)
+            bar.update()
 
         yield advance
 

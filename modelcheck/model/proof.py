@@ -190,14 +190,16 @@ class Concluded:
 class Proved:
     """What came of a proof.
 
-    alive   the smallest instance in which the axioms hold and a step can be taken; None if none was
-            found, and then nothing counts as proved
+    alive    the smallest instance in which the axioms hold and a step can be taken; None if none
+             was found, and then nothing counts as proved
+    stopped  what ended the work before it was done, a clause: the time was up, or an interruption
     """
 
     proof: Proof
     concluded: tuple[Concluded, ...]
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
+    stopped: str | None = None
 
     @property
     def standing(self) -> Standing:
@@ -206,3 +208,11 @@ class Proved:
             return Standing.UNKNOWN
         order = [Standing.VIOLATED, Standing.NOT_INDUCTIVE, Standing.UNKNOWN, Standing.PROVED]
         return min((each.standing for each in self.concluded), key=order.index)
+
+
+class Interrupted(KeyboardInterrupt):
+    """Ctrl-C during a proof. `proved` is what had come of it by then."""
+
+    def __init__(self, proved: Proved) -> None:
+        super().__init__()
+        self.proved = proved

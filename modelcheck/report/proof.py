@@ -51,7 +51,7 @@ def report(proved: Proved, command: str = "", width: int = WIDTH) -> str:
     for each in proved.concluded:
         if each.counterexample is not None:
             parts.append(counterexample(each, each.counterexample, command, width, known))
-        if each.standing is Standing.UNKNOWN:
+        if each.standing is Standing.UNKNOWN and (each.reason or each.queries):
             parts.append(unknown(each, command, width))
         if each.standing is Standing.PROVED:
             known += [name for name in _invariants(each.argument) if name not in known]
@@ -73,7 +73,9 @@ def summary(proved: Proved, width: int = WIDTH) -> str:
     for each in proved.concluded:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
         lines += [line for text in _remarks(each) for line in _hanging(text, width)]
-    if proved.alive is None:
+    if proved.stopped is not None:
+        lines += _hanging(f"note: not finished: {proved.stopped}", width)
+    elif proved.alive is None:
         lines += _hanging(f"note: {_NOT_ALIVE}", width)
     return "\n".join(lines)
 

@@ -21,6 +21,7 @@ def record(proved: Proved) -> dict[str, Any]:
         "axioms": [each.name for each in proof.axioms],
         "alive": None if proved.alive is None else dict(proved.alive),
         "seconds": round(proved.seconds, 3),
+        "stopped": proved.stopped,
         "arguments": [_concluded(each) for each in proved.concluded],
     }
 

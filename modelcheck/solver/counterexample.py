@@ -103,6 +103,8 @@ def example(
     steps  of a question about a run from an initial state: how many
     """
     for sizes, instance in scopes(proof, instances):
+        if settings.late:
+            break
         found = _in_instance(sizes, instance, argument, known, asked, settings, steps)
         if found is not None:
             return _smaller(found, argument, known, asked, instances, settings, steps)
@@ -123,7 +125,7 @@ def _smaller(
         for fewer in range(1, size):  # of a truth value there are none
             sizes = {**dict(found.sizes), name: fewer}
             instance = instances(sizes)
-            if instance is None:
+            if instance is None or settings.late:
                 continue
             again = _in_instance(sizes, instance, argument, known, asked, settings, steps)
             if again is not None:

@@ -51,17 +51,17 @@ def judge(
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None = None,
-    told: Callable[[int, int], None] | None = None,
+    told: Callable[[str], None] | None = None,
 ) -> Judged:
     """What comes of one argument by induction or k-induction.
 
     known        invariants that arguments before have proved
     certificate  takes the questions that were answered as the proof needs them
-    told         called with how many questions are answered, of how many
+    told         called with what is being done, in a few words
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
-    quick = evolve(settings, seconds=_least(settings.seconds, _QUICK))
+    quick = settings.each_within(_QUICK)
     queries: list[Query] = []
     unknown: str | None = None
     try:
@@ -74,7 +74,9 @@ def judge(
     except Unsupported as unsupported:
         reason = f"the encoding has no formula for {unsupported.what}"
         return Judged(argument, (), unknown=reason)
-    for asked, answer in ask_all(questions, quick, told):
+    for asked, answer in ask_all(questions, quick):
+        if told is not None:
+            told(f"{len(queries)} queries, at {asked.about}")
         if answer.status != "unsat":
             found = _example(induction, asked, known, instances, settings)
             if found is not None:
@@ -88,11 +90,9 @@ def judge(
             continue
         queries.append(_query(asked, answer, "unknown"))
         unknown = unknown or _why(queries[-1], answer)
+        if settings.late:
+            break
     return Judged(argument, tuple(queries), unknown=unknown)
-
-
-def _least(limit: float | None, seconds: float) -> float:
-    return seconds if limit is None else min(limit, seconds)
 
 
 def _query(asked: Question, answer: Answer, word: str) -> Query:
@@ -130,6 +130,8 @@ def alive(
 ) -> tuple[tuple[str, str], ...] | None:
     """The smallest instance in which the axioms hold and a step can be taken; None if none was."""
     for sizes, instance in scopes(proof, instances):
+        if settings.late:
+            break
         system = System(instance.model)
         state = system.state("s")
         try:

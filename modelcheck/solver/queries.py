@@ -9,16 +9,20 @@ more time.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from math import ceil
 from pathlib import Path
 from threading import Lock
 from typing import Any, Literal
 
 import z3
+from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.solver.formulas.algebra import Expr, formula
+
+TIME_UP = "the time was up"
 
 
 @frozen
@@ -27,12 +31,46 @@ class Settings:
     seconds      for each question; None for no limit
     threads      how many questions are asked at a time
     certificate  a directory for the questions, as SMT-LIB 2 files
+    deadline     for all the work, on the clock of `time.monotonic`; `within` sets it
+    suggest      whether to look for a lemma after a counterexample to induction
     """
 
     seconds: float | None = 20.0
     threads: int = 1
     seed: int = 0
     certificate: Path | None = None
+    deadline: float | None = None
+    suggest: bool = True
+
+    def within(self, seconds: float | None) -> Settings:
+        """With a deadline so many seconds from now, unless there is an earlier one."""
+        ends = None if seconds is None else time.monotonic() + seconds
+        return evolve(self, deadline=_least(self.deadline, ends))
+
+    def each_within(self, seconds: float) -> Settings:
+        """With at most so many seconds for each question."""
+        return evolve(self, seconds=_least(self.seconds, seconds))
+
+    def left(self, most: float | None = None) -> float | None:
+        """Seconds until the deadline, 0 after it, and `most` at most; None if nothing limits."""
+        if self.deadline is None:
+            return most
+        return _least(max(0.0, self.deadline - time.monotonic()), most)
+
+    @property
+    def late(self) -> bool:
+        """Whether the deadline has passed."""
+        return self.left() == 0
+
+
+def _least(*limits: float | None) -> float | None:
+    return min((each for each in limits if each is not None), default=None)
+
+
+def set_timeout(solver: Any, seconds: float | None) -> None:
+    """Let a solver give up after so many seconds; never, with None."""
+    if seconds is not None:
+        solver.set("timeout", max(1, ceil(min(1000 * seconds, (1 << 32) - 1))))
 
 
 @frozen(eq=False)
@@ -96,12 +134,12 @@ class Incremental:
         self._solver = make(ctx=self._context)
         self._solver.set("random_seed", settings.seed)
         self._assumed: dict[int, Any] = {}
-        self.limit(settings.seconds)
+        self._settings = settings
+        self._timeout: float | None = None
 
     def limit(self, seconds: float | None) -> None:
         """Give up a question after so many seconds."""
-        if seconds is not None:
-            self._solver.set("timeout", max(1, int(1000 * seconds)))
+        self._settings = evolve(self._settings, seconds=seconds)
 
     def add(self, *assertions: Any) -> None:
         """Assert formulas."""
@@ -117,6 +155,12 @@ class Incremental:
 
     def check(self, *assumptions: Any) -> Any:
         """z3.sat, z3.unsat or z3.unknown, under the assumptions. Raises KeyboardInterrupt."""
+        if self._settings.late:
+            return z3.unknown
+        seconds = self._settings.left(self._settings.seconds)
+        if seconds != self._timeout:  # to set it costs more than an easy question
+            set_timeout(self._solver, seconds)
+            self._timeout = seconds
         copies = [(each.translate(self._context), each) for each in assumptions]
         self._assumed = {copy.get_id(): each for copy, each in copies}
         status = self._solver.check(*(copy for copy, _ in copies))
@@ -141,10 +185,12 @@ def ask(asked: Question, settings: Settings) -> Answer:
     """The answer, or "unknown" when the time is up."""
     started, reason = time.monotonic(), "no way to ask it was tried"
     for share, options in _WAYS:
+        if settings.late:
+            reason = TIME_UP
+            break
         context = z3.Context()
         solver = z3.Solver(ctx=context)
-        if settings.seconds is not None:
-            solver.set("timeout", max(1, int(1000 * share * settings.seconds)))
+        set_timeout(solver, settings.left(settings.seconds and share * settings.seconds))
         solver.set("random_seed", settings.seed + options.get("random_seed", 0))
         for name, value in options.items():
             if name != "random_seed":
@@ -180,30 +226,18 @@ def why_unknown(solver: z3.Solver) -> str:
 def words(reason: str) -> str:
     """Why the solver does not know, as a clause."""
     if "timeout" in reason or "canceled" in reason:
-        return "the time was up"
+        return TIME_UP
     if "incomplete" in reason:
         return "outside the fragment that the solver decides"
     return reason
 
 
-def ask_all(
-    questions: Sequence[Question],
-    settings: Settings,
-    told: Callable[[int, int], None] | None = None,
-) -> Iterator[tuple[Question, Answer]]:
-    """Every question with its answer, in order.
-
-    told  called with how many are answered, of how many
-    """
+def ask_all(questions: Sequence[Question], settings: Settings) -> Iterator[tuple[Question, Answer]]:
+    """Every question with its answer, in order."""
     if settings.threads <= 1 or len(questions) <= 1:
-        for number, each in enumerate(questions):
-            yield each, ask(each, settings)
-            if told is not None:
-                told(number + 1, len(questions))
+        yield from ((each, ask(each, settings)) for each in questions)
         return
     with ThreadPoolExecutor(settings.threads) as pool:
-        futures = [pool.submit(ask, each, settings) for each in questions]
-        for number, (each, future) in enumerate(zip(questions, futures, strict=True)):
-            yield each, future.result()
-            if told is not None:
-                told(number + 1, len(questions))
+        yield from zip(
+            questions, pool.map(lambda each: ask(each, settings), questions), strict=True
+        )

@@ -79,13 +79,13 @@ def test_the_exit_code_says_what_came(
 
 def test_the_report_is_printed_with_the_command_that_repeats_it(solver: Solver) -> None:
     solver.answers = not_inductive()
-    shown = prove("tokens.model", "--seconds", "5", "--seed", "7").output
+    shown = prove("tokens.model", "--query-seconds", "5", "--seed", "7").output
     assert shown.startswith("not inductive  Fencing for any Node, MAX")
-    assert "= reproduce: modelcheck prove --seconds 5 --seed 7 tokens.model Fencing" in shown
+    assert "= reproduce: modelcheck prove --query-seconds 5 --seed 7 tokens.model Fencing" in shown
 
 
 def test_options_reach_the_solver(solver: Solver, tmp_path: Path) -> None:
-    assert code("tokens.model", "-j", "3", "--seconds", "2.5", "--certificate", "out") == 0
+    assert code("tokens.model", "-j", "3", "--query-seconds", "2.5", "--certificate", "out") == 0
     ((name, settings),) = solver.asked
     assert name == "Fencing"
     assert (settings.threads, settings.seconds, settings.seed) == (3, 2.5, 0)
@@ -162,7 +162,7 @@ def test_the_document_has_what_the_report_has(solver: Solver) -> None:
     [
         ["--faults", "none"],
         ["--bounded", "3", "--certificate", "out"],
-        ["--seconds", "0"],
+        ["--query-seconds", "0"],
     ],
 )
 def test_options_that_make_no_sense_are_refused(solver: Solver, arguments: list[str]) -> None:
