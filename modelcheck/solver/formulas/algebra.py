@@ -3,16 +3,51 @@
 An `Expr` is a Python `bool` or `int`, or a term of the solver. Most of a formula
 about a finite instance is known beforehand; folding it here keeps what the
 solver gets small, and a model's text out of its way.
+
+Terms are made through the solver's C interface: its Python operators check and convert
+their operands, which takes several times as long as making the term.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import cache
 from typing import Any, TypeAlias
 
 import z3
 
 Expr: TypeAlias = "z3.ExprRef | bool | int"
+
+_CONTEXT = z3.main_ctx()
+_C = _CONTEXT.ref()
+TRUTH, NUMBER = z3.BoolSort(), z3.IntSort()
+_TRUTHS = z3.BoolVal(False), z3.BoolVal(True)
+_numeral = cache(z3.IntVal)
+
+
+def term_of(expr: Expr) -> Any:
+    """As the solver takes it."""
+    if isinstance(expr, bool):
+        return _TRUTHS[expr]
+    return _numeral(expr) if isinstance(expr, int) else expr
+
+
+def _array(terms: Sequence[Expr]) -> Any:
+    return (z3.Ast * len(terms))(*[term_of(each).ast for each in terms])
+
+
+def _truth(make: Any, *operands: Expr) -> Any:
+    return z3.BoolRef(make(_C, *[term_of(each).ast for each in operands]), _CONTEXT)
+
+
+def applied(name: str, sort: Any, arguments: Sequence[Expr]) -> Any:
+    """The unknown function of this name at the arguments; without any, a constant."""
+    sorts = [z3.Z3_get_sort(_C, term_of(each).ast) for each in arguments]
+    domain = (z3.Sort * len(sorts))(*sorts)
+    symbol = z3.Z3_mk_string_symbol(_C, name)
+    function = z3.FuncDeclRef(z3.Z3_mk_func_decl(_C, symbol, len(sorts), domain, sort.ast))
+    kind = {z3.BoolSortRef: z3.BoolRef, z3.ArithSortRef: z3.ArithRef}.get(type(sort), z3.ExprRef)
+    return kind(z3.Z3_mk_app(_C, function.ast, len(sorts), _array(arguments)), _CONTEXT)
 
 
 def both(*operands: Expr) -> Any:
@@ -35,7 +70,7 @@ def every(operands: Iterable[Expr]) -> Any:
             open_.append(each)
     if not open_:
         return True
-    return open_[0] if len(open_) == 1 else z3.And(open_)
+    return _joined(z3.Z3_mk_and, open_)
 
 
 def some(operands: Iterable[Expr]) -> Any:
@@ -48,7 +83,13 @@ def some(operands: Iterable[Expr]) -> Any:
             open_.append(each)
     if not open_:
         return False
-    return open_[0] if len(open_) == 1 else z3.Or(open_)
+    return _joined(z3.Z3_mk_or, open_)
+
+
+def _joined(make: Any, operands: list[Any]) -> Any:
+    if len(operands) == 1:
+        return operands[0]
+    return z3.BoolRef(make(_C, len(operands), _array(operands)), _CONTEXT)
 
 
 def negated(operand: Expr) -> Any:
@@ -56,7 +97,11 @@ def negated(operand: Expr) -> Any:
     if isinstance(operand, bool):
         return not operand
     truth: Any = operand
-    return truth.arg(0) if z3.is_not(truth) else z3.Not(truth)
+    if z3.Z3_get_ast_kind(_C, truth.ast) == z3.Z3_APP_AST:
+        function = z3.Z3_get_app_decl(_C, truth.ast)
+        if z3.Z3_get_decl_kind(_C, function) == z3.Z3_OP_NOT:
+            return truth.arg(0)
+    return _truth(z3.Z3_mk_not, truth)
 
 
 def implied(left: Expr, right: Expr) -> Any:
@@ -67,7 +112,7 @@ def implied(left: Expr, right: Expr) -> Any:
         return True
     if right is False:
         return negated(left)
-    return z3.Implies(left, right)
+    return _truth(z3.Z3_mk_implies, left, right)
 
 
 def equal(left: Expr, right: Expr) -> Any:
@@ -78,9 +123,7 @@ def equal(left: Expr, right: Expr) -> Any:
         return right if left else negated(right)
     if isinstance(right, bool):
         return left if right else negated(left)
-    if not isinstance(left, int) and not isinstance(right, int) and left.eq(right):
-        return True
-    return left == right
+    return True if _is_same(left, right) else _truth(z3.Z3_mk_eq, left, right)
 
 
 def choose(condition: Expr, then: Expr, otherwise: Expr) -> Any:
@@ -93,13 +136,16 @@ def choose(condition: Expr, then: Expr, otherwise: Expr) -> Any:
         return either(condition, otherwise) if then else both(negated(condition), otherwise)
     if isinstance(otherwise, bool):
         return either(negated(condition), then) if otherwise else both(condition, then)
-    return z3.If(condition, then, otherwise)
+    first = term_of(then)
+    kind = z3.BoolRef if isinstance(first, z3.BoolRef) else z3.ExprRef
+    made = z3.Z3_mk_ite(_C, condition.ast, first.ast, term_of(otherwise).ast)  # type: ignore[union-attr]
+    return (z3.ArithRef if isinstance(first, z3.ArithRef) else kind)(made, _CONTEXT)
 
 
 def _is_same(left: Expr, right: Expr) -> bool:
     if isinstance(left, bool | int) or isinstance(right, bool | int):
         return type(left) is type(right) and bool(left == right)
-    return bool(left.eq(right))
+    return bool(left.ast.value == right.ast.value)
 
 
 def plus(left: Expr, right: Expr) -> Any:
@@ -135,12 +181,16 @@ def counted(truths: Iterable[Expr]) -> Any:
 
 def at_most(left: Expr, right: Expr) -> Any:
     """left <= right"""
-    return left <= right
+    if isinstance(left, int) and isinstance(right, int):
+        return left <= right
+    return _truth(z3.Z3_mk_le, left, right)
 
 
 def less(left: Expr, right: Expr) -> Any:
     """left < right"""
-    return left < right
+    if isinstance(left, int) and isinstance(right, int):
+        return left < right
+    return _truth(z3.Z3_mk_lt, left, right)
 
 
 def _is(number: Expr, value: int) -> bool:
@@ -149,16 +199,30 @@ def _is(number: Expr, value: int) -> bool:
 
 def for_all(variables: Sequence[Any], body: Expr) -> Any:
     """The body, whatever the variables are."""
-    if isinstance(body, bool) or not variables:
-        return body
-    return z3.ForAll(list(variables), body)
+    return _quantifier(True, variables, body)
 
 
 def exists(variables: Sequence[Any], body: Expr) -> Any:
     """The body, for some values of the variables."""
+    return _quantifier(False, variables, body)
+
+
+def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
+    """Its variables are named by its depth, which no quantifier inside it has.
+
+    So what is said twice is one term. Were the names to differ, the solver would have to
+    prove that a line which a step leaves alone still holds, and it often fails to.
+    """
     if isinstance(body, bool) or not variables:
         return body
-    return z3.Exists(list(variables), body)
+    count, depth = len(variables), z3.Z3_get_depth(_C, body.ast)
+    made = z3.Z3_mk_quantifier_const(_C, universal, 1, count, _array(variables), 0, None, body.ast)
+    named = z3.QuantifierRef(made, _CONTEXT)
+    sorts = (z3.Sort * count)(*[z3.Z3_get_sort(_C, each.ast) for each in variables])
+    names = (z3.Symbol * count)(*[z3.to_symbol(f"x{depth}_{i}") for i in range(count)])
+    inside = z3.Z3_get_quantifier_body(_C, named.ast)
+    made = z3.Z3_mk_quantifier(_C, universal, 1, 0, None, count, sorts, names, inside)
+    return z3.QuantifierRef(made, _CONTEXT)
 
 
 def formula(truth: Expr) -> z3.BoolRef:

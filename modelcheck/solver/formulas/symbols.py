@@ -44,6 +44,8 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import Value, cardinality, is_finite, values_of
 from modelcheck.solver.formulas.algebra import (
+    NUMBER,
+    TRUTH,
     Expr,
     at_most,
     both,
@@ -521,11 +523,11 @@ def solver_sort(type_: Type) -> Any:
     """The solver's sort of a scalar type."""
     match type_:
         case Bool():
-            return z3.BoolSort()
+            return TRUTH
         case Range() | Int():
-            return z3.IntSort()
+            return NUMBER
         case Sort():
-            return z3.IntSort() if type_.size is not None else z3.DeclareSort(type_.name)
+            return NUMBER if type_.size is not None else z3.DeclareSort(type_.name)
         case _:
             raise Unsupported("a collection inside an element, of any size")
 
@@ -544,14 +546,14 @@ class Bounds:
         """Whether the scalar is a value of the type."""
         match type_:
             case Range(low, high):
-                return both(low <= value, value <= high)
+                return both(at_most(low, value), at_most(value, high))
             case Int(low, high) if self.number is not None:
                 return both(
                     True if low is None else at_most(self.number(low), value),
                     True if high is None else at_most(value, self.number(high)),
                 )
             case Sort() if type_.size is not None:
-                return both(value >= 0, value < type_.size)
+                return both(at_most(0, value), less(value, type_.size))
             case _:
                 return True
 

@@ -27,7 +27,10 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import misfit
 from modelcheck.solver.formulas.algebra import (
+    NUMBER,
+    TRUTH,
     Expr,
+    applied,
     at_most,
     both,
     choose,
@@ -61,16 +64,11 @@ from modelcheck.solver.formulas.symbols import (
 )
 
 
-def unknown(type_: Type, name: str, sorts: tuple[Any, ...] = (), at: tuple[Any, ...] = ()) -> Sym:
-    """A value of which nothing is known: constants, or functions of `at`.
-
-    sorts  the solver's sorts of `at`
-    """
+def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
+    """A value of which nothing is known: constants, or functions of `at`."""
 
     def leaf(sort: Any, suffix: str = "") -> Any:
-        if not sorts:
-            return z3.Const(name + suffix, sort)
-        return z3.Function(name + suffix, *sorts, sort)(*at)
+        return applied(name + suffix, sort, at)
 
     match type_:
         case Bool() | Range() | Int() | Sort():
@@ -81,36 +79,34 @@ def unknown(type_: Type, name: str, sorts: tuple[Any, ...] = (), at: tuple[Any, 
             return leaf(solver_sort(type_))
         case Union(_, forms):
             fields = tuple(
-                tuple(
-                    unknown(f.type, f"{name}.{form.name}.{f.name}", sorts, at) for f in form.fields
-                )
+                tuple(unknown(f.type, f"{name}.{form.name}.{f.name}", at) for f in form.fields)
                 for form in forms
             )
             return Tagged(_unknown_tag(len(forms), leaf), fields)
         case Option(item):
-            some_ = (unknown(item, f"{name}.item", sorts, at),)
+            some_ = (unknown(item, f"{name}.item", at),)
             return Tagged(_unknown_tag(2, leaf), ((), some_))
         case Set(element):
             if is_small(element):
                 return members_by(
                     element,
-                    {v: leaf(z3.BoolSort(), f"[{i}]") for i, v in enumerate(universe(element))},
+                    {v: leaf(TRUTH, f"[{i}]") for i, v in enumerate(universe(element))},
                 )
-            return Members(element, _predicate(element, name, z3.BoolSort(), sorts, at, False))
+            return Members(element, _predicate(element, name, TRUTH, at, False))
         case Bag(element):
             if is_small(element):
                 return counts_of(
                     element,
-                    {v: leaf(z3.IntSort(), f"[{i}]") for i, v in enumerate(universe(element))},
+                    {v: leaf(NUMBER, f"[{i}]") for i, v in enumerate(universe(element))},
                 )
-            return Counts(element, _predicate(element, name, z3.IntSort(), sorts, at, 0))
+            return Counts(element, _predicate(element, name, NUMBER, at, 0))
         case Map(key, item):
-            return unknown_entries(key, item, name, sorts, at)
+            return unknown_entries(key, item, name, at)
         case Seq(element, bound):
             if bound is None:
                 raise Unsupported("a sequence of any length")
-            slots = tuple(unknown(element, f"{name}[{i}]", sorts, at) for i in range(bound))
-            return Slots(element, leaf(z3.IntSort(), ":len") if bound else 0, slots)
+            slots = tuple(unknown(element, f"{name}[{i}]", at) for i in range(bound))
+            return Slots(element, leaf(NUMBER, ":len") if bound else 0, slots)
         case Nothing():
             raise ValueError("there is no value of the type without values")
         case _:
@@ -121,33 +117,30 @@ def anything(type_: Type) -> Sym:
     """A value where there is none, so that no matter which is right."""
     if isinstance(type_, Nothing):
         raise Unsupported("an element of an empty literal")
-    label = z3.FreshConst(z3.BoolSort(), "nothing").decl().name()
+    label = z3.FreshConst(TRUTH, "nothing").decl().name()
     return unknown(type_, label)
 
 
 def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
     if forms == 1:
         return 0
-    tag: Expr = leaf(z3.BoolSort() if forms == 2 else z3.IntSort(), ":form")
+    tag: Expr = leaf(TRUTH if forms == 2 else NUMBER, ":form")
     return tag
 
 
-def unknown_entries(
-    key: Type, item: Type, name: str, sorts: tuple[Any, ...] = (), at: tuple[Any, ...] = ()
-) -> Entries:
+def unknown_entries(key: Type, item: Type, name: str, at: tuple[Any, ...] = ()) -> Entries:
     """A map of which nothing is known."""
     if is_small(key):
         return entries_of(
             key,
-            {v: unknown(item, f"{name}[{i}]", sorts, at) for i, v in enumerate(universe(key))},
+            {v: unknown(item, f"{name}[{i}]", at) for i, v in enumerate(universe(key))},
         )
 
     def entry(value: Sym) -> Sym:
         result: Sym | None = None
         for condition, forms, scalars in taken_apart(value):
             label = name + "".join(f"/{f}" for f in forms)
-            more = tuple(_sort_of(each) for each in scalars)
-            here = unknown(item, label, (*sorts, *more), (*at, *scalars))
+            here = unknown(item, label, (*at, *scalars))
             result = here if result is None else merge(condition, here, result)
         assert result is not None
         return result
@@ -156,7 +149,7 @@ def unknown_entries(
 
 
 def _predicate(
-    element: Type, name: str, sort: Any, sorts: tuple[Any, ...], at: tuple[Any, ...], nothing: Expr
+    element: Type, name: str, sort: Any, at: tuple[Any, ...], nothing: Expr
 ) -> Callable[[Sym], Expr]:
     """A function of a value: for each of its shapes one of its scalars."""
 
@@ -164,22 +157,10 @@ def _predicate(
         result: Expr = nothing
         for condition, forms, scalars in taken_apart(value):
             label = name + "".join(f"/{f}" for f in forms)
-            function_sorts = (*sorts, *(_sort_of(each) for each in scalars))
-            arguments = (*at, *scalars)
-            if function_sorts:
-                here = z3.Function(label, *function_sorts, sort)(*arguments)
-            else:
-                here = z3.Const(label, sort)
-            result = choose(condition, here, result)
+            result = choose(condition, applied(label, sort, (*at, *scalars)), result)
         return result
 
     return ask
-
-
-def _sort_of(value: Expr) -> Any:
-    if isinstance(value, bool):
-        return z3.BoolSort()
-    return z3.IntSort() if isinstance(value, int) else value.sort()
 
 
 def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
