@@ -21,6 +21,7 @@ from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.solver.formulas.algebra import Expr, formula
+from modelcheck.solver.order import ordered
 
 TIME_UP = "the time was up"
 
@@ -111,14 +112,19 @@ def question(about: str, name: str, line: int, assertions: Sequence[Expr]) -> Qu
     return Question(about, name, line, tuple(formula(each) for each in assertions))
 
 
-# Ways to ask, and the share of the time that each gets.
-_WAYS: tuple[tuple[float, dict[str, Any]], ...] = (
-    (0.15, {}),
-    (0.15, {"auto_config": False, "mbqi": False}),
-    (0.2, {"random_seed": 17}),
-    (0.2, {"auto_config": False, "mbqi": False, "random_seed": 5, "phase_selection": 0}),
-    (0.3, {"random_seed": 101, "phase_selection": 5}),
+# Ways to ask: the share of the time that each gets, whether numbers are an order, and options.
+_WAYS: tuple[tuple[float, bool, dict[str, Any]], ...] = (
+    (0.05, False, {}),
+    (0.2, True, {}),
+    (0.15, False, {"auto_config": False, "mbqi": False}),
+    (0.15, True, {"random_seed": 17}),
+    (0.15, False, {"random_seed": 17}),
+    (0.1, False, {"auto_config": False, "mbqi": False, "random_seed": 5, "phase_selection": 0}),
+    (0.2, False, {"random_seed": 101, "phase_selection": 5}),
 )
+
+_AT_ONCE = 0.15
+"""Seconds for the first way, at most: it answers at once or not at all."""
 
 
 class Incremental:
@@ -184,24 +190,32 @@ _COPYING = Lock()
 def ask(asked: Question, settings: Settings) -> Answer:
     """The answer, or "unknown" when the time is up."""
     started, reason = time.monotonic(), "no way to ask it was tried"
-    for share, options in _WAYS:
+    has_order = True
+    for way, (share, as_order, options) in enumerate(_WAYS):
         if settings.late:
             reason = TIME_UP
             break
+        if as_order and not has_order:
+            continue
         context = z3.Context()
+        with _COPYING:
+            copies = [assertion.translate(context) for assertion in asked.assertions]
+        rewritten = ordered(copies) if as_order else None
         solver = z3.Solver(ctx=context)
-        set_timeout(solver, settings.left(settings.seconds and share * settings.seconds))
+        limit = settings.seconds and share * settings.seconds
+        set_timeout(solver, settings.left(limit if way else _least(limit, _AT_ONCE)))
         solver.set("random_seed", settings.seed + options.get("random_seed", 0))
         for name, value in options.items():
             if name != "random_seed":
                 solver.set(name, value)
-        with _COPYING:
-            copies = [assertion.translate(context) for assertion in asked.assertions]
-        solver.add(*copies)
+        solver.add(*(rewritten or copies))
         status = solver.check()
         seconds = time.monotonic() - started
         if status == z3.unsat:
             return Answer("unsat", seconds)
+        if status == z3.sat and rewritten is not None:
+            has_order = False  # an order may lack numbers: its example is none
+            continue
         if status == z3.sat:
             return Answer("sat", seconds, sizes=_sizes(solver.model()))
         reason = why_unknown(solver)
