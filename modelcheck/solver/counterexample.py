@@ -96,14 +96,17 @@ def example(
     instances: Instances,
     settings: Settings,
     steps: int | None = None,
+    seconds: float | None = None,
 ) -> Example | None:
     """The smallest counterexample to one question, if a small instance has one.
 
-    asked  what the question is about, the goal or lemma, its line
-    steps  of a question about a run from an initial state: how many
+    asked    what the question is about, the goal or lemma, its line
+    steps    of a question about a run from an initial state: how many
+    seconds  after so many, no further instance is tried
     """
+    trying = settings.within(seconds)
     for sizes, instance in scopes(proof, instances):
-        if settings.late:
+        if trying.late:
             break
         found = _in_instance(sizes, instance, argument, known, asked, settings, steps)
         if found is not None:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from contextlib import closing
 
 from attrs import evolve
 
@@ -15,7 +16,7 @@ from modelcheck.solver.formulas.algebra import some
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.induction import Induction, after
-from modelcheck.solver.queries import Answer, Question, Settings, ask, ask_all, question
+from modelcheck.solver.queries import TIME_UP, Answer, Question, Settings, ask, ask_all, question
 
 ALIVE = "the axioms hold and a step can be taken"
 
@@ -61,38 +62,55 @@ def judge(
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
+    tell = told or (lambda _: None)
     quick = settings.each_within(_QUICK)
     queries: list[Query] = []
-    unknown: str | None = None
+    open_: dict[Question, Answer] = {}
+
+    def keep(asked: Question, answer: Answer) -> None:
+        queries.append(_query(asked, answer, "proved"))
+        if certificate is not None:
+            certificate.add(asked, "unsat")
+
+    def refuted(questions: Iterable[Question], how: Settings) -> Example | None:
+        """The first counterexample. What has neither that nor a proof is left open."""
+        with closing(ask_all(questions, how)) as answers:
+            for asked, answer in answers:
+                open_.pop(asked, None)
+                if answer.status == "unsat":
+                    keep(asked, answer)
+                else:
+                    tell(f"looking for a counterexample to {asked.name} and {asked.about}")
+                    seconds = None if answer.status == "sat" else how.seconds
+                    found = _example(induction, asked, known, instances, settings, seconds)
+                    if found is not None:
+                        queries.append(_query(asked, answer, "counterexample"))
+                        return found
+                    open_[asked] = answer
+                if settings.late:
+                    break
+                tell(f"{len(queries)} queries proved, {len(open_)} open, at {asked.about}")
+        return None
+
     try:
-        for asked, answer in ask_all(list(induction.plain_questions()), quick):
+        for asked, answer in ask_all(induction.plain_questions(), quick):
             if answer.status == "unsat":
-                queries.append(_query(asked, answer, "proved"))
-                if certificate is not None:
-                    certificate.add(asked, "unsat")
-        questions = list(induction.questions({(each.name, each.line) for each in queries}))
+                keep(asked, answer)
+        done = {(each.name, each.line) for each in queries}
+        # A hard question waits, so that it keeps no counterexample to a later one waiting.
+        found = refuted(induction.questions(done), quick)
     except Unsupported as unsupported:
         reason = f"the encoding has no formula for {unsupported.what}"
         return Judged(argument, (), unknown=reason)
-    for asked, answer in ask_all(questions, quick):
-        if told is not None:
-            told(f"{len(queries)} queries, at {asked.about}")
-        if answer.status != "unsat":
-            found = _example(induction, asked, known, instances, settings)
-            if found is not None:
-                queries.append(_query(asked, answer, "counterexample"))
-                return Judged(argument, tuple(queries), found)
-            answer = ask(asked, settings)
-        if answer.status == "unsat":
-            queries.append(_query(asked, answer, "proved"))
-            if certificate is not None:
-                certificate.add(asked, "unsat")
-            continue
-        queries.append(_query(asked, answer, "unknown"))
-        unknown = unknown or _why(queries[-1], answer)
-        if settings.late:
-            break
-    return Judged(argument, tuple(queries), unknown=unknown)
+    # Past the deadline, questions may have been left out: nothing is proved then.
+    unknown = TIME_UP if settings.late else None
+    if found is None and unknown is None:
+        found = refuted([each for each in open_ if open_[each].status == "unknown"], settings)
+    if found is not None:
+        return Judged(argument, tuple(queries), found)
+    queries += [_query(asked, answer, "unknown") for asked, answer in open_.items()]
+    reasons = (_why(asked, answer) for asked, answer in open_.items())
+    return Judged(argument, tuple(queries), unknown=unknown or next(reasons, None))
 
 
 def _query(asked: Question, answer: Answer, word: str) -> Query:
@@ -100,7 +118,7 @@ def _query(asked: Question, answer: Answer, word: str) -> Query:
     return Query(asked.about, asked.name, asked.line, word, answer.seconds, reason)  # type: ignore[arg-type]
 
 
-def _why(query: Query, answer: Answer) -> str:
+def _why(query: Question, answer: Answer) -> str:
     where = f"`{query.name}` and {query.about}"
     if answer.status == "sat":
         return f"the solver has a counterexample to {where}, and no small instance has one"
@@ -113,13 +131,15 @@ def _example(
     known: tuple[Invariant, ...],
     instances: Instances,
     settings: Settings,
+    seconds: float | None,
 ) -> Example | None:
     steps = next((k for k in range(induction.argument.k) if after(k) == asked.about), None)
     each = next(e for e in induction.judged if e.name == asked.name)
     if steps is not None and not isinstance(each, Invariant):
         return None
     about = (asked.about, asked.name, asked.line)
-    return example(induction.proof, induction.argument, known, about, instances, settings, steps)
+    proof, argument = induction.proof, induction.argument
+    return example(proof, argument, known, about, instances, settings, steps, seconds)
 
 
 def alive(

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
 
+from attrs import Factory, evolve
+
 from modelcheck.classes import define, frozen
 from modelcheck.model.model import Action, Invariant, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
-from modelcheck.model.terms import Term
+from modelcheck.model.terms import Read, Term
+from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.formulas.system import System, Transition
@@ -29,6 +32,42 @@ class Situation:
     question: Question
     states: tuple[tuple[Sym, ...], ...]
     ends: tuple[tuple[Expr, Transition], ...]
+
+
+@define(eq=False)
+class Shared(System):
+    """A system that encodes a line once for all states that agree in what the line reads.
+
+    Questions go on from a `copy`, so that each has only the facts about its own formulas.
+    """
+
+    _reads: dict[int, tuple[Term, list[int]]] = Factory(dict)
+    _lines: dict[tuple[int, ...], tuple[Expr, list[Sym]]] = Factory(dict)
+    """Both go by identity, and keep alive what they name so."""
+
+    def copy(self) -> Shared:
+        """One that knows what this one knows now."""
+        return evolve(self, space=self.space.copy(), lines=dict(self._lines))
+
+    def holds(self, parts: Sequence[Term], state: Sequence[Sym]) -> Expr:
+        return every(self._line(part, state) for part in parts)
+
+    def leaves_alone(self, step: Transition, part: Term, before: Sequence[Sym]) -> bool:
+        """Whether the step writes no variable that the line reads."""
+        return all(step.after[each] is before[each] for each in self._positions(part))
+
+    def _positions(self, part: Term) -> list[int]:
+        if id(part) not in self._reads:
+            reads = {each.variable.position for each in walk(part) if isinstance(each, Read)}
+            self._reads[id(part)] = part, sorted(reads)
+        return self._reads[id(part)][1]
+
+    def _line(self, part: Term, state: Sequence[Sym]) -> Expr:
+        values = [state[each] for each in self._positions(part)]
+        key = (id(part), *map(id, values))
+        if key not in self._lines:
+            self._lines[key] = System.holds(self, (part,), state), values
+        return self._lines[key][0]
 
 
 @define(eq=False)
@@ -56,7 +95,7 @@ class Induction:
         return (*self.argument.goals, *self.argument.lemmas)
 
     def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Question]:
-        """First those about the initial states, then action by action.
+        """First those about the initial states, then action by action; each made when asked for.
 
         done  names and lines of which nothing is left to be asked
         """
@@ -64,40 +103,46 @@ class Induction:
             for asked in self.base_questions(k):
                 if (asked.name, asked.line) not in done:
                     yield asked
+        supposed, states, assertions = self.supposed()
         for action in self.proof.model.actions:
+            system = supposed.copy()
+            steps = self._steps(system, action, states[-1])
             for each in self.judged:
+                own = system.copy()
                 for line in range(len(each.parts)):
-                    step = None
                     if (each.name, line) not in done:
-                        step = self.step_question(action, each, line)
-                    if step is not None:
-                        yield step
+                        found = self._situation(own, states, assertions, steps, each, line)
+                        if found is not None:
+                            yield found.question
 
     def plain_questions(self) -> Iterator[Question]:
         """Whether lines follow from what was proved before: then no step need be asked about."""
-        for each in self.invariants if self.known else ():
+        if self.known:
+            system, state, assertions = self.start()
+            assertions += [system.holds(known.parts, state) for known in self.known]
+            yield from self._questions_of_state(ANY, system, state, assertions)
+
+    def _questions_of_state(
+        self, about: str, system: Shared, state: Sequence[Sym], assertions: Sequence[Expr]
+    ) -> Iterator[Question]:
+        for each in self.invariants:
+            own = system.copy()
             for line in range(len(each.parts)):
-                system, state, assertions = self.start()
-                assertions += [system.holds(known.parts, state) for known in self.known]
-                assertions.append(broken(system, each.parts, line, state))
-                yield question(ANY, each.name, line, [*assertions, *system.space.facts()])
+                fails = broken(own, each.parts, line, state)
+                yield question(about, each.name, line, [*assertions, fails, *own.space.facts()])
 
     # --- from the initial states ---
 
     def base_questions(self, steps: int) -> Iterator[Question]:
         """Whether every line holds after so many steps from an initial state."""
-        for each in self.invariants:
-            for line in range(len(each.parts)):
-                yield self.base_question(each, line, steps)
+        system, state, assertions = self.start()
+        last = self.walk(system, state, steps, assertions)[-1]
+        yield from self._questions_of_state(after(steps), system, last, assertions)
         if steps + 1 < self.argument.k:
             for goal in self.argument.goals:
                 if isinstance(goal, StepProperty):
                     for line in range(len(goal.parts)):
                         yield self.base_step_question(goal, line, steps)
-
-    def base_question(self, each: Invariant, line: int, steps: int) -> Question:
-        """Whether the line holds after so many steps from an initial state."""
-        return self.base_situation(each, line, steps).question
 
     def base_situation(self, each: Invariant, line: int, steps: int) -> Situation:
         """A run of so many steps that ends where the line is broken."""
@@ -128,9 +173,9 @@ class Induction:
 
     # --- a step ---
 
-    def start(self) -> tuple[System, list[Sym], list[Expr]]:
+    def start(self) -> tuple[Shared, list[Sym], list[Expr]]:
         """A state of which only types and axioms are known."""
-        system = System(self.proof.model, self.strict)
+        system = Shared(self.proof.model, self.strict)
         state = system.state("s")
         assertions: list[Expr] = [system.typed(state)]
         assertions += [system.holds(axiom.parts, state) for axiom in self.proof.axioms]
@@ -141,29 +186,52 @@ class Induction:
         for each in (*self.known, *self.invariants):
             assertions.append(system.holds(each.parts, state))
 
-    def step_question(self, action: Action, each: Goal, line: int) -> Question | None:
-        """Whether a step of the action keeps the line; None if it plainly does."""
-        situation = self.situation(action, each, line)
-        return None if situation is None else situation.question
-
-    def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
-        """k states that keep all, and a step of the action that breaks the line."""
+    def supposed(self) -> tuple[Shared, list[list[Sym]], list[Expr]]:
+        """k states in a row that keep all."""
         system, state, assertions = self.start()
         states = [state]
         self.suppose(system, state, assertions)
         for number in range(self.argument.k - 1):
-            state = self.next_state(system, state, number, assertions)
-            self.suppose(system, state, assertions)
-            states.append(state)
+            states.append(self.next_state(system, states[-1], number, assertions))
+            self.suppose(system, states[-1], assertions)
+        return system, states, assertions
+
+    def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
+        """Such states, and a step of the action that breaks the line; None if plainly none does."""
+        system, states, assertions = self.supposed()
+        steps = self._steps(system, action, states[-1])
+        return self._situation(system, states, assertions, steps, each, line)
+
+    def _steps(self, system: Shared, action: Action, state: Sequence[Sym]) -> list[Transition]:
+        steps = [each for each in system.steps_of(action, state) if each.taken is not False]
+        for step in steps:
+            for known in self.known:
+                system.holds(known.parts, step.after)  # here once, and not in each copy
+        return steps
+
+    def _situation(
+        self,
+        system: Shared,
+        states: Sequence[Sequence[Sym]],
+        assertions: Sequence[Expr],
+        steps: Sequence[Transition],
+        each: Goal,
+        line: int,
+    ) -> Situation | None:
         ends = []
-        for step in system.steps_of(action, state):
-            condition = self.breaks(system, each, line, step, state)
+        for step in steps:
+            # The line is assumed before the step, and has the same value after it.
+            if isinstance(each, Invariant) and system.leaves_alone(
+                step, each.parts[line], states[-1]
+            ):
+                continue
+            condition = self.breaks(system, each, line, step, states[-1])
             if condition is not False:
                 ends.append((condition, step))
         if not ends:
             return None
-        assertions.append(some(condition for condition, _ in ends))
-        asked = question(action.name, each.name, line, [*assertions, *system.space.facts()])
+        all_ = [*assertions, some(condition for condition, _ in ends), *system.space.facts()]
+        asked = question(steps[0].action.name, each.name, line, all_)
         return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
 
     def breaks(
@@ -212,4 +280,4 @@ def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
 def broken(system: System, parts: Sequence[Term], line: int, state: Sequence[Sym]) -> Expr:
     """That the line is false or has no value, those before it being true."""
     earlier = system.holds(parts[:line], state)
-    return both(earlier, negated(system.holds(parts[: line + 1], state)))
+    return both(earlier, negated(system.holds(parts[line : line + 1], state)))

@@ -9,11 +9,12 @@ more time.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections import deque
+from collections.abc import Generator, Iterable, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
 from math import ceil
 from pathlib import Path
-from threading import Lock
+from threading import Event, Lock
 from typing import Any, Literal
 
 import z3
@@ -187,12 +188,12 @@ _COPYING = Lock()
 """The context that terms are made in is not for two threads."""
 
 
-def ask(asked: Question, settings: Settings) -> Answer:
-    """The answer, or "unknown" when the time is up."""
+def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> Answer:
+    """The answer, or "unknown" when the time is up, or soon after `dropped` is set."""
     started, reason = time.monotonic(), "no way to ask it was tried"
     has_order = True
     for way, (share, as_order, options) in enumerate(_WAYS):
-        if settings.late:
+        if settings.late or (dropped is not None and dropped.is_set()):
             reason = TIME_UP
             break
         if as_order and not has_order:
@@ -246,12 +247,29 @@ def words(reason: str) -> str:
     return reason
 
 
-def ask_all(questions: Sequence[Question], settings: Settings) -> Iterator[tuple[Question, Answer]]:
-    """Every question with its answer, in order."""
-    if settings.threads <= 1 or len(questions) <= 1:
+def ask_all(
+    questions: Iterable[Question], settings: Settings
+) -> Generator[tuple[Question, Answer], None, None]:
+    """Every question with its answer, in order. Only a few are taken and asked ahead.
+
+    Close it to drop those. The caller may make terms meanwhile: other threads get copies.
+    """
+    if settings.threads <= 1:
         yield from ((each, ask(each, settings)) for each in questions)
         return
+    apart, dropped = z3.Context(), Event()
+    ahead: deque[tuple[Question, Future[Answer]]] = deque()
     with ThreadPoolExecutor(settings.threads) as pool:
-        yield from zip(
-            questions, pool.map(lambda each: ask(each, settings), questions), strict=True
-        )
+        try:
+            for each in questions:
+                with _COPYING:
+                    copies = tuple(assertion.translate(apart) for assertion in each.assertions)
+                ahead.append(
+                    (each, pool.submit(ask, evolve(each, assertions=copies), settings, dropped))
+                )
+                while ahead and (ahead[0][1].done() or len(ahead) > 4 * settings.threads):
+                    asked, answer = ahead.popleft()
+                    yield asked, answer.result()
+            yield from ((asked, answer.result()) for asked, answer in ahead)
+        finally:
+            dropped.set()

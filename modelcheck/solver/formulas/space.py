@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import combinations
+from itertools import combinations, count
 from typing import Any
 
 import z3
-from attrs import Factory
+from attrs import Factory, evolve
 
 from modelcheck.classes import define
 from modelcheck.model.terms import Arithmetic, Number, Parameter
@@ -59,6 +59,12 @@ class Space:
     bounds: Bounds = Factory(lambda self: Bounds(self.number), takes_self=True)
     majorities: dict[str, list[_Set]] = Factory(dict)
     _known: dict[tuple[str, int], tuple[Any, Any]] = Factory(dict)
+    _labels: Iterator[int] = Factory(count)
+
+    def copy(self) -> Space:
+        """One that goes on from here. No two sets get one name, in whichever of them."""
+        majorities = {name: list(sets) for name, sets in self.majorities.items()}
+        return evolve(self, majorities=majorities, known=dict(self._known))
 
     def parameter(self, name: str, type_: Type) -> Any:
         """A parameter that is left open."""
@@ -106,8 +112,7 @@ class Space:
         known = self._known.get(key)
         if known is None:
             sorts = [v.sort() for v in used]
-            number = len(self.majorities.get(name, []))
-            label = f"majority{number}/{name}"
+            label = f"majority{next(self._labels)}/{name}"
             function = z3.Function(label, *sorts, z3.BoolSort()) if sorts else z3.Bool(label)
             known = self._known[key] = (canonical, function)
             holds = function(*used) if used else function
