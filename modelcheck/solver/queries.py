@@ -116,16 +116,16 @@ def question(about: str, name: str, line: int, assertions: Sequence[Expr]) -> Qu
 # Ways to ask: the share of the time that each gets, whether numbers are an order, and options.
 _WAYS: tuple[tuple[float, bool, dict[str, Any]], ...] = (
     (0.05, False, {}),
+    (0.05, False, {"auto_config": False, "mbqi": False}),
     (0.2, True, {}),
-    (0.15, False, {"auto_config": False, "mbqi": False}),
     (0.15, True, {"random_seed": 17}),
     (0.15, False, {"random_seed": 17}),
-    (0.1, False, {"auto_config": False, "mbqi": False, "random_seed": 5, "phase_selection": 0}),
+    (0.2, False, {"auto_config": False, "mbqi": False, "random_seed": 5, "phase_selection": 0}),
     (0.2, False, {"random_seed": 101, "phase_selection": 5}),
 )
 
 _AT_ONCE = 0.15
-"""Seconds for the first way, at most: it answers at once or not at all."""
+"""Seconds for each of the first two ways, at most: they answer at once or not at all."""
 
 
 class Incremental:
@@ -204,7 +204,7 @@ def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> An
         rewritten = ordered(copies) if as_order else None
         solver = z3.Solver(ctx=context)
         limit = settings.seconds and share * settings.seconds
-        set_timeout(solver, settings.left(limit if way else _least(limit, _AT_ONCE)))
+        set_timeout(solver, settings.left(limit if way > 1 else _least(limit, _AT_ONCE)))
         solver.set("random_seed", settings.seed + options.get("random_seed", 0))
         for name, value in options.items():
             if name != "random_seed":

@@ -23,6 +23,7 @@ _C = _CONTEXT.ref()
 TRUTH, NUMBER = z3.BoolSort(), z3.IntSort()
 _TRUTHS = z3.BoolVal(False), z3.BoolVal(True)
 _numeral = cache(z3.IntVal)
+_AT_A_GLANCE = 4
 
 
 def term_of(expr: Expr) -> Any:
@@ -97,11 +98,41 @@ def negated(operand: Expr) -> Any:
     if isinstance(operand, bool):
         return not operand
     truth: Any = operand
-    if z3.Z3_get_ast_kind(_C, truth.ast) == z3.Z3_APP_AST:
-        function = z3.Z3_get_app_decl(_C, truth.ast)
-        if z3.Z3_get_decl_kind(_C, function) == z3.Z3_OP_NOT:
-            return truth.arg(0)
-    return _truth(z3.Z3_mk_not, truth)
+    return truth.arg(0) if _kind(truth.ast) == z3.Z3_OP_NOT else _truth(z3.Z3_mk_not, truth)
+
+
+def _kind(ast: Any) -> Any:
+    if z3.Z3_get_ast_kind(_C, ast) != z3.Z3_APP_AST:
+        return None
+    return z3.Z3_get_decl_kind(_C, z3.Z3_get_app_decl(_C, ast))
+
+
+def excludes(premise: Expr, condition: Expr) -> bool:
+    """Whether one sees at a glance that not both hold.
+
+    The premise is, or has among a few conjuncts, the condition's negation, or `x == 1` where the
+    condition is `x == 2`.
+    """
+    if isinstance(premise, int) or isinstance(condition, int):
+        return False
+    return _excludes(premise.ast, condition.ast)
+
+
+def _excludes(premise: Any, condition: Any) -> bool:
+    def part(ast: Any, index: int) -> Any:
+        return z3.Z3_get_app_arg(_C, ast, index)
+
+    kind, other = _kind(premise), _kind(condition)
+    if other == z3.Z3_OP_NOT and part(condition, 0).value == premise.value:
+        return True
+    if kind == z3.Z3_OP_NOT:
+        return bool(part(premise, 0).value == condition.value)
+    if kind == z3.Z3_OP_AND and (count := z3.Z3_get_app_num_args(_C, premise)) <= _AT_A_GLANCE:
+        return any(_excludes(part(premise, i), condition) for i in range(count))
+    if kind == other == z3.Z3_OP_EQ and part(premise, 0).value == part(condition, 0).value:
+        a, b = part(premise, 1), part(condition, 1)
+        return a.value != b.value and all(z3.Z3_is_numeral_ast(_C, each) for each in (a, b))
+    return False
 
 
 def implied(left: Expr, right: Expr) -> Any:

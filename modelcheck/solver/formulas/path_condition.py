@@ -16,7 +16,16 @@ from attrs import Factory
 
 from modelcheck.classes import define
 from modelcheck.model.model import ErrorKind
-from modelcheck.solver.formulas.algebra import Expr, both, either, every, exists, negated, some
+from modelcheck.solver.formulas.algebra import (
+    Expr,
+    both,
+    either,
+    every,
+    excludes,
+    exists,
+    negated,
+    some,
+)
 
 
 @define(eq=False)
@@ -36,7 +45,8 @@ class PathCondition:
 
     def fail(self, kind: ErrorKind, condition: Expr) -> None:
         """Here something is wrong, if the condition holds."""
-        if condition is False:
+        # Mostly a field is read right after its form was asked for.
+        if condition is False or any(excludes(each, condition) for each in self.path[-3:]):
             return
         here = both(*self.path, self.fine(), condition)
         if here is not False:
