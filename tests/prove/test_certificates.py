@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 
+from benchmarks.proofs import FILES
 from modelcheck import api
 from modelcheck.model.proof import Standing
 from modelcheck.solver.certificate import INDEX
@@ -29,11 +30,13 @@ CONFIRMED = 0.8
 """The share of questions with quantifiers that the second solver answers: at least so many."""
 
 
-def answer(path: Path) -> str:
+def answer(path: Path, *options: str) -> str:
     """What the second solver says: "sat", "unsat", or "unknown" and why."""
     manager = cvc5.TermManager()
     solver = cvc5.Solver(manager)
     solver.setOption("rlimit-per", str(EFFORT))
+    for option in options:
+        solver.setOption(option, "true")
     parser = cvc5.InputParser(solver)
     parser.setFileInput(cvc5.InputLanguage.SMT_LIB_2_6, str(path))
     said = ""
@@ -107,6 +110,14 @@ def test_of_any_size_nothing_is_contradicted(
             assert said[each["file"]] == each["answer"], each
     assert len(unknown) <= (1 - CONFIRMED) * len(found), unknown
     assert not [each for each in found if each["file"] in unknown and not each["quantifiers"]]
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("name", FILES)
+def test_a_proof_from_the_literature_is_confirmed(name: str, tmp_path: Path) -> None:
+    """Every answer, for any size. Where patterns give no instance, the solver tries all terms."""
+    for each in certified(FILES[name], "AnySize", tmp_path):
+        assert answer(tmp_path / "AnySize" / each["file"], "enum-inst") == each["answer"], each
 
 
 def test_a_false_certificate_is_not_confirmed(tmp_path: Path) -> None:
