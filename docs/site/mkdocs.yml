@@ -34,6 +34,7 @@ nav:
       - Try every combination: docs/matrix.md
       - Simulate: docs/simulate.md
       - Prove for every size: docs/prove.md
+      - Prove liveness: docs/ranks.md
       - Record counterexamples: docs/counterexamples.md
       - Run with pytest: docs/pytest.md
       - Run in CI: docs/ci.md

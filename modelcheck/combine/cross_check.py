@@ -77,7 +77,7 @@ def _proved(proved: Proved) -> Iterator[str]:
         return
     for each in proved.concluded:
         if each.standing is Standing.PROVED and each.scope is None:
-            yield from (goal.name for goal in (*each.argument.goals, *each.argument.lemmas))
+            yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 
 def _against_proof(outcome: Outcome, proved: Proved) -> Iterator[Disagreement]:

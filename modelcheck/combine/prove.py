@@ -19,6 +19,7 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.combine import search
+from modelcheck.combine.rank import by_rank
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
@@ -103,7 +104,10 @@ def prove(
             if settings.late:
                 break
             judged = _judge(proof, argument, known, instances, settings, certificate, told)
-            each = concluded[number] = _conclude(proof, argument, judged, instances, settings)
+            each = _conclude(proof, argument, judged, instances, settings)
+            if argument.rankings and each.standing is Standing.PROVED:  # so far only its lemmas are
+                each = by_rank(proof, each, known, instances, settings, certificate, told)
+            concluded[number] = each
             if settings.suggest and each.counterexample is not None and judged.example is not None:
                 concluded[number] = _with_suggestion(
                     proof, each, judged.example, known, instances, settings, told
@@ -316,7 +320,7 @@ def _violated(
     proof: Proof, names: Sequence[str], instances: Instances, settings: Settings
 ) -> Counterexample | None:
     """A run that breaks one of the properties, in one of the smallest instances."""
-    for sizes, instance in scopes(proof, instances):
+    for sizes, instance in scopes(proof, instances) if names else ():
         claims = tuple(instance.model.property(name) for name in names)
         outcome = _searched(instance.model, claims, settings)
         for each in outcome.found:

@@ -33,11 +33,14 @@ from modelcheck.source import Source
 
 _PROBE: Final = "name_being_completed"
 _ENDINGS: Final = ("", " := 0", "\n{}  lose x", ": true", " then 0 else 0", " else 0", " ~> true")
+_BEFORE_TERM: Final = re.compile(r"^(init|constraint)( |$)|= $| by +rank (?!.* using )")
+"""In a line of a check or proof."""
 _DECLARATION: Final = re.compile(rf"^(?:\w+: *)?({'|'.join(DECLARATIONS)})\b", re.MULTILINE)
 _GIVES_NAMES: Final = (
     *(tree.Import, tree.Parameter, tree.Sort, tree.Alias, tree.Union, tree.State, tree.Let),
     *(tree.Effect, tree.Template, tree.Object, tree.Use),
 )
+_BINDS_FOR: Final[dict[type, list[type]]] = {tree.Step: [tree.Action], tree.Proof: [tree.Liveness]}
 _KINDS: Final[dict[type, str]] = {
     names.SortEntity: "sort",
     names.TypeEntity: "type",
@@ -113,10 +116,11 @@ def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
         items = [Item(each, "check") for each in table.checks]
     elif inside in ("step", "fair", "strongly") and re.search(r" (on|one of) (?!.*\([^)]*$)", head):
         items = [Item(each, "action") for each in module.actions]
-    elif inside not in ("check", "proof") or first in ("init", "constraint") or head[-2:] == "= ":
+    elif inside not in ("check", "proof") or _BEFORE_TERM.search(head.lstrip()):
         return None
     elif inside == "proof":
-        items = [*properties, *settable, *_keywords(words("for any with by induction pdr using"))]
+        methods = words("for any with by induction pdr rank using")
+        items = [*properties, *settable, *_keywords(methods)]
     elif first in ("with", "without"):
         items = [Item(each, "rule") for each in table.rules]
     elif first == "faults":
@@ -146,7 +150,7 @@ def _probe(
     typed = next(filter(None, trees), None)
     if typed is None:
         return None, None
-    needed = (*_GIVES_NAMES, tree.Action) if isinstance(typed, tree.Step) else _GIVES_NAMES
+    needed = (*_GIVES_NAMES, *_BINDS_FOR.get(type(typed), ()))
     others = (each for each in analysis.parsed.declarations if isinstance(each, needed))
     declarations = (typed, *(each for each in others if _identity(each) != _identity(typed)))
     uses = Uses()

@@ -16,11 +16,14 @@ from attrs import field
 
 from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant, Model, StepProperty
+from modelcheck.model.outcome import Found
+from modelcheck.model.rank import Ranking, Unmet
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
+from modelcheck.model.types import Type
 from modelcheck.source import Documented, Spanned
 
-Method: TypeAlias = Literal["induction", "k-induction", "pdr"]
+Method: TypeAlias = Literal["induction", "k-induction", "pdr", "rank"]
 Goal: TypeAlias = Invariant | StepProperty
 
 
@@ -36,14 +39,22 @@ class Axiom(Documented):
 class Argument(Spanned):
     """`FenceNeverFalls by induction using TokenBelowGranted`: proved together, lemmas included.
 
-    lemmas  in the order in which they are named; what an earlier argument has proved is assumed
-    k       for k-induction: how many steps in a row; else 1
+    lemmas    in the order in which they are named; what an earlier argument has proved is assumed
+    k         for k-induction: how many steps in a row; else 1
+    rankings  of `by rank`, which has no other goals and proves its lemmas first, by induction
     """
 
     goals: tuple[Goal, ...]
     lemmas: tuple[Invariant, ...]
     method: Method
     k: int = 1
+    rankings: tuple[Ranking, ...] = ()
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """Of the goals, liveness properties included."""
+        ranked = dict.fromkeys(each.name for each in self.rankings)
+        return (*(each.name for each in self.goals), *ranked)
 
 
 @frozen
@@ -55,6 +66,7 @@ class Proof(Documented):
     truths    those that are true or false
     settings  the rest, as written: ("MAX", "3")
     fixed     the variables of `model` that stand for parameters, by position
+    open_capacities  the types whose `up to` it leaves open, and which the model has without one
     """
 
     name: str
@@ -66,6 +78,7 @@ class Proof(Documented):
     fixed: tuple[int, ...] = ()
     sorts: tuple[str, ...] = ()
     truths: tuple[str, ...] = ()
+    open_capacities: tuple[Type, ...] = field(default=(), repr=False)
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
         """The sizes and values of an instance, as the file would write them."""
@@ -153,6 +166,8 @@ class Counterexample:
     line      which of its lines, from 0
     reach     whether the first state is reachable in this instance
     witness   then a run to the first state, followed by the trace
+    unmet     of a rank: the condition that the trace fails
+    found     of a liveness property that is false: what the search has found
     """
 
     instance: tuple[tuple[str, str], ...]
@@ -164,6 +179,8 @@ class Counterexample:
     reach: Reach
     witness: Trace | None = field(default=None, repr=False)
     suggestion: Suggestion | None = None
+    unmet: Unmet | None = None
+    found: Found | None = None
 
 
 @frozen

@@ -1084,13 +1084,16 @@ class Check(Declaration):
 class Goal(Node):
     """`FenceWasGranted, Sink.OneEffect by induction using L`
 
-    method  "induction", "k-induction" (then k is given) or "pdr"
+    method   "induction", "k-induction" (then k is given), "pdr" or "rank" (then `rank` is given)
+    lasting  what stands after `while`
     """
 
     names: tuple[tuple[Identifier, ...], ...]
-    method: Literal["induction", "k-induction", "pdr"]
+    method: Literal["induction", "k-induction", "pdr", "rank"]
     k: int | None
     using: tuple[Identifier, ...]
+    rank: Term | None = None
+    lasting: Term | None = None
 
 
 @frozen

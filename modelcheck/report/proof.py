@@ -27,6 +27,7 @@ from modelcheck.model.proof import (
 )
 from modelcheck.model.settings import is_rule, setting_text
 from modelcheck.model.trace import Trace
+from modelcheck.report import rank
 from modelcheck.report.cells import step_name
 from modelcheck.report.lanes import table
 from modelcheck.report.violation import violation
@@ -104,8 +105,9 @@ def instance(sizes: Iterable[tuple[str, str]]) -> str:
 
 def argument(of: Argument) -> str:
     """As the file writes it: `A, B by k-induction 2 using L`."""
-    goals = ", ".join(goal.name for goal in of.goals)
+    goals = ", ".join(of.names)
     method = f"{of.method} {of.k}" if of.method == "k-induction" else of.method
+    method = rank.method(of.rankings[0]) if of.rankings else method
     lemmas = ", ".join(lemma.name for lemma in of.lemmas)
     return f"{goals} by {method}" + (f" using {lemmas}" if lemmas else "")
 
@@ -141,7 +143,7 @@ def counterexample(
     trace = met.trace if run is None else run
     start = "assumed" if run is None else "init"
     parts = [
-        table(met.model, trace, width=width, start=start),
+        table(met.model, trace, width=width, start=start, fairness=rank.fairness(met)),
         _excerpt(of, met, command, width, known),
     ]
     if met.suggestion is not None:
@@ -168,8 +170,11 @@ def _excerpt(
     of: Concluded, met: Counterexample, command: str, width: int, known: Sequence[str]
 ) -> str:
     run = run_of(met)
-    found = as_found(met)
     notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
+    if met.unmet is not None:
+        why = [_reached(met)] if run else [_assumed(of, met, known), _reached(met)]
+        return rank.explained(met, met.unmet, [*why, *notes], command, width)
+    found = as_found(met)
     if run is not None:
         lemmas = [lemma.name for lemma in of.argument.lemmas]
         if met.name in lemmas:
@@ -184,7 +189,9 @@ def _excerpt(
 
 
 def as_found(met: Counterexample) -> Found:
-    """The counterexample as a search would have found it."""
+    """The counterexample as a search would have found it; not of a rank that fails."""
+    if met.found is not None:
+        return met.found
     run = run_of(met)
     trace = met.trace if run is None else run
     prop = met.model.property(met.name)
@@ -197,7 +204,7 @@ def _assumed(of: Concluded, met: Counterexample, known: Sequence[str]) -> str:
     """What is true in the states before the last."""
     own = _invariants(of.argument)
     names = [*own, *(name for name in known if name not in own)]
-    states = len(met.trace.states) - 1
+    states = max(1, len(met.trace.states) - 1)
     which = "the first state" if states == 1 else f"the first {states} states"
     if not names:
         return f"{which} may be any at all: no invariant is assumed"
@@ -242,5 +249,6 @@ def unknown(of: Concluded, command: str, width: int = WIDTH) -> str:
 def query(of: Query) -> str:
     """`NoLostUpdate, line 2, after accept: timeout`"""
     where = f"in {of.about}" if of.about == "initial states" else f"after {of.about}"
+    where = of.about if of.about.startswith("whether ") else where
     reason = f": {of.reason}" if of.reason else ""
     return f"`{of.name}`, line {of.line + 1}, {where} was not answered{reason}"

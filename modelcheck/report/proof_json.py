@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from modelcheck.model.model import Liveness
 from modelcheck.model.proof import Concluded, Counterexample, Proved, Query
+from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
 from modelcheck.report.proof import run_of, verdict
@@ -29,7 +31,7 @@ def record(proved: Proved) -> dict[str, Any]:
 def _concluded(of: Concluded) -> dict[str, Any]:
     met = of.counterexample
     return {
-        "goals": [goal.name for goal in of.argument.goals],
+        "goals": list(of.argument.names),
         "lemmas": [lemma.name for lemma in of.argument.lemmas],
         "method": of.argument.method,
         "k": of.argument.k,
@@ -55,16 +57,20 @@ def _query(of: Query) -> dict[str, Any]:
 
 def _counterexample(met: Counterexample) -> dict[str, Any]:
     """`trace` begins anywhere, `run` in an initial state."""
-    part = met.model.property(met.name).parts[met.line]  # type: ignore[union-attr]
+    broken = met.model.property(met.name)
+    lines = broken.obligations if isinstance(broken, Liveness) else broken.parts  # type: ignore[union-attr]
+    at = lines[met.line].span if met.unmet is None else rank.place(met.unmet)
     run, suggestion = run_of(met), met.suggestion
     return {
         "name": met.name,
         "line": met.line + 1,
-        "place": None if part.span is None else place(part.span),
+        "place": None if at is None else place(at),
         "instance": dict(met.instance),
         "trace": entries_of(met.model, met.trace),
         "reach": met.reach.value,
         "run": None if run is None else entries_of(met.model, run),
+        "loop": met.trace.loop,
+        "rank": None if met.unmet is None else rank.record(met.unmet),
         "suggestion": (
             None if suggestion is None else {"text": suggestion.text, "states": suggestion.states}
         ),

@@ -45,6 +45,7 @@ from modelcheck.resolve.proof_ghosts import judge_proof_ghosts
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
+from modelcheck.resolve.rank import rankings
 from modelcheck.resolve.refinement import refine_open
 from modelcheck.resolve.scope import Scope
 from modelcheck.resolve.terms import Elaborator
@@ -187,12 +188,15 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
     protocol.elaborate()
     checks = (each for each in protocol.declarations if isinstance(each, tree.Check))
     protocol.restrict(line for check in checks for line in check.restrictions)
+    proofs = (each for each in protocol.declarations if isinstance(each, tree.Proof))
+    for ranking in (
+        e for proof in proofs for goal in proof.goals for e in rankings(protocol, goal)
+    ):
+        protocol.alone += (*ranking.parts, ranking.owed)
     if any(each.for_proofs for each in module.variables):
-        judge_proof_ghosts(
-            [*protocol.actions, *protocol.properties, *protocol.init, *protocol.computed],
-            module,
-            collector,
-        )
+        initial = (*protocol.init, *protocol.computed)
+        parts = [*protocol.actions, *protocol.properties, *initial, *protocol.alone]
+        judge_proof_ghosts(parts, module, collector)
     protocol.unused()
     return protocol
 

@@ -17,6 +17,7 @@ from modelcheck.resolve.closing import Closing
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
+from modelcheck.resolve.rank import rankings
 
 
 def elaborate_proof(
@@ -84,7 +85,7 @@ class _Proving:
         protocol.elaborate()
         self.collector.refuse_if_any()
         model = self._model(protocol)
-        arguments = tuple(self._argument(each, model) for each in self.declared.goals)
+        arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
         self.collector.refuse_if_any()
         general = tuple(each.name for each in self.declared.generalised)
         return Proof(
@@ -97,6 +98,7 @@ class _Proving:
             tuple(each.position for each in self.closing.fixed),
             tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
             tuple(n for n in general if self._is_truth(n)),
+            tuple(self.closing.terms.types.open_capacities),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
@@ -117,10 +119,10 @@ class _Proving:
         self.collector.refuse_if_any()
         return evolve(model, init=(*model.init, *reading))
 
-    def _argument(self, goal: tree.Goal, model: Model) -> Argument:
+    def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
         found = {each.name: each for each in model.properties}
         goals: list[Goal] = []
-        for path in goal.names:
+        for path in goal.names if goal.rank is None else ():
             each = found[".".join(part.name for part in path)]
             assert isinstance(each, Invariant | StepProperty), "judged by the table"
             goals.append(each)
@@ -130,7 +132,10 @@ class _Proving:
             assert isinstance(lemma, Invariant), "judged by the table"
             self._judge_lemma(lemma, goals, used)
             lemmas.append(lemma)
-        return Argument(tuple(goals), tuple(lemmas), goal.method, goal.k or 1, span=goal.span)
+        ranked = tuple(rankings(protocol, goal))
+        return Argument(
+            tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span
+        )
 
     def _judge_lemma(self, lemma: Invariant, goals: list[Goal], used: tree.Identifier) -> None:
         """A lemma that says what a goal says is no help: it would be assumed to be proved."""

@@ -17,6 +17,7 @@ from modelcheck.source import Span
 Named: TypeAlias = tree.Property | tree.Claim | tree.Refines | tree.Axiom
 
 _KINDS: dict[type, str] = {
+    tree.Invariant: "an invariant",
     tree.Reachable: "a `reachable` property",
     tree.AlwaysPossible: "an `always possible` property",
     tree.Liveness: "a liveness property",
@@ -125,8 +126,9 @@ class ProofTable:
             span = path[0].span.to(path[-1].span)
             goals[name] = span
             declared = self._find(name, span, self.named)
-            if declared is not None and not isinstance(declared, tree.Invariant | tree.Step):
-                self._refuse_goal(name, declared, span)
+            provable = tree.Invariant | tree.Step if goal.rank is None else tree.Liveness
+            if declared is not None and not isinstance(declared, provable):
+                self._refuse_goal(name, declared, span, ranked=goal.rank is not None)
         if goal.k is not None and goal.k < 1:
             self.collector.error(
                 "no-induction",
@@ -137,14 +139,21 @@ class ProofTable:
         for each in goal.using:
             self._used(each, goals)
 
-    def _refuse_goal(self, name: str, declared: Named, span: Span) -> None:
+    def _refuse_goal(self, name: str, declared: Named, span: Span, *, ranked: bool) -> None:
+        method = "rank" if ranked else "induction"
+        note = "an induction goes over steps: invariants and `step` properties"
+        way_out = "judge it in a check, which searches a finite instance"
+        if isinstance(declared, tree.Liveness):
+            way_out = f"say what falls until the goal is reached: `{name} by rank ...`"
+        elif isinstance(declared, tree.Invariant | tree.Step):
+            way_out = f"write `{name} by induction`"
         self.collector.error(
             "not-provable",
-            f"`{name}` is {_KINDS[type(declared)]}, which no induction proves",
+            f"`{name}` is {_KINDS[type(declared)]}, which no {method} proves",
             span,
             labels=(Label(_declared_at(declared), "declared here"),),
-            notes=("an induction goes over steps: invariants and `step` properties",),
-            help=("judge it in a check, which searches a finite instance",),
+            notes=("a rank proves liveness properties" if ranked else note,),
+            help=(way_out,),
         )
 
     def _used(self, used: tree.Identifier, goals: dict[str, Span]) -> None:
@@ -179,7 +188,7 @@ class ProofTable:
             span,
             help=(
                 did_you_mean(name, [*self.named, *self.axioms])
-                or "goals are invariants and `step` properties, `using` names lemmas",
+                or "goals are invariants, `step` and liveness properties; `using` names lemmas",
             ),
         )
         return None

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import assert_never
+from typing import TypeAlias, assert_never
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean, hint, listing
@@ -33,7 +33,7 @@ from modelcheck.resolve.names import (
     OpaqueFunction,
     TemplateEntity,
 )
-from modelcheck.resolve.scope import Bound, Scope, Site
+from modelcheck.resolve.scope import Bound, Condition, Scope, Site
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.types import describe
 from modelcheck.source import Span
@@ -42,6 +42,8 @@ ARGUMENT = Site("an argument", ghosts=True)
 PROPERTY = Site("a property", ghosts=True)
 STEP = Site("a `step` property", ghosts=True, next=True)
 
+Lines: TypeAlias = dict[int, tuple[Scope, Condition | None]]
+
 
 @define(eq=False)
 class Properties:
@@ -49,12 +51,14 @@ class Properties:
 
     arguments  the names and types of each action's arguments
     returns    the types of what each action returns
+    lines      gets for each obligation, by identity, the names that it binds and its premise
     """
 
     terms: Elaborator
     collector: Collector
     arguments: Mapping[str, tuple[tuple[str, Type], ...]]
     returns: Mapping[str, Sequence[Type]]
+    lines: Lines = Factory(dict)
 
     def property(self, declared: tree.Property, module: Module, prefix: str = "") -> Property:
         """One property; in a template its name is preceded by the instance's."""
@@ -223,10 +227,14 @@ class Properties:
                 # Names bound in the premise belong to the state in which it is true, not to the
                 # later one in which the goal is.
                 goal = self.terms.condition(conclusion, scope)
-                return Obligation("leads to", outer, condition.term, goal.term, span=line.span)
+                owed = Obligation("leads to", outer, condition.term, goal.term, span=line.span)
+                self.lines[id(owed)] = scope, condition
+                return owed
             case tree.Modal(operator, body):
                 goal = self.terms.condition(body, scope)
-                return Obligation(operator, outer, None, goal.term, span=line.span)
+                owed = Obligation(operator, outer, None, goal.term, span=line.span)
+                self.lines[id(owed)] = scope, None
+                return owed
             case _:
                 assert_never(line)
 

@@ -40,7 +40,7 @@ from modelcheck.resolve.names import (
 )
 from modelcheck.resolve.parts import Part, part_of
 from modelcheck.resolve.proof_ghosts import is_for_proofs, refuse_failing_updates
-from modelcheck.resolve.properties import Properties
+from modelcheck.resolve.properties import Lines, Properties
 from modelcheck.resolve.scope import Scope, Site, wrap
 from modelcheck.resolve.state import StateBlock
 from modelcheck.resolve.statements import BodyWrites, Statements
@@ -66,8 +66,9 @@ class Protocol:
 
     refine  elaborates a `refines`; None where it is to be left out (in an abstract protocol)
     only    the properties that a proof is about: then nothing is elaborated that it does not need
-    alone   `let`s and effects as they are by themselves, whether anything uses them or not
+    alone   `let`s and effects as they are by themselves, whether anything uses them or not; ranks
     computed  an equation for each initial value that is no constant
+    lines   what a rank may read of each line of a liveness property
     """
 
     module: Module
@@ -86,7 +87,8 @@ class Protocol:
     computed: list[core.Term] = Factory(list)
     stops: core.Term | None = None
     constraint: core.Term | None = None
-    alone: list[core.Function | stmt.Effect] = Factory(list)
+    alone: list[core.Function | stmt.Effect | core.Term] = Factory(list)
+    lines: Lines = Factory(dict)
 
     def __attrs_post_init__(self) -> None:
         self.module.owners.clear()
@@ -165,7 +167,7 @@ class Protocol:
         arguments = {
             action.name: tuple((b.name, b.type) for b in action.binders) for action in self.actions
         }
-        properties = Properties(self.terms, self.collector, arguments, self.returns)
+        properties = Properties(self.terms, self.collector, arguments, self.returns, self.lines)
         for each, module in placed:
             match each:
                 case (

@@ -90,6 +90,8 @@ class TypeTable:
     _sizes: dict[int, int] = Factory(dict)
     _without_up_to: dict[int, Type] = Factory(dict)
     """By identity: one whose bound a proof leaves open is equal to it."""
+    open_capacities: list[Type] = Factory(list)
+    """The types whose `up to` has no value yet."""
     capacities: dict[Inferred, int] | None = None
     """The sizes of what the file leaves to the run; the missing are added. None: no run."""
     uses: Uses = UNWANTED
@@ -107,19 +109,22 @@ class TypeTable:
                 return self.option(named, ref.span)
             case tree.RangeType(low, high):
                 return self.range(low, high, module)
-            case tree.SetType(element, bound):
-                inner = self.of(element, module)
-                return Set(inner, self.bound(bound, module))
-            case tree.BagType(element, bound) | tree.SeqType(element, bound):
-                kind = Bag if isinstance(ref, tree.BagType) else Seq
-                made = kind(self.of(element, module), self.bound(bound, module))
-                if bound is None:
-                    self._without_up_to[id(made)] = made
-                return made
+            case tree.SetType() | tree.BagType() | tree.SeqType():
+                return self._collection(ref, module)
             case tree.MapType(key, value):
                 return Map(self.key(key, module), self.of(value, module))
             case _:
                 assert_never(ref)
+
+    def _collection(self, ref: tree.SetType | tree.BagType | tree.SeqType, module: Module) -> Type:
+        is_set = isinstance(ref, tree.SetType)
+        kind = Set if is_set else Bag if isinstance(ref, tree.BagType) else Seq
+        made = kind(self.of(ref.element, module), self.bound(ref.bound, module))
+        if ref.bound is None and not is_set:
+            self._without_up_to[id(made)] = made
+        elif ref.bound is not None and made.bound is None:
+            self.open_capacities.append(made)
+        return made
 
     def sized(self, type_: Type, owner: str, name: str) -> Type:
         """The type of a variable or field, with bounds for what has none."""

@@ -183,7 +183,7 @@ def _in_instance(
             situation = induction.situation(action, each, line)
     except Unsupported:
         return None
-    solution = None if situation is None else _smallest(situation, settings)
+    solution = None if situation is None else smallest(situation, settings)
     if situation is None or solution is None:
         return None
     decoder, model = Decoder(solution), instance.model
@@ -200,7 +200,7 @@ def _in_instance(
     return found
 
 
-def _smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:
+def smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:
     """An example with few elements and small numbers."""
     solver = Incremental(settings)
     solver.add(*situation.question.assertions)

@@ -317,8 +317,11 @@ class ClaimMaker(BehaviourMaker):
         )
 
     def goal(self, span: Span, *parts: Any) -> t.Goal:
-        *names, (method, k), using = parts
-        return t.Goal(tuple(names), method, k, using or (), span=span)
+        *names, (method, k, *rank), using = parts
+        return t.Goal(tuple(names), method, k, using or (), *rank, span=span)
+
+    def rank(self, span: Span, rank: t.Term, lasting: t.Term | None) -> tuple[Any, ...]:
+        return "rank", None, rank, lasting
 
     def method(self, span: Span, word: Token, k: Token | None = None) -> tuple[str, int | None]:
         return str(word), None if k is None else self._number(k)

@@ -14,7 +14,7 @@ from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.model import Action, Model
 from modelcheck.model.outcome import Found, Outcome
 from modelcheck.model.proof import Proved
-from modelcheck.report import proof, snippet, summary, violation, words
+from modelcheck.report import proof, rank, snippet, summary, violation, words
 from modelcheck.report.picture.data import Picture
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.mermaid import mermaid
@@ -118,14 +118,16 @@ def of_proof(path: str, at: Span, proved: Proved, status: Status, command: str) 
     case = plain(path, proved.proof.name, at, status, said)
     problems = []
     for met in filter(None, (each.counterexample for each in proved.concluded)):
-        found = proof.as_found(met)
-        if proof.run_of(met) is not None:
-            problems.append(_violated(case, met.model, found, command))
-        else:
+        if met.unmet is not None:
+            title, place = rank.headline(met, met.unmet), rank.place(met.unmet)
+        elif proof.run_of(met) is None:
             title = f"{met.name} is not inductive"
-            message = f"{case.name}: {title}\nreproduce: {command}"
-            place = _in_file(case, violation.explained(met.model, found).at)
-            problems.append(Problem(f"not-inductive/{met.name}", title, message, place))
+            place = violation.explained(met.model, proof.as_found(met)).at
+        else:
+            problems.append(_violated(case, met.model, proof.as_found(met), command))
+            continue
+        message = f"{case.name}: {title}\nreproduce: {command}"
+        problems.append(Problem(f"not-inductive/{met.name}", title, message, _in_file(case, place)))
     text = "" if status == "passed" else proof.report(proved, command)
     return evolve(
         case, text=text, problems=tuple(problems) or case.problems, seconds=proved.seconds

@@ -378,6 +378,7 @@ def _collect(term: Collect, frame: Frame) -> Members:
 def _heads(term: Collect, apart: Frame, record: Frame) -> Iterator[tuple[Expr, Sym]]:
     """(condition, head) of every choice. Failures go to `record` once all could be listed."""
     apart.reach.path, apart.reach.failed = list(record.reach.path), dict(record.reach.failed)
+    apart.reach.strict = record.reach.strict
     found = [(condition, apart.value(term.head)) for condition, _ in walk(term.binders, apart)]
     record.reach.failed = apart.reach.failed
     yield from found

@@ -62,6 +62,7 @@ class Transition:
     errors   for each kind when an evaluation, or the step, fails with it
     after    the state after it; anything where it is not taken
     result   when it returns something, and what
+    variables  of a system that `binds`: the constants that the arguments are made of
     """
 
     action: Action
@@ -70,6 +71,7 @@ class Transition:
     errors: dict[ErrorKind, Expr]
     after: Sequence[Sym] = field(repr=False)
     result: tuple[Expr, Sym] | None = None
+    variables: tuple[Any, ...] = ()
 
     @property
     def taken(self) -> Expr:
@@ -83,11 +85,14 @@ class System:
 
     strict  whether a failure under a quantifier over values of any number excludes a step: a proof
             about steps must not assume so, a search of a finite model knows no such quantifiers
+    binds   whether a quantifier may bind the arguments of steps: what depends on them, such as a
+            majority, is then a function of them
     """
 
     model: Model
     strict: bool = True
     space: Space = Factory(Space)
+    binds: bool = False
 
     # --- states ---
 
@@ -229,7 +234,7 @@ class System:
                 yield step
             return
         binder = action.binders[depth]
-        options = _header_alternatives(binder, frame)
+        options = (alternatives if self.binds else _header_alternatives)(binder, frame)
         if not options and frame.reach.failed:
             yield _failing(action, frame, depth)
         for option in options:
@@ -237,6 +242,8 @@ class System:
                 continue
             inner = frame.branch()
             inner.names[binder.name] = option.value
+            if self.binds:
+                inner.reach.bound = [*frame.reach.bound, *option.variables]
             inner.reach.settle(option.condition)
             fits = accepted(binder, inner)
             if fits is False:
@@ -271,7 +278,8 @@ class System:
         after = state_after(self.model, frame, written)
         if action.counter is not None:
             after[action.counter] = plus(after[action.counter], 1)
-        return Transition(action, arguments, enabled, dict(reach.failed), after, written.returned)
+        failed, variables = dict(reach.failed), tuple(reach.bound)
+        return Transition(action, arguments, enabled, failed, after, written.returned, variables)
 
 
 def _failing(action: Action, frame: Frame, depth: int) -> Transition:

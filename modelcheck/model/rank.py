@@ -1,0 +1,209 @@
+"""Liveness by rank: the conditions of the proof rule, and how one of them fails.
+
+The rule is WELL and F-WELL of Manna and Pnueli (Completing the temporal picture, 1991), with the
+relational and lexicographic ranks of McMillan (Toward liveness proofs at scale, CAV 2024). Here
+the user names no helpful actions: the tool finds them.
+
+A *fairness instance* is a fair action, or a `fair one of`, with values for the arguments after
+`per`. It *helps at level j* in a state if it is enabled there, and each of its steps that changes
+the state reaches the goal or lowers the first j parts of the rank. An action is *reliable at level
+j* if, while the goal is owed and these parts stay as they are,
+
+(1) an instance that helps goes on helping; or
+(2) it is strongly fair, has finitely many instances, and no step of an instance that helps in one
+    state is in vain in another.
+
+Level j is *due* where an instance of a reliable action helps at level j. The rule asks that
+
+(3) a goal that is owed stays so until it is reached, and the rank has a value, not below 0;
+(4) if part j + 1 is the first that a step changes, it falls, or a level up to j is due;
+(5) some level is due wherever the goal is owed and false.
+
+NOTE(sound): take a fair run that owes the goal for ever, from its last bounded fault on; so (1)
+and (4) do not ask about such faults. Suppose that the first j parts come to rest. Then level j is
+due only finitely often: by (1) an instance would stay enabled, by (2) one would be enabled again
+and again; it would be taken, and end the rest. So by (4) part j + 1 at last only falls, and comes
+to rest too: numbers by (3), and sets, bags and maps since all values of the language are finite.
+In the end no level is due, against (5). A property that blocks has such a run too.
+
+`eventually always p` is owed in every state and never reached. By (5) `p` is false only finitely
+often.
+"""
+
+from __future__ import annotations
+
+from typing import Literal, TypeAlias
+
+from modelcheck.classes import frozen
+from modelcheck.model import terms as core
+from modelcheck.model.model import Action, Obligation
+from modelcheck.model.obligations import Binding
+from modelcheck.model.terms import Term
+from modelcheck.model.types import Bag, Bool, Int, Map, Range, Set, Type
+from modelcheck.model.values import Value
+from modelcheck.source import Spanned
+
+_TRUE = core.Truth(True)
+
+Reliable: TypeAlias = tuple[tuple[str, int], ...]
+"""Actions, each standing for those that share its fairness, and levels at which they are so."""
+
+
+@frozen
+class Condition:
+    """One condition of the rule, named after the way it fails.
+
+    undefined  a term has no value
+    negative   a number of the rank is below 0
+    uncovered  the goal begins to be owed, and the term after `while` is false
+    dropped    a step ends what holds while the goal is owed, and does not reach the goal
+    raised     a step raises the rank: (4)
+    stuck      no fair step is due: (5)
+    disabled   a step ends the help of a fair action: (1)
+    in vain    a step of a strongly fair action does not help: (2)
+
+    demand  of the first three: its position in `Ranking.demands`
+    action  whose steps are asked about
+    fair    of the last two: the fair action, and the `level`
+    """
+
+    kind: Literal[
+        "undefined", "negative", "uncovered", "dropped", "raised", "stuck", "disabled", "in vain"
+    ]
+    demand: int = 0
+    action: str | None = None
+    fair: str | None = None
+    level: int = 0
+
+
+@frozen
+class Demand:
+    """A condition on one state: where `given` holds, `wanted` does.
+
+    about    the user's term that it is about
+    initial  it is asked of initial states only
+    """
+
+    kind: Literal["undefined", "negative", "uncovered"]
+    about: Term
+    given: Term
+    wanted: Term
+    initial: bool = False
+
+
+@frozen
+class Ranking(Spanned):
+    """A line of a liveness property with its rank, which stands at `span`.
+
+    parts    the rank, most significant first; they may read the names that the line binds
+    lasting  the term after `while`, if there is one
+    """
+
+    name: str
+    line: int
+    obligation: Obligation
+    parts: tuple[Term, ...]
+    lasting: Term | None = None
+
+    @property
+    def reached(self) -> Term:
+        """That the goal is owed no more."""
+        for_good = self.obligation.kind == "eventually always"
+        return core.Truth(False) if for_good else self.obligation.goal
+
+    @property
+    def owed(self) -> Term:
+        """What is known of the states in which the goal is owed."""
+        return core.And((core.Not(self.reached), self.lasting or self.obligation.premise or _TRUE))
+
+    @property
+    def demands(self) -> tuple[Demand, ...]:
+        """The conditions on single states, (5) apart. Each may assume those before it."""
+        line, owed = self.obligation, self.owed
+        asked = [
+            Demand("undefined", each, _TRUE, _has_value(each))
+            for each in (line.premise, line.goal)
+            if each is not None
+        ]
+        if self.lasting is not None:
+            begins = core.And((line.premise or _TRUE, core.Not(self.reached)))
+            once = line.kind == "eventually"
+            asked.append(Demand("uncovered", self.lasting, begins, self.lasting, once))
+        for part in self.parts:
+            asked.append(Demand("undefined", part, owed, _has_value(part)))
+            asked.append(Demand("negative", part, owed, _not_negative(part)))
+        return tuple(asked)
+
+    @property
+    def changes(self) -> tuple[tuple[Term, Term], ...]:
+        """For each part two terms about a step: that it does not rise, and that it does not fall.
+
+        Of a set that loses one element and gains another, both are false.
+        """
+        pairs = ((part, core.Next(part, type=part.type)) for part in self.parts)
+        return tuple((_at_most(after, now), _at_most(now, after)) for now, after in pairs)
+
+
+def is_rank(type_: Type) -> bool:
+    """Whether values of the type may be a part of a rank."""
+    if isinstance(type_, Map):
+        return is_rank(type_.value)
+    return isinstance(type_, Int | Range | Bool | Set | Bag)
+
+
+def _has_value(term: Term) -> Term:
+    return core.Let("<value>", term, _TRUE, type=_TRUE.type)
+
+
+def _not_negative(part: Term) -> Term:
+    match part.type:
+        case Int() | Range():
+            return core.Compare("<=", (core.Number(0, type=Range(0, 0)),), (part,))
+        case Map():
+            binder, (entry,) = _entries(part.type, part)
+            return core.Forall((binder,), _not_negative(entry))
+    return _TRUE
+
+
+def _at_most(low: Term, high: Term) -> Term:
+    match low.type:
+        case Bool():
+            return core.Implies(low, high)
+        case Set():
+            return core.Subset(low, high)
+        case Bag(element):
+            item = core.Name("<item>", type=element)
+            counts = (core.Multiplicity(each, item, type=Int()) for each in (low, high))
+            binder = core.Binder(item.name, core.Values(low), type=element)
+            return core.Forall((binder,), _at_most(*counts))
+        case Map():
+            binder, entries = _entries(low.type, low, high)
+            return core.Forall((binder,), _at_most(*entries))
+    return core.Compare("<=", (low,), (high,))
+
+
+def _entries(type_: Map, *maps: Term) -> tuple[core.Binder, list[Term]]:
+    """A name for every key, and what the maps have there."""
+    key = core.Name(f"<key of {type_}>", type=type_.key)  # a map in a map has another type
+    keys = core.Values(core.Universe(type_.key, type=Set(type_.key)))
+    entries: list[Term] = [core.Lookup(each, key, type=type_.value) for each in maps]
+    return core.Binder(key.name, keys, type=key.type), entries
+
+
+@frozen
+class Unmet:
+    """A condition that fails in the last state of a trace, or in its last step.
+
+    ranking  as the finite instance has it
+    about    the term that is to blame; None for the rank as a whole
+    ranks    the values of its parts in that state, or before and after that step; None for a part
+             that has no value
+    helper   of "disabled": the fair action that helped before the step, and its arguments
+    """
+
+    condition: Condition
+    ranking: Ranking
+    binding: Binding
+    about: Term | None
+    ranks: tuple[tuple[Value | None, ...], ...]
+    helper: tuple[Action, tuple[Value, ...]] | None = None

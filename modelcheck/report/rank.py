@@ -1,0 +1,150 @@
+"""A condition of a rank that fails, in words.
+
+unproved[rank]: draw(c2) raises the rank of Served
+  --> ticket_lock.model:52:18
+   |
+52 |   Served by rank lock.next - lock.serving
+   |                  ^^^^^^^^^^^^^^^^^^^^^^^^ 1 before the step, 2 after it
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.proof import Counterexample
+from modelcheck.model.rank import Ranking, Unmet
+from modelcheck.model.values import Value, show
+from modelcheck.referee.semantics import Semantics
+from modelcheck.report.cells import call, step_name
+from modelcheck.report.disabled import why_disabled
+from modelcheck.report.fair_loop import fair_loop
+from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.source import Span
+from modelcheck.text import visible
+from modelcheck.why.fair_loop import treatment
+
+_MOST_ACTIONS = 6
+
+
+def method(ranking: Ranking) -> str:
+    """As the file writes it: `rank (a, b) while p`."""
+    spans = (ranking.span, ranking.lasting and ranking.lasting.span)
+    texts = (" ".join(span.text.split()) for span in spans if span)
+    return "rank " + " while ".join(texts).replace("( ", "(").replace(" )", ")")
+
+
+def place(unmet: Unmet) -> Span | None:
+    """Of what is to blame."""
+    return (unmet.about and unmet.about.span) or unmet.ranking.span
+
+
+def headline(met: Counterexample, unmet: Unmet) -> str:
+    """What goes wrong, a clause."""
+    step = step_name(met.trace.steps[-1]) if met.trace.steps else ""
+    rank = f"the rank of {met.name}"
+    return {
+        "undefined": f"a term that {met.name} needs has no value",
+        "negative": f"{rank} is negative",
+        "uncovered": f"{met.name} is owed, and the term after `while` is false",
+        "dropped": f"after {step} nothing says that {met.name} is still owed",
+        "raised": f"{step} raises {rank}",
+        "stuck": f"no fair step lowers {rank}",
+        "disabled": f"after {step}, {_helper(unmet)} no longer lowers {rank}",
+    }[unmet.condition.kind]
+
+
+def explained(
+    met: Counterexample, unmet: Unmet, notes: Sequence[str], command: str, width: int
+) -> str:
+    """The excerpt, with `notes` below its own; no line end."""
+    kind, ranking = unmet.condition.kind, unmet.ranking
+    ranks = [_shown(ranking, each) for each in unmet.ranks]
+    values = ranks[0] if len(ranks) == 1 else f"{ranks[0]} before the step, {ranks[1]} after it"
+    own = []
+    if unmet.binding:
+        own.append("with " + ", ".join(f"{n} = {show(t, v)}" for n, t, v in unmet.binding))
+    label = {
+        "undefined": "has no value",
+        "uncovered": "is false",
+        "dropped": "is false after the step, and so is the goal",
+    }.get(kind, values)
+    if kind in ("raised", "negative") and len(ranking.parts) > 1:
+        label = "rises" if kind == "raised" else "is negative"
+        own.append(f"the rank is {values}")
+    own += _fair_steps(met) if kind == "stuck" else ()
+    footers = [("note", visible(each)) for each in (*own, *notes)]
+    footers += [("help", each) for each in _help(met, unmet)]
+    footers += [("reproduce", command)] if command else []
+    at = place(unmet)
+    marks = [] if at is None else [Mark(at, visible(label))]
+    return excerpt(f"unproved[rank]: {headline(met, unmet)}", marks, footers, width=width)
+
+
+def fairness(met: Counterexample) -> list[str]:
+    """How the loop of a livelock is fair; nothing of other counterexamples."""
+    if met.found is None or met.found.verdict is not Verdict.LIVELOCKS:
+        return []
+    return fair_loop(evolve(met.found, treatment=treatment(Semantics(met.model), met.trace)))
+
+
+def record(unmet: Unmet) -> dict[str, Any]:
+    """As plain data; docs/json.md describes it."""
+    return {
+        "condition": unmet.condition.kind,
+        "binding": {name: show(type_, value) for name, type_, value in unmet.binding},
+        "values": [_parts(unmet.ranking, each) for each in unmet.ranks],
+        "helper": _helper(unmet) or None,
+    }
+
+
+def _parts(ranking: Ranking, values: Sequence[Value | None]) -> list[str | None]:
+    pairs = zip(ranking.parts, values, strict=True)
+    return [None if value is None else show(part.type, value) for part, value in pairs]
+
+
+def _shown(ranking: Ranking, values: Sequence[Value | None]) -> str:
+    parts = [each or "no value" for each in _parts(ranking, values)]
+    return parts[0] if len(parts) == 1 else f"({', '.join(parts)})"
+
+
+def _helper(unmet: Unmet) -> str:
+    if unmet.helper is None:
+        return ""
+    action, arguments = unmet.helper
+    return call(action.name, action.binders, arguments)
+
+
+def _fair_steps(met: Counterexample) -> list[str]:
+    """For each fair action why it does not help."""
+    semantics, state = Semantics(met.model), met.trace.states[-1]
+    steps = [each for each in semantics.successors(state) if each.enabled]
+    notes = []
+    for action in (each for each in met.model.actions if each.fairness is not None):
+        own = [each for each in steps if each.action is action]
+        if not own:
+            notes.append(why_disabled(semantics, action, state))
+        elif all(each.after is None for each in own):
+            notes.append(
+                f"`{action.name}` is not taken: {own[0].failure and own[0].failure.reason}"
+            )
+        else:
+            notes.append(f"`{action.name}` is enabled, but may be taken without lowering it")
+    return notes[:_MOST_ACTIONS] or ["no action is `fair`"]
+
+
+def _help(met: Counterexample, unmet: Unmet) -> list[str]:
+    match unmet.condition.kind:
+        case "dropped":
+            return ["say after `while` what holds from the premise until the goal"]
+        case "raised" if met.trace.steps[-1].action.fault:
+            return ["only a fault with `at most` may raise a rank at any time"]
+        case "disabled":
+            assert unmet.helper is not None and unmet.helper[0].fairness is not None
+            if unmet.helper[0].fairness.strong:
+                return ["strong fairness helps only if it lowers the rank whenever it is enabled"]
+            return ["let this step lower the rank, or ask for `strongly fair`"]
+    return []

@@ -1,0 +1,53 @@
+"""`by rank`: the rank of a proof's line, read with the names that the liveness property binds."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from attrs import evolve
+
+from modelcheck.model import terms as core
+from modelcheck.model.model import Liveness
+from modelcheck.model.rank import Ranking, is_rank
+from modelcheck.model.types import Nothing
+from modelcheck.parse import tree
+from modelcheck.resolve.elaborating import bare
+from modelcheck.resolve.properties import PROPERTY
+from modelcheck.resolve.protocol import Protocol
+from modelcheck.resolve.scope import Condition, Scope, wrap
+from modelcheck.resolve.terms import Elaborator
+from modelcheck.resolve.types import describe
+
+
+def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
+    """One for each line of each liveness property that the goal names; none without a rank."""
+    if goal.rank is None:
+        return
+    terms, written = protocol.terms, bare(goal.rank)
+    items = written.items if isinstance(written, tree.TupleTerm) else (written,)
+    found = {each.name: each for each in protocol.properties if isinstance(each, Liveness)}
+    for name in (".".join(part.name for part in path) for path in goal.names):
+        for line, obligation in enumerate(found[name].obligations if name in found else ()):
+            scope, known = protocol.lines[id(obligation)]
+            scope = evolve(scope, module=protocol.module, site=PROPERTY)
+            lasting = None
+            if goal.lasting is not None:
+                known = terms.condition(goal.lasting, scope)
+                lasting = known.term
+            known = known or Condition(core.Truth(True))
+            scope = terms.after(known, scope, goal.span)
+            parts = tuple(wrap(known.lets, _part(terms, item, scope)) for item in items)
+            yield Ranking(name, line, obligation, parts, lasting, span=goal.rank.span)
+
+
+def _part(terms: Elaborator, item: tree.Term, scope: Scope) -> core.Term:
+    part = evolve(terms.term(item, scope), span=item.span)
+    if not is_rank(part.type) and not isinstance(part.type, Nothing):
+        terms.collector.error(
+            "not-a-rank",
+            f"{describe(part.type)} where a rank is wanted",
+            item.span,
+            notes=("a rank is a number, a condition, a set, a bag, a map of these, or a tuple",),
+            help=("count what is left to do: `if x is Form then 1 else 0`, `len(s)`",),
+        )
+    return part

@@ -1,0 +1,286 @@
+"""The conditions of a rank as questions: each asks for a state, or a step, that fails one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache, cached_property
+from typing import TypeAlias
+
+from modelcheck.classes import frozen
+from modelcheck.model.model import Action, Invariant
+from modelcheck.model.proof import Proof
+from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.terms import Not, Term
+from modelcheck.solver.formulas.algebra import (
+    Expr,
+    both,
+    either,
+    every,
+    exists,
+    for_all,
+    implied,
+    negated,
+    some,
+)
+from modelcheck.solver.formulas.choices import accepted, alternatives, bind_lets
+from modelcheck.solver.formulas.symbols import Sym, same
+from modelcheck.solver.formulas.system import System, Transition
+from modelcheck.solver.formulas.unknowns import unknown
+from modelcheck.solver.induction import equals
+from modelcheck.solver.queries import Question, question
+
+State: TypeAlias = Sequence[Sym]
+
+
+@frozen(eq=False)
+class _Change:
+    """What happens to the rank from one state to another.
+
+    kept, lowered  for each level: whether the parts up to it stay as they are, or fall
+    raised         for each part: whether it is the first that changes, and does not fall
+    """
+
+    kept: Sequence[Expr]
+    lowered: Sequence[Expr]
+    raised: Sequence[Expr]
+
+
+@frozen(eq=False)
+class _Fair:
+    """A step of a fair action, with variables that a quantifier may bind.
+
+    instance  its arguments after `per`
+    helps     for each level: whether it reaches the goal or lowers the rank
+    """
+
+    step: Transition
+    instance: tuple[Sym, ...]
+    helps: Sequence[Expr]
+
+
+class Conditions:
+    """The questions about one ranking, for any choice of the names that its line binds.
+
+    Two encodings of steps are used. `system` may allow a step that fails, and serves for what
+    every step must do. `certain` may refuse one that does not, and serves for what is enabled.
+
+    state  the one that all questions start from
+    """
+
+    def __init__(self, proof: Proof, ranking: Ranking, assumed: Sequence[Invariant]) -> None:
+        self.proof, self.ranking, self.assumed = proof, ranking, assumed
+        self.system = System(proof.model, strict=False)
+        self.certain = System(proof.model, True, self.system.space, binds=True)
+        self.possible = System(proof.model, False, self.system.space, binds=True)
+        self.actions = {action.name: action for action in proof.model.actions}
+        self.state = tuple(self.system.state("s"))
+        self.names: dict[str, Sym] = {}
+        self.helping = cache(self._helping)
+        self.steps = cache(self._steps)
+        self.start = [*self._allowed(self.state), *self._chosen()]
+        self.start += [self.system.holds(axiom.parts, self.state) for axiom in proof.axioms]
+        self.owed = self._holds(ranking.owed, self.state)
+
+    def question(self, condition: Condition, reliable: Reliable) -> Question | None:
+        """Whether the condition can fail; None if it plainly cannot. Raises Unsupported."""
+        fails = self._fails(condition, reliable)
+        if any(each is False for each in fails):
+            return None
+        assertions = [*self.start, *fails, *self.system.space.facts()]
+        return question(about(condition), self.ranking.name, self.ranking.line, assertions)
+
+    def _fails(self, condition: Condition, reliable: Reliable) -> list[Expr]:
+        ranking, state = self.ranking, self.state
+        match condition.kind:
+            case "undefined" | "negative" | "uncovered":
+                demand = ranking.demands[condition.demand]
+                initial = self.system.initial(state)[0] if demand.initial else True
+                wanted = self._holds(demand.wanted, state)
+                return [initial, self._holds(demand.given, state), negated(wanted)]
+            case "dropped":
+                return self._some_step(condition, lambda step: self._drops(step.after))
+            case "raised":
+                return self._some_step(condition, lambda step: self._raises(step.after, reliable))
+            case "stuck":
+                false = self._holds(Not(ranking.obligation.goal), state)
+                return [self.owed, false, negated(self._due(reliable))]
+            case "disabled":
+                return self._disabled(condition)
+            case "in vain":
+                return self._in_vain(condition)
+
+    # --- states ---
+
+    def _allowed(self, state: State) -> list[Expr]:
+        invariants = (self.system.holds(each.parts, state) for each in self.assumed)
+        return [self.system.typed(state), *invariants]
+
+    def _chosen(self) -> Iterator[Expr]:
+        """That the names of the line's `forall` have values of their domains."""
+        frame = self.system.frame(self.state)
+        for binder in self.ranking.obligation.binders:
+            value, bounds = unknown(binder.type, f"chosen.{binder.name}"), frame.space.bounds
+            options = alternatives(binder, frame)
+            yield some(both(each.condition, same(value, each.value, bounds)) for each in options)
+            frame.names[binder.name] = value
+            yield accepted(binder, frame)
+            bind_lets(binder, frame)
+        self.names = frame.names
+
+    @cached_property
+    def _other(self) -> tuple[tuple[Sym, ...], Expr]:
+        """A second state, and that it is allowed and owes the goal. Parameters are the same."""
+        fresh = enumerate(self.system.state("t"))
+        other = tuple(self.state[i] if i in self.proof.fixed else each for i, each in fresh)
+        return other, both(*self._allowed(other), self._holds(self.ranking.owed, other))
+
+    def _holds(
+        self, term: Term, state: State, after: State | None = None, bound: Sequence[Expr] = ()
+    ) -> Expr:
+        """That the term has a value, and is true.
+
+        bound  the variables that the states depend on, and that a quantifier will bind
+        """
+        frame = self.certain.frame(state, after, dict(self.names))
+        frame.reach.bound += bound
+        return self.certain.lines((term,), frame)
+
+    def _change(self, state: State, after: State, bound: Sequence[Expr] = ()) -> _Change:
+        kept: list[Expr] = [True]
+        lowered: list[Expr] = [False]
+        raised: list[Expr] = []
+        for terms in self.ranking.changes:
+            no_rise, no_fall = (self._holds(each, state, after, bound) for each in terms)
+            raised.append(both(kept[-1], negated(no_rise)))
+            lowered.append(either(lowered[-1], both(kept[-1], no_rise, negated(no_fall))))
+            kept.append(both(kept[-1], no_rise, no_fall))
+        return _Change(kept, lowered, raised)
+
+    # --- any step ---
+
+    def _steps(self, action: str | None) -> list[Transition]:
+        assert action is not None
+        steps = self.system.steps_of(self.actions[action], self.state)
+        return [step for step in steps if step.taken is not False]
+
+    def _some_step(self, condition: Condition, fails: Callable[[Transition], Expr]) -> list[Expr]:
+        failing = ((step, fails(step)) for step in self.steps(condition.action))
+        ways = (
+            both(step.taken, wrong, *self._allowed(step.after)[1:])
+            for step, wrong in failing
+            if wrong is not False
+        )
+        return [self.owed, some(ways)]
+
+    def _drops(self, after: State) -> Expr:
+        reached, owed = (self._holds(e, after) for e in (self.ranking.reached, self.ranking.owed))
+        return both(negated(reached), negated(owed))
+
+    def _raises(self, after: State, reliable: Reliable) -> Expr:
+        ways = (
+            both(raised, negated(self._due([each for each in reliable if each[1] <= part])))
+            for part, raised in enumerate(self._change(self.state, after).raised)
+        )
+        return both(some(ways), self._holds(self.ranking.owed, after))
+
+    # --- fair steps ---
+
+    def _fair_steps(self, system: System, fair: str, state: State) -> Iterator[_Fair]:
+        for action in map(self.actions.__getitem__, self.actions[fair].fair_with):
+            assert action.fairness is not None
+            for step in system.steps_of(action, state):
+                if step.taken is not False:
+                    reached = self._holds(self.ranking.reached, step.after, None, step.variables)
+                    lowered = self._change(state, step.after, step.variables).lowered
+                    instance = tuple(step.arguments[i] for i in action.fairness.per)
+                    yield _Fair(step, instance, [either(reached, each) for each in lowered])
+
+    def _helping(self, fair: str, later: bool) -> list[_Fair]:
+        """The steps that are certain in the first state, or in the second.
+
+        Their `helps` say that the whole instance helps. One that helps changes the state.
+        """
+        state = self._other[0] if later else self.state
+        rivals = []
+        if not _is_one_step(self.actions[fair]):
+            rivals = list(self._fair_steps(self.possible, fair, state))
+        found = []
+        for each in self._fair_steps(self.certain, fair, state):
+            helps = [
+                both(each.step.taken, good, self._all_help(each, rivals, level, state))
+                for level, good in enumerate(each.helps)
+            ]
+            found.append(_Fair(each.step, each.instance, helps))
+        return found
+
+    def _all_help(self, one: _Fair, steps: Sequence[_Fair], level: int, state: State) -> Expr:
+        """That each of the steps helps, or is of another instance, or changes nothing."""
+        return every(
+            for_all(
+                each.step.variables,
+                implied(
+                    both(alike, each.step.taken),
+                    either(each.helps[level], equals(each.step.after, state)),
+                ),
+            )
+            for each in steps
+            if (alike := self._alike(one, each)) is not False
+        )
+
+    def _alike(self, one: _Fair, other: _Fair) -> Expr:
+        pairs = zip(one.instance, other.instance, strict=True)
+        return every(same(a, b, self.system.space.bounds) for a, b in pairs)
+
+    def _due(self, reliable: Sequence[tuple[str, int]]) -> Expr:
+        return some(
+            exists(each.step.variables, each.helps[level])
+            for fair, level in reliable
+            for each in self.helping(fair, False)
+        )
+
+    def _disabled(self, condition: Condition) -> list[Expr]:
+        assert condition.fair is not None
+        (after, owed), level = self._other, condition.level
+        later = self.helping(condition.fair, True)
+
+        def goes_on(one: _Fair) -> Expr:
+            return some(
+                exists(each.step.variables, both(self._alike(one, each), each.helps[level]))
+                for each in later
+            )
+
+        helping = self.helping(condition.fair, False)
+        ends = some(both(each.helps[level], negated(goes_on(each))) for each in helping)
+        steps = some(both(e.taken, equals(e.after, after)) for e in self.steps(condition.action))
+        return [self.owed, steps, owed, self._change(self.state, after).kept[level], ends]
+
+    def _in_vain(self, condition: Condition) -> list[Expr]:
+        assert condition.fair is not None
+        (other, owed), level = self._other, condition.level
+        steps = list(self._fair_steps(self.possible, condition.fair, other))
+        in_vain = some(
+            both(each.helps[level], negated(self._all_help(each, steps, level, other)))
+            for each in self.helping(condition.fair, False)
+        )
+        return [self.owed, owed, self._change(self.state, other).kept[level], in_vain]
+
+
+def _is_one_step(action: Action) -> bool:
+    """Whether a fairness instance has at most one step in a state."""
+    assert action.fairness is not None
+    return len(action.fair_with) == 1 and len(set(action.fairness.per)) == len(action.binders)
+
+
+def about(condition: Condition) -> str:
+    """What a question asks, for reports and certificates."""
+    action, fair = condition.action, f"{condition.fair} at level {condition.level}"
+    return {
+        "undefined": "whether a term has no value",
+        "negative": "whether the rank is negative",
+        "uncovered": "whether the term after `while` is false at first",
+        "dropped": f"whether {action} gives up the goal",
+        "raised": f"whether {action} raises the rank",
+        "stuck": "whether no fair step lowers the rank",
+        "disabled": f"whether {action} disables {fair}",
+        "in vain": f"whether {fair} is taken in vain",
+    }[condition.kind]

@@ -1,0 +1,197 @@
+"""Asks the conditions of a rank, and finds out which fair actions are reliable."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+
+from attrs import Factory
+
+from modelcheck.classes import define, frozen
+from modelcheck.model.members import types_in
+from modelcheck.model.model import Action, Invariant
+from modelcheck.model.proof import Instances, Proof, Query
+from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.terms import Binder, Interval, Name, Read
+from modelcheck.model.types import Bag, Int, Seq
+from modelcheck.model.values import State
+from modelcheck.model.visit import walk
+from modelcheck.solver.counterexample import scopes, smallest
+from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.induction import Situation
+from modelcheck.solver.queries import Answer, Question, Settings, ask
+from modelcheck.solver.rank.certain import doubt
+from modelcheck.solver.rank.conditions import Conditions
+
+STUCK = Condition("stuck")
+
+_QUICK = 1.0
+"""Seconds for a question, before small instances are looked at. Some are expected to fail."""
+
+
+@frozen(eq=False)
+class Example:
+    """A state of a finite instance in which a condition fails; the rest is as that has it."""
+
+    sizes: Mapping[str, int]
+    proof: Proof
+    ranking: Ranking
+    assumed: Sequence[Invariant]
+    state: State
+
+
+@define(eq=False)
+class Prover:
+    """The work on one ranking.
+
+    assumed     invariants that are proved
+    answers     the last one to each condition that was asked, with the question
+    needed      the conditions that the proof rests on so far
+    unreliable  for a fair action that may lower the rank as a whole: the condition that it fails,
+                or why the solver cannot count on it
+    """
+
+    proof: Proof
+    ranking: Ranking
+    assumed: Sequence[Invariant]
+    instances: Instances
+    settings: Settings
+    told: Callable[[str], None]
+    reliable: Reliable = ()
+    answers: dict[Condition, tuple[Question, Answer]] = Factory(dict)
+    needed: list[Condition] = Factory(list)
+    unreliable: dict[str, Condition | str] = Factory(dict)
+    _conditions: dict[tuple[tuple[str, int], ...] | None, Conditions] = Factory(dict)
+    _examples: dict[tuple[Condition, Reliable], Example | None] = Factory(dict)
+
+    def unmet(self) -> Condition | None:
+        """The first condition that is not proved; None if there is none. Raises Unsupported."""
+        actions, parts = self.proof.model.actions, len(self.ranking.parts)
+        self._conditions[None] = Conditions(self.proof, self.ranking, self.assumed)
+        first = [Condition(each.kind, i) for i, each in enumerate(self.ranking.demands)]
+        first += [Condition("dropped", action=each.name) for each in actions]
+        if (unmet := self._first_unmet(first)) is not None:
+            return unmet
+        # Most ranks need no level but the last.
+        self._rely(parts)
+        last = [*(Condition("raised", action=each) for each in self._unbounded()), STUCK]
+        last = [each for each in last if self._first_unmet([each], quickly=True)]
+        for level in range(parts) if last else ():
+            self._rely(level)
+        return self._first_unmet(last)
+
+    def _unbounded(self) -> list[str]:
+        return [each.name for each in self.proof.model.actions if each.at_most is None]
+
+    def _first_unmet(self, all_: Sequence[Condition], *, quickly: bool = False) -> Condition | None:
+        """If there is none, the proof rests on them."""
+        unmet = next((each for each in all_ if not self._is_met(each, quickly)), None)
+        self.needed += all_ if unmet is None else ()
+        return unmet
+
+    def _is_met(self, condition: Condition, quickly: bool) -> bool:
+        asked = self._conditions[None].question(condition, self.reliable)
+        if asked is None:
+            self.answers.pop(condition, None)
+            return True
+        self.told(f"{self.ranking.name}: {asked.about}")
+        answer = ask(asked, self.settings.each_within(_QUICK))
+        if answer.status == "unknown" and not quickly and self.example(condition) is None:
+            answer = ask(asked, self.settings)
+        self.answers[condition] = asked, answer
+        return answer.status == "unsat"
+
+    def _rely(self, level: int) -> None:
+        """Note the fair actions that are reliable at the level."""
+        for action in self.proof.model.actions:
+            if action.fairness is not None and action.name == action.fair_with[0]:
+                try:
+                    why_not = self._why_unreliable(action, level)
+                except Unsupported as unsupported:
+                    why_not = f"the encoding has no formula for {unsupported.what}"
+                if why_not is None:
+                    self.reliable += ((action.name, level),)
+                elif level == len(self.ranking.parts):
+                    self.unreliable[action.name] = why_not
+
+    def _why_unreliable(self, action: Action, level: int) -> Condition | str | None:
+        assert action.fairness is not None
+        fair = action.name
+        sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
+        if doubted := next(filter(None, (doubt(self.proof, each) for each in sharing)), None):
+            return doubted
+        is_strong = action.fairness.strong and all(map(_has_few_instances, sharing))
+        if is_strong and not self._first_unmet([Condition("in vain", fair=fair, level=level)]):
+            return None
+        steps = [Condition("disabled", 0, each, fair, level) for each in self._unbounded()]
+        return self._first_unmet(steps)
+
+    # --- what came of it ---
+
+    def proved(self) -> Iterator[tuple[Question, Answer]]:
+        """The questions that the proof rests on."""
+        return (self.answers[each] for each in self.needed if each in self.answers)
+
+    def example(self, condition: Condition) -> Example | None:
+        """A small state of the smallest instance in which the condition fails."""
+        key = condition, self.reliable
+        if key not in self._examples:
+            found = (self._in(condition, *each) for each in scopes(self.proof, self.instances))
+            self._examples[key] = None if self.settings.late else next(filter(None, found), None)
+        return self._examples[key]
+
+    def _in(self, condition: Condition, sizes: Mapping[str, int], proof: Proof) -> Example | None:
+        key = tuple(sizes.items())
+        try:
+            if key not in self._conditions:
+                self._conditions[key] = self._conditions_in(proof)
+            there = self._conditions[key]
+            asked = there.question(condition, self.reliable)
+            solution = asked and smallest(Situation(asked, (there.state,), ()), self.settings)
+            if solution is None:
+                return None
+            state = Decoder(solution).state(there.proof.model, there.state)
+        except Unsupported:
+            return None
+        return Example(sizes, there.proof, there.ranking, there.assumed, state)
+
+    def _conditions_in(self, instance: Proof) -> Conditions:
+        own = self.ranking
+        ranking = next(
+            each
+            for argument in instance.arguments
+            for each in argument.rankings
+            if (each.span, each.name, each.line) == (own.span, own.name, own.line)
+        )
+        names = [each.name for each in self.assumed]
+        invariants = (each for each in instance.model.properties if isinstance(each, Invariant))
+        return Conditions(instance, ranking, [each for each in invariants if each.name in names])
+
+
+def query(asked: Question, answer: Answer, *, refuted: bool = False) -> Query:
+    """As a report has it. An answer that is no proof is `refuted` by an example, or unknown."""
+    if answer.status == "unsat" or refuted:
+        return Query(
+            asked.about,
+            asked.name,
+            asked.line,
+            "counterexample" if refuted else "proved",
+            answer.seconds,
+        )
+    return Query(asked.about, asked.name, asked.line, "unknown", answer.seconds, answer.reason)
+
+
+def _has_few_instances(action: Action) -> bool:
+    """Whether its arguments after `per` have finitely many values, in any one instance."""
+    assert action.fairness is not None
+    return all(_has_few_values(action.binders[position]) for position in action.fairness.per)
+
+
+def _has_few_values(binder: Binder) -> bool:
+    if isinstance(binder.domain, Interval) and isinstance(binder.type, Int):
+        return not any(isinstance(each, Read | Name) for each in walk(binder.domain))
+    return not any(
+        (isinstance(each, Int) and None in (each.low, each.high))
+        or (isinstance(each, Bag | Seq) and each.bound is None)
+        for each in types_in(binder.type)
+    )
