@@ -438,12 +438,14 @@ def prove(
     settings: ProofSettings | None = None,
     progress: Callable[[str], None] | None = None,
     replaced: Sequence[tuple[str, str]] = (),
+    early: Callable[[Proved], None] | None = None,
 ) -> tuple[Proved, ...]:
     """What comes of the proof `name`, or of each of the file's. Raises Refused.
 
     replaced  parameters and sorts by name, each with a value as the file would write it; what a
               proof holds for any of, it then holds for this value of
     progress  called with what is being done, in a few words
+    early     called with counterexamples to induction, before lemmas are looked for
     """
     from modelcheck.combine.prove import prove
     from modelcheck.report.refusals import no_proofs
@@ -465,6 +467,7 @@ def prove(
             instances(file.resolved, each, others),
             settings or ProofSettings(),
             progress,
+            early,
         )
         for each in chosen
     )

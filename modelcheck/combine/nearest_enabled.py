@@ -65,7 +65,7 @@ def first_taken(
     threads: int = 1,
     progress: Progress | None = None,
 ) -> Enabling:
-    """The nearest step of the action. Raises Unnameable, Refused."""
+    """The nearest step of the action. Raises Refused."""
     asked = _asked(check, action, wanted)
     try:
         with refusing_uncompiled():
@@ -76,10 +76,6 @@ def first_taken(
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     return Enabling(None if found is None else found.trace, run.why_open, levels)
-
-
-class Unnameable(Exception):
-    """There is no term for the value of an argument."""
 
 
 def _asked(check: Check, action: Action, wanted: Wanted) -> Check:
@@ -98,10 +94,7 @@ def _asked(check: Check, action: Action, wanted: Wanted) -> Check:
 
 
 def _is(name: str, type_: Type, value: Value) -> Term:
-    term = constant(type_, value)
-    if term is None:
-        raise Unnameable
-    return Equal(Name(name, type=type_), term)
+    return Equal(Name(name, type=type_), constant(type_, value))
 
 
 # --- from a state on -------------------------------------------------------------------

@@ -2,8 +2,8 @@
 
 The solver says that goals and lemmas allow a state from which a step breaks one
 of them. Whether the protocol ever gets there is for the search to say, in the
-same finite instance. It also says whether the goals are false, which no choice of
-lemmas would mend.
+same finite instance. It also says whether the goals are false, there or in larger
+instances, which no choice of lemmas would mend.
 
 Everything that the solver shows is replayed by the referee: the two must agree on
 the step and on what it breaks, or there is a bug of ours.
@@ -18,21 +18,15 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.combine import search
+from modelcheck.combine.proof_search import nearest, reached, with_searches
 from modelcheck.combine.rank import by_rank
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import (
-    Check,
-    ExpectProperty,
     Invariant,
-    Model,
     Property,
-    Reachable,
     StepProperty,
 )
-from modelcheck.model.outcome import Found, Outcome, Verdict
 from modelcheck.model.proof import (
     Argument,
     Concluded,
@@ -44,28 +38,20 @@ from modelcheck.model.proof import (
     Reach,
     Standing,
 )
-from modelcheck.model.terms import And, Equal, Lookup, Read, Term
+from modelcheck.model.terms import Term
 from modelcheck.model.trace import Step, Trace
-from modelcheck.model.types import Map, Type
-from modelcheck.model.values import State, Value, values_of
-from modelcheck.native.search.settings import SearchSettings as Threads
+from modelcheck.model.values import State
 from modelcheck.referee.safety import step_frame
 from modelcheck.referee.search import explore
 from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import LARGEST, Example, scopes
+from modelcheck.solver.counterexample import LARGEST, SMALL, Example, scopes
 from modelcheck.solver.lemmas import Sample, judge_pdr, suggest_lemma
 from modelcheck.solver.queries import TIME_UP, Settings
 
-FIRST = "the first state"
-"""The name of the claim that a state is reached."""
-
 MINED_FROM = 10_000
 """Lemmas are mined from so many states at most."""
-
-LIMITS = Limits(states=500_000, seconds=10.0)
-"""Of a search in an instance. What it leaves open is told as such."""
 
 
 class Disagreement(Exception):
@@ -77,10 +63,13 @@ def prove(
     instances: Instances,
     settings: Settings,
     told: Callable[[str], None] | None = None,
+    early: Callable[[Proved], None] | None = None,
 ) -> Proved:
     """What comes of a proof, or has come of it by the deadline of the settings.
 
-    told  called with what is being done, in a few words
+    told   called with what is being done, in a few words
+    early  called with the counterexamples to induction, if there are any, before larger instances
+           are searched and lemmas are looked for
 
     Raises Interrupted at Ctrl-C, Disagreement if solver and referee do not agree, and OSError
     where a certificate is wanted and cannot be written.
@@ -100,20 +89,26 @@ def prove(
     try:
         alive = engine.alive(proof, instances, settings, certificate)
         known: tuple[Invariant, ...] = ()
+        later = []
         for number, argument in enumerate(proof.arguments):
             if settings.late:
                 break
             judged = _judge(proof, argument, known, instances, settings, certificate, told)
-            each = _conclude(proof, argument, judged, instances, settings)
-            if argument.rankings and each.standing is Standing.PROVED:  # so far only its lemmas are
-                each = by_rank(proof, each, known, instances, settings, certificate, told)
-            concluded[number] = each
-            if settings.suggest and each.counterexample is not None and judged.example is not None:
-                concluded[number] = _with_suggestion(
-                    proof, each, judged.example, known, instances, settings, told
-                )
-            if each.standing is Standing.PROVED:
+            for each in _conclusions(proof, judged, instances, settings, told):
+                if argument.rankings and each.standing is Standing.PROVED:  # only its lemmas are
+                    each = by_rank(proof, each, known, instances, settings, certificate, told)
+                concluded[number] = each
+            if concluded[number].standing is Standing.PROVED:
                 known = _with(known, (*argument.goals, *argument.lemmas))
+            elif concluded[number].standing is Standing.NOT_INDUCTIVE and judged.example:
+                later.append((number, judged.example, known))
+        if later and settings.suggest and not settings.late:
+            if early is not None:
+                early(so_far())
+            for number, example, known in later:
+                first = concluded[number]
+                for each in _advice(proof, first, example, known, instances, settings, told):
+                    concluded[number] = each
     except KeyboardInterrupt:
         raise Interrupted(so_far("it was interrupted")) from None
     finally:
@@ -148,33 +143,79 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Property]) -> tuple[Inv
     return (*known, *new)
 
 
-def _conclude(
+def _conclusions(
     proof: Proof,
-    argument: Argument,
     judged: engine.Judged,
     instances: Instances,
     settings: Settings,
-) -> Concluded:
-    result = Concluded(argument, Standing.PROVED, judged.queries, None, judged.found, judged.scope)
+    told: Callable[[str], None],
+) -> Iterator[Concluded]:
+    """What the solver's answers mean. Each is true, and says more than the one before."""
+    example = judged.example
+    result = Concluded(
+        judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found, judged.scope
+    )
     if judged.proved and judged.scope is None:
-        return result
-    if judged.proved and judged.scope is not None:
+        yield evolve(result, standing=Standing.PROVED)
+    elif judged.proved and judged.scope is not None:
         # The proof says more than that, and so it is not proved.
         shown = ", ".join(f"{name} = {size}" for name, size in judged.scope)
-        return evolve(result, standing=Standing.UNKNOWN, reason=f"it is proved for {shown} only")
-    # A goal that is false needs no other explanation; a lemma that is false explains the rest.
-    goals, lemmas = ([each.name for each in some] for some in (argument.goals, argument.lemmas))
-    violated = _violated(proof, goals, instances, settings)
-    counterexample = None
-    if violated is None and judged.example is not None:
-        counterexample = _classified(proof, judged.example, settings)
-        violated = counterexample if counterexample.reach is Reach.REACHABLE else None
-    violated = violated or _violated(proof, lemmas, instances, settings)
-    if violated is not None:
-        return evolve(result, standing=Standing.VIOLATED, counterexample=violated)
-    if counterexample is None:
-        return evolve(result, standing=Standing.UNKNOWN, reason=judged.unknown)
-    return evolve(result, standing=Standing.NOT_INDUCTIVE, counterexample=counterexample)
+        yield evolve(result, reason=f"it is proved for {shown} only")
+    elif example is None:
+        yield (result := evolve(result, reason=judged.unknown))
+        yield from _in_larger(proof, result, scopes(proof, instances), settings, told)
+    else:
+        met = _counterexample(proof, example)
+        yield (result := _with_counterexample(result, met))
+        own = (dict(example.sizes), example.proof)
+        small = [each for each in scopes(proof, instances, SMALL) if each[0] != own[0]]
+        small = sorted([*small, own], key=lambda each: sum(each[0].values()))
+        for result in with_searches(proof, result, small, settings, told):  # noqa: B020
+            yield result
+        if result.standing is Standing.NOT_INDUCTIVE:
+            yield _with_counterexample(result, _classified(met, settings))
+
+
+def _with_counterexample(each: Concluded, met: Counterexample) -> Concluded:
+    standing = Standing.VIOLATED if met.reach is Reach.REACHABLE else Standing.NOT_INDUCTIVE
+    return evolve(each, standing=standing, counterexample=met)
+
+
+def _in_larger(
+    proof: Proof,
+    each: Concluded,
+    among: Iterable[tuple[dict[str, int], Proof]],
+    settings: Settings,
+    told: Callable[[str], None],
+) -> Iterator[Concluded]:
+    for each in with_searches(proof, each, among, settings, told):  # noqa: B020
+        yield each
+    yield evolve(each, searched_larger=not settings.late)
+
+
+def _advice(
+    proof: Proof,
+    each: Concluded,
+    example: Example,
+    known: tuple[Invariant, ...],
+    instances: Instances,
+    settings: Settings,
+    told: Callable[[str], None],
+) -> Iterator[Concluded]:
+    """More and more about a counterexample to induction. No lemma mends a broken protocol."""
+    larger = {name: size + 1 for name, size in example.sizes}
+    among = scopes(proof, instances, also=[larger])
+    for each in _in_larger(proof, each, among, settings, told):  # noqa: B020
+        yield each
+    if each.standing is Standing.VIOLATED or settings.late:
+        return
+    told("looking for a lemma")
+    yield (each := _with_suggestion(proof, each, example, known, instances, settings, told))
+    met = each.counterexample
+    assert met is not None
+    if met.suggestion is None and met.reach is Reach.NOT_IN_SCOPE and not settings.late:
+        state = nearest(example.proof, example.states[0], settings)
+        yield evolve(each, counterexample=evolve(met, nearest=state))
 
 
 def _with_suggestion(
@@ -206,26 +247,22 @@ def _with_suggestion(
 # --- a counterexample to induction -----------------------------------------------------
 
 
-def _classified(proof: Proof, example: Example, settings: Settings) -> Counterexample:
-    model = example.proof.model
-    semantics = Semantics(model)
-    trace = _replayed(semantics, example)
-    initial = example.action is None
-    reach, witness = Reach.REACHABLE, None
-    if not initial:
-        reach, way = _reached(model, example.states[0], settings)
-        if way is not None:
-            witness = Trace((*way.states, *trace.states[1:]), (*way.steps, *trace.steps))
-    return Counterexample(
-        proof.shown(dict(example.sizes)),
-        model,
-        trace,
-        example.name,
-        example.line,
-        initial,
-        reach,
-        witness,
-    )
+def _counterexample(proof: Proof, example: Example) -> Counterexample:
+    """As the referee confirms it."""
+    model, initial = example.proof.model, example.action is None
+    trace = _replayed(Semantics(model), example)
+    reach = Reach.REACHABLE if initial else Reach.UNKNOWN
+    shown = proof.shown(dict(example.sizes))
+    return Counterexample(shown, model, trace, example.name, example.line, initial, reach)
+
+
+def _classified(met: Counterexample, settings: Settings) -> Counterexample:
+    """With whether its first state is reached, and how."""
+    reach, way = reached(met.model, met.trace.states[0], settings)
+    if way is None:
+        return evolve(met, reach=reach)
+    witness = Trace((*way.states, *met.trace.states[1:]), (*way.steps, *met.trace.steps))
+    return evolve(met, reach=reach, witness=witness)
 
 
 def _replayed(semantics: Semantics, example: Example) -> Trace:
@@ -296,87 +333,3 @@ def _true(semantics: Semantics, parts: Sequence[Term], frame: Frame) -> bool:
         return all(semantics.meanings.of(part)(frame) for part in parts)
     except Failed:
         return False
-
-
-# --- the search's word -------------------------------------------------------------------
-
-
-def _reached(model: Model, state: State, settings: Settings) -> tuple[Reach, Trace | None]:
-    """Whether the state is reached, and how."""
-    term = is_state(model, state)
-    if term is None:
-        return Reach.UNKNOWN, None
-    claim = Reachable(FIRST, (term,))
-    outcome = _searched(model, (claim,), settings)
-    found = outcome[FIRST]
-    if found.verdict is Verdict.HOLDS and found.trace is not None:
-        # Budgets of faults are part of a state, and no term reads them.
-        exact = found.trace.states[-1] == state
-        return (Reach.REACHABLE, found.trace) if exact else (Reach.UNKNOWN, None)
-    return (Reach.NOT_IN_SCOPE if outcome.complete else Reach.UNKNOWN), None
-
-
-def _violated(
-    proof: Proof, names: Sequence[str], instances: Instances, settings: Settings
-) -> Counterexample | None:
-    """A run that breaks one of the properties, in one of the smallest instances."""
-    for sizes, instance in scopes(proof, instances) if names else ():
-        claims = tuple(instance.model.property(name) for name in names)
-        outcome = _searched(instance.model, claims, settings)
-        for each in outcome.found:
-            if each.verdict is Verdict.FAILS and each.name in names:
-                assert each.trace is not None
-                shown = proof.shown(sizes)
-                line = _line(instance.model.property(each.name), each)
-                return Counterexample(
-                    shown, instance.model, each.trace, each.name, line, True, Reach.REACHABLE
-                )
-        if not outcome.complete:
-            return None
-    return None
-
-
-def _line(each: Property, found: Found) -> int:
-    assert isinstance(each, Invariant | StepProperty)
-    return next((i for i, part in enumerate(each.parts) if part is found.part), 0)
-
-
-def _searched(model: Model, claims: tuple[Property, ...], settings: Settings) -> Outcome:
-    """The search ends when something was found of each of the claims."""
-    expected = tuple(ExpectProperty(each.name, "fails") for each in claims)
-    check = Check("scope", evolve(model, properties=claims, history=None), expected)
-    limits = evolve(LIMITS, seconds=settings.left(LIMITS.seconds))
-    return search.native(check, limits, Threads(settings.threads))
-
-
-def is_state(model: Model, state: State) -> Term | None:
-    """What is true in this state only, budgets apart; None where no term says so."""
-    parts: list[Term | None] = []
-    for variable in model.variables:
-        value: Any = state[variable.position]
-        key = variable.owner.key
-        if key is None:
-            parts += _equals(Read(variable, None, type=variable.type), variable.type, value)
-            continue
-        for member, entry in zip(values_of(key), value, strict=True):
-            index = constant(key, member)
-            if index is None:
-                return None
-            read = Read(variable, index, type=variable.type)
-            parts += _equals(read, variable.type, entry)
-    known = tuple(each for each in parts if each is not None)
-    return And(known) if len(known) == len(parts) else None
-
-
-def _equals(term: Term, type_: Type, value: Value) -> Iterator[Term | None]:
-    if isinstance(type_, Map):
-        assert isinstance(value, tuple)
-        for key, entry in zip(values_of(type_.key), value, strict=True):
-            index = constant(type_.key, key)
-            if index is None:
-                yield None
-            else:
-                yield from _equals(Lookup(term, index, type=type_.value), type_.value, entry)
-        return
-    written = constant(type_, value)
-    yield None if written is None else Equal(term, written)

@@ -32,6 +32,7 @@ from modelcheck.referee.targets import Target, Targets
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import scopes
 from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import STUCK, Example, Prover, query
 
@@ -101,7 +102,8 @@ def _confirmed(
     proof: Proof, example: Example, condition: Condition, reliable: Reliable, settings: Settings
 ) -> tuple[Breach, Counterexample]:
     """The example as the referee sees it; or a reachable one, if the instance has such."""
-    model, ranking = evolve(example.proof.model, properties=()), example.ranking
+    instance = searchable(example.proof, example.state) or example.proof
+    model, ranking = evolve(instance.model, properties=()), example.ranking
     semantics = Semantics(model)
     judge, state = Judge(semantics, ranking, reliable), example.state
     breach = judge.breach(condition, state)
@@ -123,7 +125,7 @@ def _confirmed(
     trace = _ended(Trace((state,), ()), breach)
     return breach, Counterexample(
         proof.shown(example.sizes),
-        example.proof.model,
+        instance.model,
         trace,
         ranking.name,
         ranking.line,
@@ -154,7 +156,9 @@ def _violated(
         assert isinstance(claim, Liveness)
         if settings.late or any(read_in(each.binders) for each in claim.obligations):
             break  # a search chooses before it has a state, and so an open set
-        outcome = _searched(evolve(instance.model, properties=(claim,)), settings)
+        outcome = _searched(
+            evolve(instance.model, properties=(claim,)), settings, not instance.sampled
+        )
         found = outcome[ranking.name]
         if found.verdict in VIOLATED and found.trace and _is_fair_in_checks(instance.model, found):
             line = next((i for i, e in enumerate(claim.obligations) if e is found.part), 0)
@@ -167,14 +171,14 @@ def _violated(
     return None
 
 
-def _searched(model: Model, settings: Settings) -> Outcome:
+def _searched(model: Model, settings: Settings, symmetry: bool) -> Outcome:
     check = Check("scope", model, (ExpectProperty(model.properties[0].name, "fails"),))
     outcome = referee.check(check, Limits(states=_BY_REFEREE, seconds=settings.left()), True)
     if outcome.complete or not all(is_finite(each.type) for each in model.variables):
         return outcome
     limits = evolve(_NATIVE, seconds=settings.left(_NATIVE.seconds))
     try:
-        return search.native(check, limits, SearchSettings(settings.threads))
+        return search.native(check, limits, SearchSettings(settings.threads, symmetry=symmetry))
     except Refused:
         return outcome
 

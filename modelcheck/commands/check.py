@@ -26,6 +26,7 @@ from modelcheck.commands.loader import instance
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     NOT_AS_EXPECTED,
+    asking,
     complain,
     line_width,
     progress,
@@ -259,7 +260,12 @@ class Checking:
     def _proofs(self, file: api.File) -> tuple[Proved, ...]:
         """What comes of the file's proofs, carried out once."""
         if file.path not in self._carried_out:
-            self._carried_out[file.path] = api.prove(file) if file.proofs else ()
+            from modelcheck.solver.queries import Settings
+
+            settings = Settings(suggest=False).within(self.options.limits.seconds)
+            with asking("proofs") as advance:
+                proved = api.prove(file, None, settings, advance) if file.proofs else ()
+            self._carried_out[file.path] = proved
         return self._carried_out[file.path]
 
     def emit(self, file: api.File, names: Sequence[str], what: str) -> None:

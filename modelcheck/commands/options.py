@@ -91,7 +91,9 @@ _SHARED = (
         help="Search at most N steps from the initial states.",
     ),
     click.option(
-        "--seconds", type=Seconds(min=0), metavar="T", help="Stop after T seconds."
+        "--seconds", type=Seconds(min=0), metavar="T",
+        help="Stop after T seconds, and report what is known. Each check has so long; all proofs "
+        "together have.",
     ),
     click.option(
         "--memory", type=Bytes(), metavar="SIZE",

@@ -68,37 +68,52 @@ class Proving:
             if not file.proofs and not passed_over:
                 self.out.tell([no_proofs(file.path)])
             for name in names or [each.name for each in file.proofs]:
-                try:
-                    for proved in self._proved(file, name):
-                        self._show(file, proved)
-                except Interrupted as interrupted:
-                    with interruption.held():
-                        self._show(file, interrupted.proved)
-                    raise
+                interruption.leave()
+                with self.out.guarded(f"proof {name} of {file.path}"):
+                    self._prove_one(file, name)
 
-    def _show(self, file: api.File, proved: Proved) -> None:
-        name = proved.proof.name
-        self.out.codes.append(_CODES[proved.standing])
-        self.out.files[file.path]["proofs"].append(proof_json.record(proved))
-        say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
-        with self.out.guarded(f"report of {name} of {file.path}"):
-            command = self._command(file, name)
-            say(proof.report(proved, command, terminal_width()))
+    def _prove_one(self, file: api.File, name: str) -> None:
+        early: Proved | None = None
+
+        def show_early(proved: Proved) -> None:
+            nonlocal early
+            advance("")
+            with interruption.held():
+                self.out.say_apart(
+                    proof.findings(proved, self._command(file, name), terminal_width())
+                )
+                early = proved
+
+        try:
+            with asking(name) as advance:
+                replaced = self.options.settings
+                (proved,) = api.prove(file, name, self.settings, advance, replaced, show_early)
+        except Interrupted as interrupted:
+            self._show(file, interrupted.proved, early)
+            raise
+        except OSError as error:
+            if "certificate" not in self.given:
+                raise
+            self.out.codes.append(REFUSED)
+            complain(f"cannot write the certificate: {error}")
+        else:
+            self._show(file, proved, early)
+
+    def _show(self, file: api.File, proved: Proved, early: Proved | None) -> None:
+        """Report a proof, of which an early result may have been shown."""
+        name, code = proved.proof.name, _CODES[proved.standing]
+        command, width = self._command(file, name), terminal_width()
+        with interruption.held(), self.out.guarded(f"report of {name} of {file.path}"):
+            self.out.codes.append(code)
+            self.out.files[file.path]["proofs"].append(proof_json.record(proved))
+            if early is None:
+                say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
+                say(proof.report(proved, command, width))
+            elif text := proof.sequel(early, proved, command, width):
+                self.out.say_apart(text)
             if self.out.wants_cases:
                 at = next(each.span for each in file.proofs if each.name == name)
-                status = STATUS[_CODES[proved.standing]]
-                self.out.record(cases.of_proof(file.path, at, proved, status, command))
-
-    def _proved(self, file: api.File, name: str) -> tuple[Proved, ...]:
-        with self.out.guarded(f"proof {name} of {file.path}"), asking(name) as advance:
-            try:
-                return api.prove(file, name, self.settings, advance, self.options.settings)
-            except OSError as error:
-                if "certificate" not in self.given:
-                    raise
-                self.out.codes.append(REFUSED)
-                complain(f"cannot write the certificate: {error}")
-        return ()
+                self.out.record(cases.of_proof(file.path, at, proved, STATUS[code], command))
 
     def search(self, arguments: Sequence[str], bound: int) -> None:
         """Search the checks that are asked for, up to so many steps."""

@@ -230,18 +230,25 @@ def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]
 
 @contextmanager
 def asking(label: str) -> Iterator[Callable[[str], None]]:
-    """As `progress`, for the solver: what is being done, in a few words."""
+    """As `progress`, for the solver: what is being done, in a few words; "" clears the line.
+
+    The callback raises KeyboardInterrupt when the process is interrupted.
+    """
     if not sys.stderr.isatty():
-        yield lambda _: None
+        yield lambda _: interruption.leave()
         return
     from tqdm import tqdm
 
     how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    with tqdm(desc=label, bar_format="{desc} [{elapsed}]", **how) as bar:
+    with tqdm(desc=label, bar_format="{desc} [{elapsed}]", mininterval=0, **how) as bar:
 
         def advance(text: str) -> None:
+            interruption.leave()
             bar.set_description_str(f"{label}: {text}", refresh=False)
-            bar.update()
+            if text:
+                bar.update()
+            else:
+                bar.clear()
 
         yield advance
 

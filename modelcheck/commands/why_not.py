@@ -10,7 +10,6 @@ from modelcheck import api
 from modelcheck.classes import define, frozen
 from modelcheck.combine.nearest_enabled import (
     Enabling,
-    Unnameable,
     Wanted,
     first_taken,
     fits,
@@ -181,12 +180,8 @@ class WhyNot:
     ) -> None:
         limits = self.options.limits
         threads = self.options.threads or api.processors()
-        try:
-            with progress(check.name) as advance:
-                found = first_taken(check, action, wanted, limits, threads, advance)
-        except Unnameable:
-            self.out.say_apart("an argument that holds a map cannot be searched for")
-            return
+        with progress(check.name) as advance:
+            found = first_taken(check, action, wanted, limits, threads, advance)
         if found.trace is None:
             self._never(semantics, action, wanted, found, name)
             return

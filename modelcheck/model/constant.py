@@ -2,46 +2,44 @@
 
 from __future__ import annotations
 
-from typing import assert_never
+from typing import Any, assert_never
 
-from modelcheck.model.terms import Absent, BagOf, Make, Number, Present, SeqOf, SetOf, Term, Truth
+from modelcheck.model import terms
+from modelcheck.model.terms import Term
 from modelcheck.model.types import Bag, Bool, Int, Map, Nothing, Option, Range, Seq, Set, Sort, Type
 from modelcheck.model.types import Union as UnionType
-from modelcheck.model.values import Value
+from modelcheck.model.values import Value, values_of
 
 
-def constant(type_: Type, value: Value) -> Term | None:
-    """The term; None for a value that holds a map, for which there is none."""
+def constant(type_: Type, value: Value) -> Term:
+    """The term that has this value in every state."""
+    parts: Any = value
     match type_:
         case Bool():
-            return Truth(bool(value))
+            return terms.Truth(bool(value))
         case Int() | Range() | Sort():
             assert isinstance(value, int)
-            return Number(value, type=type_)
+            return terms.Number(value, type=type_)
         case UnionType(_, forms):
-            assert isinstance(value, tuple) and isinstance(value[0], int)
-            fields = forms[value[0]].fields
-            items = [constant(f.type, v) for f, v in zip(fields, value[1:], strict=True)]
-            known = [each for each in items if each is not None]
-            return Make(value[0], tuple(known), type=type_) if len(known) == len(items) else None
+            fields = zip(forms[parts[0]].fields, parts[1:], strict=True)
+            return terms.Make(parts[0], tuple(constant(f.type, v) for f, v in fields), type=type_)
         case Option(item):
-            assert isinstance(value, tuple)
             if not value:
-                return Absent(type=type_)
-            inner = constant(item, value[0])
-            return None if inner is None else Present(inner, type=type_)
-        case Set(element) | Bag(element) | Seq(element):
-            assert isinstance(value, tuple)
-            items = [constant(element, each) for each in value]
-            known = [each for each in items if each is not None]
-            if len(known) < len(items):
-                return None
-            if isinstance(type_, Set):
-                return SetOf(tuple(known), type=type_)
-            if isinstance(type_, Bag):
-                return BagOf(tuple(known), type=type_)
-            return SeqOf(tuple(known), type=type_)
-        case Map() | Nothing():
-            return None
+                return terms.Absent(type=type_)
+            return terms.Present(constant(item, parts[0]), type=type_)
+        case Set(element):
+            return terms.SetOf(tuple(constant(element, each) for each in parts), type=type_)
+        case Bag(element):
+            return terms.BagOf(tuple(constant(element, each) for each in parts), type=type_)
+        case Seq(element):
+            return terms.SeqOf(tuple(constant(element, each) for each in parts), type=type_)
+        case Map(key, item):
+            body = constant(item, parts[-1]) if parts else terms.Absent(type=item)  # never read
+            for each, entry in zip(values_of(key), parts[:-1], strict=False):
+                here = terms.Equal(terms.Name("key", type=key), constant(key, each))
+                body = terms.If(here, constant(item, entry), body, type=item)
+            return terms.MapOf("key", body, type=type_)
+        case Nothing():
+            raise ValueError("there is no value of the type without values")
         case _:
             assert_never(type_)

@@ -18,9 +18,10 @@ from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.outcome import Found
 from modelcheck.model.rank import Ranking, Unmet
-from modelcheck.model.terms import Term
+from modelcheck.model.terms import Parameter, Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
+from modelcheck.model.values import State
 from modelcheck.source import Documented, Spanned
 
 Method: TypeAlias = Literal["induction", "k-induction", "pdr", "rank"]
@@ -67,6 +68,9 @@ class Proof(Documented):
     settings  the rest, as written: ("MAX", "3")
     fixed     the variables of `model` that stand for parameters, by position
     open_capacities  the types whose `up to` it leaves open, and which the model has without one
+    numbers   the parameters that are open and numbers
+    checked   the sizes and values that each check of the file sets
+    sampled   whether the variables that stand for parameters have only some of their values
     """
 
     name: str
@@ -79,6 +83,9 @@ class Proof(Documented):
     sorts: tuple[str, ...] = ()
     truths: tuple[str, ...] = ()
     open_capacities: tuple[Type, ...] = field(default=(), repr=False)
+    numbers: tuple[Parameter, ...] = ()
+    checked: tuple[tuple[tuple[str, int], ...], ...] = ()
+    sampled: bool = False
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
         """The sizes and values of an instance, as the file would write them."""
@@ -96,7 +103,7 @@ class Instances(Protocol):
         truth values are 0 or 1.
 
         Its model is closed, as a check's is, and its axioms are also predicates of `init`. None if
-        the file refuses these settings.
+        the file refuses these settings. Open sets and maps may have too many values for a search.
         """
         ...
 
@@ -168,6 +175,7 @@ class Counterexample:
     witness   then a run to the first state, followed by the trace
     unmet     of a rank: the condition that the trace fails
     found     of a liveness property that is false: what the search has found
+    nearest   where no lemma is suggested: a reachable state that differs least from the first
     """
 
     instance: tuple[tuple[str, str], ...]
@@ -181,17 +189,32 @@ class Counterexample:
     suggestion: Suggestion | None = None
     unmet: Unmet | None = None
     found: Found | None = None
+    nearest: State | None = None
+
+
+@frozen
+class Searched:
+    """An instance in which the search found no run that breaks a goal or a lemma.
+
+    complete  whether it visited every state, for every value of the open sets and maps
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    states: int
+    complete: bool
 
 
 @frozen
 class Concluded:
     """What came of one argument.
 
-    queries         in the order in which they were asked
-    found           lemmas that the tool found itself, as declarations (`pdr`)
-    scope           the finite instance that it was proved for, and no more, and so is UNKNOWN; else
-                    None
-    reason          of UNKNOWN, and of a proof that an axiom has emptied: why, a clause
+    queries          in the order in which they were answered
+    found            lemmas that the tool found itself, as declarations (`pdr`)
+    scope            the finite instance that it was proved for, and no more, and so is UNKNOWN;
+                     else None
+    reason           of UNKNOWN, and of a proof that an axiom has emptied: why, a clause
+    searched         the instances in which no run was found that breaks a goal or a lemma
+    searched_larger  whether that search went on to the largest instances that are tried
     """
 
     argument: Argument
@@ -201,6 +224,8 @@ class Concluded:
     found: tuple[str, ...] = ()
     scope: tuple[tuple[str, str], ...] | None = None
     reason: str | None = None
+    searched: tuple[Searched, ...] = ()
+    searched_larger: bool = False
 
 
 @frozen

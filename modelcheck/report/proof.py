@@ -10,10 +10,10 @@ can be reached: it is shown whole, under `assumed`, and said to be what it is.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.diagnostics import listing
-from modelcheck.model.model import Invariant, StepProperty
+from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.outcome import Found, FoundKind, Verdict
 from modelcheck.model.proof import (
     Argument,
@@ -27,11 +27,12 @@ from modelcheck.model.proof import (
 )
 from modelcheck.model.settings import is_rule, setting_text
 from modelcheck.model.trace import Trace
+from modelcheck.model.values import State, show
 from modelcheck.report import rank
-from modelcheck.report.cells import step_name
+from modelcheck.report.cells import lanes, step_name
 from modelcheck.report.lanes import table
 from modelcheck.report.violation import violation
-from modelcheck.text import WIDTH, plural, visible, wrap
+from modelcheck.text import WIDTH, plural, visible, wrap, wrap_values
 
 _STANDING_WIDTH = len(Standing.NOT_INDUCTIVE.value)
 _HANG = " " * (_STANDING_WIDTH + 2)
@@ -47,6 +48,22 @@ def report(proved: Proved, command: str = "", width: int = WIDTH) -> str:
 
     command  what carries it out again, "" if nothing does
     """
+    return "\n\n".join([findings(proved, command, width), *_advice(proved, width)])
+
+
+def sequel(early: Proved, proved: Proved, command: str = "", width: int = WIDTH) -> str:
+    """What remains to be said after the `findings` of an early result; "" if nothing."""
+    if any(
+        a.standing is not b.standing for a, b in zip(early.concluded, proved.concluded, strict=True)
+    ):
+        said = "a larger instance has a violation, which no lemma would mend:"
+        return f"{said}\n\n{report(proved, command, width)}"
+    stopped = [] if proved.stopped is None else [f"not finished: {proved.stopped}"]
+    return "\n\n".join([*_advice(proved, width), *stopped])
+
+
+def findings(proved: Proved, command: str = "", width: int = WIDTH) -> str:
+    """The report up to where it turns to missing lemmas."""
     parts = [summary(proved, width)]
     known: list[str] = []
     for each in proved.concluded:
@@ -142,17 +159,8 @@ def counterexample(
     run = run_of(met)
     trace = met.trace if run is None else run
     start = "assumed" if run is None else "init"
-    parts = [
-        table(met.model, trace, width=width, start=start, fairness=rank.fairness(met)),
-        _excerpt(of, met, command, width, known),
-    ]
-    if met.suggestion is not None:
-        said = (
-            "this lemma would rule the first state out; it was true in all "
-            f"{plural(met.suggestion.states, 'reachable state')} that were looked at:"
-        )
-        parts.append("\n".join([*wrap(said, width), "", *_indented(met.suggestion.text)]))
-    return "\n\n".join(parts)
+    shown = table(met.model, trace, width=width, start=start, fairness=rank.fairness(met))
+    return f"{shown}\n\n{_excerpt(of, met, command, width, known)}"
 
 
 def run_of(met: Counterexample) -> Trace | None:
@@ -221,12 +229,87 @@ def _reached(met: Counterexample) -> str:
         case Reach.REACHABLE:
             return "the first state can be reached: no lemma rules it out"
         case Reach.NOT_IN_SCOPE:
-            return (
-                "the first state cannot be reached in this instance: a lemma that rules it out "
-                "would help"
-            )
+            return "the first state cannot be reached in this instance"
         case Reach.UNKNOWN:
             return "whether the first state can be reached is not known"
+
+
+# --- what is missing -----------------------------------------------------------------
+
+
+def _advice(proved: Proved, width: int) -> Iterator[str]:
+    """For each counterexample to induction: where no run was found, and a lemma or two states."""
+    for each in proved.concluded:
+        met = each.counterexample
+        if met is None or each.standing is not Standing.NOT_INDUCTIVE:
+            continue
+        if each.searched:
+            end = ": a lemma seems to be missing"
+            end = end if each.searched_larger else "; larger instances may have one"
+            head = f"the search found no run that breaks `{met.name}`{end}"
+            yield _noted(head, _searched(each), width)
+        if met.suggestion is not None:
+            said = (
+                "this lemma would rule the first state out; it was true in all "
+                f"{plural(met.suggestion.states, 'reachable state')} that were looked at:"
+            )
+            yield "\n".join([*wrap(said, width), "", *_indented(met.suggestion.text)])
+        if met.nearest is not None:
+            said = (
+                "no lemma was found; one would have to tell the assumed state from the nearest "
+                "reachable one, which differs only in this:"
+            )
+            rows = _beside(met.model, met.trace.states[0], met.nearest, width)
+            yield "\n".join([*wrap(said, width), "", *rows])
+
+
+def _noted(head: str, notes: Iterable[str], width: int) -> str:
+    lines = [head, *(f"  = {each}" for each in notes)]
+    return "\n".join(part for line in lines for part in wrap(visible(line), width, "    "))
+
+
+def _searched(of: Concluded) -> Iterator[str]:
+    """`note: searched (Node, MAX) = (1, 1), (2, 1)`"""
+
+    def together(words: Sequence[str]) -> str:
+        return words[0] if len(words) == 1 else f"({', '.join(words)})"
+
+    for complete, how in ((True, "searched"), (False, "searched in part")):
+        some = [dict(each.instance) for each in of.searched if each.complete is complete]
+        if some and some[0]:
+            some.sort(key=lambda each: [(len(value), value) for value in each.values()])
+            values = ", ".join(together([each[name] for name in some[0]]) for each in some)
+            yield f"note: {how}: {together(list(some[0]))} = {values}"
+        elif some and not complete:
+            yield f"note: {how}"
+
+
+def _beside(model: Model, assumed: State, reachable: State, width: int) -> list[str]:
+    """The variables in which the states differ: a table, or a list if that is too wide."""
+    rows = [
+        (
+            f"{lane.head}.{slot.variable.name}",
+            *(visible(show(slot.variable.type, slot.value(each))) for each in (assumed, reachable)),
+        )
+        for lane in lanes(model)
+        for slot in lane.slots
+        if slot.value(assumed) != slot.value(reachable)
+    ]
+    rows += [
+        (f"steps of {action.name}", str(assumed[at]), str(reachable[at]))
+        for action in model.counters
+        if (at := action.counter) is not None and assumed[at] != reachable[at]
+    ]
+    head = ("", "assumed", "reachable")
+    widths = [max(map(len, column)) + 2 for column in zip(head, *rows, strict=True)]
+    if sum(widths) + 2 <= width:
+        return [f"    {''.join(map(str.ljust, row, widths))}".rstrip() for row in (head, *rows)]
+    texts = (
+        text
+        for name, one, other in rows
+        for text in (name, f"  assumed    {one}", f"  reachable  {other}")
+    )
+    return [line for text in texts for line in wrap_values(f"    {text}", width, " " * 17)]
 
 
 # --- what was not answered -----------------------------------------------------------
@@ -234,16 +317,15 @@ def _reached(met: Counterexample) -> str:
 
 def unknown(of: Concluded, command: str, width: int = WIDTH) -> str:
     """Which queries had no answer, and why."""
-    lines = [f"unknown: {argument(of.argument)}"]
-    if of.reason is not None:
-        lines.append(f"  = note: {of.reason}")
+    notes = [] if of.reason is None else [f"note: {of.reason}"]
     asked = [each for each in of.queries if each.answer == "unknown"]
-    lines += [f"  = note: {query(each)}" for each in asked[:_MOST_OPEN]]
+    notes += [f"note: {query(each)}" for each in asked[:_MOST_OPEN]]
     if len(asked) > _MOST_OPEN:
-        lines.append(f"  = note: and {len(asked) - _MOST_OPEN} more")
+        notes.append(f"note: and {len(asked) - _MOST_OPEN} more")
+    notes += _searched(of)
     if command:
-        lines.append(f"  = reproduce: {command}")
-    return "\n".join(part for line in lines for part in wrap(visible(line), width, "    "))
+        notes.append(f"reproduce: {command}")
+    return _noted(f"unknown: {argument(of.argument)}", notes, width)
 
 
 def query(of: Query) -> str:

@@ -6,6 +6,7 @@ from typing import Any
 
 from modelcheck.model.model import Liveness
 from modelcheck.model.proof import Concluded, Counterexample, Proved, Query
+from modelcheck.model.trace import Trace
 from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
@@ -41,6 +42,11 @@ def _concluded(of: Concluded) -> dict[str, Any]:
         "found": list(of.found),
         "queries": [_query(each) for each in of.queries],
         "counterexample": None if met is None else _counterexample(met),
+        "searched": [
+            {"instance": dict(each.instance), "states": each.states, "complete": each.complete}
+            for each in of.searched
+        ],
+        "searched_larger": of.searched_larger,
     }
 
 
@@ -71,6 +77,11 @@ def _counterexample(met: Counterexample) -> dict[str, Any]:
         "run": None if run is None else entries_of(met.model, run),
         "loop": met.trace.loop,
         "rank": None if met.unmet is None else rank.record(met.unmet),
+        "nearest": (
+            None
+            if met.nearest is None
+            else entries_of(met.model, Trace((met.nearest,), ()))[0]["state"]
+        ),
         "suggestion": (
             None if suggestion is None else {"text": suggestion.text, "states": suggestion.states}
         ),

@@ -291,7 +291,10 @@ class Closing:
 
     def _fixed(self, entity: ParameterEntity, type_: Type) -> core.Term:
         """A variable that begins as any value of its type, and keeps it."""
-        values = universe(self.terms, type_, entity.span)
+        # However many they are: where a search cannot go through them, the solver picks some.
+        values: core.Term = core.Universe(type_, type=Set(type_), span=entity.span)
+        if self.terms.types.is_endless(type_):
+            values = universe(self.terms, type_, entity.span)
         if isinstance(values.type, Nothing):
             return values
         choice: core.Domain = core.Values(values, span=entity.span)

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import cache
+
+from attrs import evolve
 
 from modelcheck.diagnostics import Refused
 from modelcheck.model.proof import Instances, Proof
@@ -16,7 +19,12 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
 
     others  values that replace the proof's; what they set is no longer generalised
     """
-    return elaborate_proof(file.module, file.proof_table, name, None, others)
+    proof = elaborate_proof(file.module, file.proof_table, name, None, others)
+    checked = (
+        tuple((key, int(text)) for key, text in each.settings if text.removeprefix("-").isdecimal())
+        for each in file.checks
+    )
+    return evolve(proof, checked=tuple(dict.fromkeys(checked)))
 
 
 def proof_instance(
@@ -31,12 +39,13 @@ def proof_instance(
 
 
 def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Instances:
-    """The finite instances of the proof `name`, with the same other values."""
+    """The finite instances of the proof `name`, with the same other values. Each is made once."""
 
-    def instance(sizes: Mapping[str, int]) -> Proof | None:
+    @cache
+    def instance(sizes: tuple[tuple[str, int], ...]) -> Proof | None:
         try:
-            return proof_instance(file, name, sizes, others)
+            return proof_instance(file, name, dict(sizes), others)
         except Refused:
             return None
 
-    return instance
+    return lambda sizes: instance(tuple(sizes.items()))

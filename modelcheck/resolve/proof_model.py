@@ -10,6 +10,7 @@ from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, Refused
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
+from modelcheck.model.terms import Parameter
 from modelcheck.model.types import Bool
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms
@@ -99,6 +100,11 @@ class _Proving:
             tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
             tuple(n for n in general if self._is_truth(n)),
             tuple(self.closing.terms.types.open_capacities),
+            tuple(
+                term
+                for term in dict.fromkeys(self.closing.values.values())
+                if isinstance(term, Parameter) and not isinstance(term.type, Bool)
+            ),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )

@@ -97,7 +97,7 @@ def search(
     """
     began = time.monotonic()
     deadline = None if seconds is None else began + seconds
-    late = () if seconds is None else (f"seconds: {seconds:g}",)
+    late = () if seconds is None else (f"seconds: {round(seconds, 1):g}",)
     try:
         unrolling = _Unrolling(Formulas.of(check.model, deadline), settings, deadline)
     except TimeoutError:

@@ -7,9 +7,8 @@ table, an example is found or ruled out, and it is one that the search can look 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
-from typing import Any
 
 import z3
 from attrs import evolve
@@ -19,27 +18,28 @@ from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Instances, Proof
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
-from modelcheck.solver.formulas.algebra import at_most, choose, formula, total
+from modelcheck.solver.formulas.algebra import total
 from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.symbols import (
-    Counts,
-    Entries,
-    Members,
-    Slots,
-    Sym,
-    Tagged,
-    Unsupported,
-)
+from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction, Situation
+from modelcheck.solver.instances import leaves as leaves
+from modelcheck.solver.instances import (
+    lightest,
+    nearest_sizes,
+    searchable,
+    sizes_for_axioms,
+    weight,
+)
 from modelcheck.solver.queries import Incremental, Settings
+
+SMALL = 2
+"""Instances up to this size take no time to speak of."""
 
 LARGEST = 3
 """Sorts and numbers are tried up to this size together."""
 
-_MEMBERS = 4
-"""Sorts of so many members are tried last, with small numbers: two of four is no majority."""
-
-_SECONDS_TO_SHRINK = 5.0
+_ALONE = 4
+"""Of one number beside smaller ones; of sorts with small numbers: two of four is no majority."""
 
 
 @frozen
@@ -69,23 +69,62 @@ def sizable(proof: Proof) -> tuple[str, ...]:
 
 
 def scopes(
-    proof: Proof, instances: Instances, largest: int | None = None
+    proof: Proof,
+    instances: Instances,
+    largest: int | None = None,
+    also: Iterable[Mapping[str, int]] = (),
 ) -> Iterator[tuple[dict[str, int], Proof]]:
-    """Finite instances, growing.
+    """Finite instances that can be searched, with their sizes; the smallest first.
 
-    largest  the size of everything in the last one; None for what is worth trying
+    They have equal sizes, sizes that differ, and those of the file's checks. Where axioms rule
+    sizes out, the nearest that they allow take their place.
+
+    largest  of any size, before axioms have their say; None for all that is worth trying
+    also     more sizes to try
     """
+    for sizes, instance in _sized(proof, instances, _wanted(proof, largest, also)):
+        if (ready := searchable(instance)) is not None:
+            yield sizes, ready
+
+
+def _wanted(
+    proof: Proof, largest: int | None = None, also: Iterable[Mapping[str, int]] = ()
+) -> list[dict[str, int]]:
     names = [name for name in sizable(proof) if name not in proof.truths]
-    sizes = [dict.fromkeys(names, size) for size in range(1, (largest or LARGEST) + 1)]
-    if proof.sorts and largest is None:
-        many = dict.fromkeys(proof.sorts, _MEMBERS)
-        sizes += [{**dict.fromkeys(names, number), **many} for number in (1, 2)]
-    for each in sizes if names else [{}]:
-        for truths in product((1, 0), repeat=len(proof.truths)):
-            chosen = {**each, **dict(zip(proof.truths, truths, strict=True))}
-            instance = instances(chosen)
-            if instance is not None:
-                yield chosen, instance
+    numbers = [name for name in names if name not in proof.sorts]
+
+    def even(members: int, number: int) -> dict[str, int]:
+        return {name: members if name in proof.sorts else number for name in names}
+
+    sizes = [even(size, size) for size in range(1, LARGEST + 1)]
+    sizes += [even(SMALL, 1), even(LARGEST, 1), even(_ALONE, 1), even(_ALONE, SMALL)]
+    sizes += [even(SMALL, SMALL) | {name: LARGEST} for name in proof.sorts]
+    sizes += [even(SMALL, rest) | {name: _ALONE} for name in numbers for rest in (1, SMALL)]
+    sizes += [{n: each.get(n, SMALL) for n in names} for each in (*map(dict, proof.checked), *also)]
+    return [
+        each | dict(zip(proof.truths, truths, strict=True))
+        for each in sorted(
+            sizes, key=lambda each: (sum(each.values()), *sorted(each.values())[::-1])
+        )
+        if largest is None or max(each.values(), default=0) <= largest
+        for truths in product((1, 0), repeat=len(proof.truths))
+    ]
+
+
+def _sized(
+    proof: Proof, instances: Instances, wanted: Iterable[Mapping[str, int]]
+) -> Iterator[tuple[dict[str, int], Proof]]:
+    """Each instance once, with all values of its open sets and maps."""
+    seen: list[Mapping[str, int]] = []
+    for each in wanted:
+        if each in seen:
+            continue
+        sizes = each
+        if instances(each) is None or (proof.fixed and proof.axioms):
+            sizes = sizes_for_axioms(proof, each)
+        if sizes not in seen and (instance := instances(sizes)) is not None:
+            yield dict(sizes), instance
+        seen += [each, sizes]
 
 
 def example(
@@ -105,13 +144,45 @@ def example(
     seconds  after so many, no further instance is tried
     """
     trying = settings.within(seconds)
-    for sizes, instance in scopes(proof, instances):
+
+    def wanted() -> Iterator[Mapping[str, int]]:
+        yield from _wanted(proof, SMALL)
+        if not trying.late and (
+            own := _solvers_sizes(proof, argument, known, asked, trying, steps)
+        ):
+            yield own
+        yield from _wanted(proof)
+
+    for sizes, instance in _sized(proof, instances, wanted()):
         if trying.late:
             break
         found = _in_instance(sizes, instance, argument, known, asked, settings, steps)
         if found is not None:
-            return _smaller(found, argument, known, asked, instances, settings, steps)
+            found = _smaller(found, argument, known, asked, instances, settings, steps)
+            ready = searchable(found.proof, found.states[0])
+            assert ready is not None
+            return evolve(found, proof=ready)
     return None
+
+
+def _solvers_sizes(
+    proof: Proof,
+    argument: Argument,
+    known: Sequence[Invariant],
+    asked: tuple[str, str, int],
+    settings: Settings,
+    steps: int | None,
+) -> dict[str, int] | None:
+    """Those of the solver's own counterexample for any size, made small."""
+    if not sizable(proof):
+        return None
+    induction = Induction(proof, argument, tuple(known))
+    situation = _situation(
+        induction, next(e for e in induction.judged if e.name == asked[1]), asked, steps
+    )
+    if situation is None:
+        return None
+    return nearest_sizes(proof, situation.question.assertions, _wanted(proof, 1)[0], settings)
 
 
 def _smaller(
@@ -125,7 +196,7 @@ def _smaller(
 ) -> Example:
     """With every size by itself as small as it can be."""
     for name, size in found.sizes:
-        for fewer in range(1, size):  # of a truth value there are none
+        for fewer in range(1, min(size, _ALONE + 1)):  # of a truth value there are none
             sizes = {**dict(found.sizes), name: fewer}
             instance = instances(sizes)
             if instance is None or settings.late:
@@ -167,23 +238,16 @@ def _in_instance(
     settings: Settings,
     steps: int | None,
 ) -> Example | None:
-    about, name, line = asked
+    _, name, line = asked
     here = in_instance(argument, instance)
     induction = Induction(
         instance, here, tuple(_invariant(instance, each.name) for each in known), strict=True
     )
-    each = _named(instance, name)
     try:
-        situation: Situation | None
-        if steps is not None:
-            assert isinstance(each, Invariant)
-            situation = induction.base_situation(each, line, steps)
-        else:
-            action = next(a for a in instance.model.actions if a.name == about)
-            situation = induction.situation(action, each, line)
+        situation = _situation(induction, _named(instance, name), asked, steps)
+        solution = None if situation is None else smallest(situation, settings)
     except Unsupported:
         return None
-    solution = None if situation is None else smallest(situation, settings)
     if situation is None or solution is None:
         return None
     decoder, model = Decoder(solution), instance.model
@@ -200,51 +264,19 @@ def _in_instance(
     return found
 
 
+def _situation(
+    induction: Induction, each: Goal, asked: tuple[str, str, int], steps: int | None
+) -> Situation | None:
+    about, _, line = asked
+    if steps is not None:
+        assert isinstance(each, Invariant)
+        return induction.base_situation(each, line, steps)
+    action = next(a for a in induction.proof.model.actions if a.name == about)
+    return induction.situation(action, each, line)
+
+
 def smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:
     """An example with few elements and small numbers."""
     solver = Incremental(settings)
     solver.add(*situation.question.assertions)
-    if solver.check() != z3.sat:
-        return None
-    solution = solver.model()
-    weight = total(_weight(leaf) for state in situation.states for leaf in leaves(state))
-    if isinstance(weight, int):
-        return solution
-    limit = solution.eval(weight, model_completion=True).as_long()
-    solver.limit(_SECONDS_TO_SHRINK)
-    lowest = 0
-    while lowest < limit:
-        half = (lowest + limit) // 2
-        solver.push()
-        solver.add(formula(at_most(weight, half)))
-        if solver.check() == z3.sat:
-            solution = solver.model()
-            limit = solution.eval(weight, model_completion=True).as_long()
-        else:
-            lowest = half + 1
-        solver.pop()
-    return solution
-
-
-def _weight(leaf: Any) -> Any:
-    if z3.is_bool(leaf):
-        return choose(leaf, 1, 0)
-    return choose(leaf < 0, -leaf, leaf)
-
-
-def leaves(state: Sequence[Sym]) -> Iterator[Any]:
-    """The constants of the solver that a state of a finite instance is made of."""
-    for sym in state:
-        match sym:
-            case Tagged(tag, forms):
-                yield from leaves([tag])
-                for fields in forms:
-                    yield from leaves(fields or ())
-            case Members() | Counts() | Entries():
-                yield from leaves(list(sym.table.values()))
-            case Slots(_, length, slots):
-                yield from leaves([length, *slots])
-            case bool() | int():
-                pass
-            case _:
-                yield sym
+    return lightest(solver, total(weight(e) for state in situation.states for e in leaves(state)))

@@ -99,6 +99,8 @@ class Induction:
 
         done  names and lines of which nothing is left to be asked
         """
+        if not self.judged:
+            return
         for k in range(self.argument.k):
             for asked in self.base_questions(k):
                 if (asked.name, asked.line) not in done:

@@ -34,7 +34,8 @@ class Settings:
     threads      how many questions are asked at a time
     certificate  a directory for the questions, as SMT-LIB 2 files
     deadline     for all the work, on the clock of `time.monotonic`; `within` sets it
-    suggest      whether to look for a lemma after a counterexample to induction
+    suggest      whether to go on after a counterexample to induction: to search larger instances,
+                 and to look for a lemma
     """
 
     seconds: float | None = 20.0

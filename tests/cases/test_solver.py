@@ -9,6 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.model.outcome import VIOLATED, Outcome
 from modelcheck.model.proof import Standing
+from modelcheck.solver.queries import Settings
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
 FILES += sorted(Path(__file__).parent.glob("field_*.model"))
@@ -24,5 +25,5 @@ def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     check = file[next(iter(file))]
     searched = api.check(check, engine="referee", keep_going=True)
     assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
-    for proved in file.prove() if file.proofs else ():
+    for proved in file.prove(settings=Settings(suggest=False)) if file.proofs else ():
         assert (proved.standing is Standing.PROVED) == (not violations(searched))

@@ -328,11 +328,13 @@ def test_there_is_a_term_for_every_value(type_: Type, count: int) -> None:
     assert len(values) == count
     for value in values:
         term = constant(type_, value)
-        assert term is not None and Meanings().of(term)(Frame((), {})) == value
+        assert Meanings().of(term)(Frame((), {})) == value
 
 
-def test_there_is_none_for_a_map() -> None:
-    assert constant(Map(NODE, BOOL), (False, True)) is None
+def test_there_is_one_for_a_map_of_maps() -> None:
+    type_ = Map(NODE, Map(BOOL, NODE))
+    for value in values_of(type_):
+        assert Meanings().of(constant(type_, value))(Frame((), {})) == value
 
 
 @pytest.mark.parametrize(

@@ -59,8 +59,7 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         "   |   1              0",
         "   |",
         "   = note: the first state satisfies `FenceWasGranted`",
-        "   = note: the first state cannot be reached in this instance: a lemma that rules it out "
-        "would help",
+        "   = note: the first state cannot be reached in this instance",
         "   = note: the instance is Node = 1, MAX = 1",
         f"   = reproduce: {AGAIN}",
     ]

@@ -36,7 +36,7 @@ class Solver:
     general: list[tuple[str, tuple[str, ...]]] = field(factory=list)
 
     def prove(
-        self, proof: Proof, instances: Instances, settings: Settings, progress: Any
+        self, proof: Proof, instances: Instances, settings: Settings, *callbacks: Any
     ) -> Proved:
         assert instances({"Node": 1, "MAX": 1}) is not None
         self.general.append((proof.name, proof.general))

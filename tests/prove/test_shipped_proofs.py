@@ -37,7 +37,7 @@ FILES = sorted(
     if declared.proofs(path)
 )
 SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
-SETTINGS = Settings(seconds=20.0)
+SETTINGS = Settings(seconds=20.0, suggest=False)
 SLOW = ("paxos", "raft_election", "stored_results", "tas_epoch")
 """With a rule or a lemma less these take the solver long to be sure of anything."""
 
@@ -71,7 +71,7 @@ def test_a_shipped_proof_proves(path: Path, name: str) -> None:
 
 @pytest.mark.parametrize(("path", "name"), proofs([p for p in FILES if p not in SAFE]))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
-    (proved,) = api.prove(loaded(path), name, SETTINGS)
+    (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, suggest=True))
     assert proved.standing is Standing.VIOLATED
     judge(proved)
 

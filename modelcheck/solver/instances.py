@@ -1,0 +1,204 @@
+"""What the solver chooses of a finite instance: sizes and numbers, and the open sets and maps.
+
+No verdict rests on these choices. They only say where to look.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from math import prod
+from random import Random
+from typing import Any
+
+import z3
+from attrs import evolve
+
+from modelcheck.model.constant import constant
+from modelcheck.model.model import Initial
+from modelcheck.model.proof import Proof
+from modelcheck.model.terms import SetOf, Values
+from modelcheck.model.types import Set
+from modelcheck.model.values import State, Value, cardinality
+from modelcheck.solver.formulas.algebra import Expr, choose, formula, negated, total
+from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.symbols import (
+    Counts,
+    Entries,
+    Members,
+    Slots,
+    Sym,
+    Tagged,
+    Unsupported,
+)
+from modelcheck.solver.formulas.system import System
+from modelcheck.solver.formulas.unknowns import typed
+from modelcheck.solver.queries import Incremental, Settings
+
+_MOST_COMBINATIONS = 4096
+"""Of the values of open sets and maps: so many a search may go through to find those that fit."""
+
+_SAMPLES = 8
+"""Where there are more, the solver builds so many."""
+
+_MOST_MEMBERS = 8
+_SECONDS = 2.0
+
+
+def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, int]:
+    """The nearest sizes and values that the axioms and the types of the parameters allow.
+
+    No sort gets smaller. Where the solver knows of none, they are those that were wanted.
+    """
+    try:
+        assertions = _axioms(System(proof.model, strict=False), proof)[1]
+    except Unsupported:
+        return wanted
+    for name in proof.sorts:
+        if wanted[name] > 1:
+            assertions.append(z3.Distinct(*_members(name, wanted[name])))
+    assertions += [z3.Bool(name) == bool(wanted[name]) for name in proof.truths]
+    return nearest_sizes(proof, assertions, wanted, Settings()) or wanted
+
+
+def nearest_sizes(
+    proof: Proof, assertions: Sequence[Expr], wanted: Mapping[str, int], settings: Settings
+) -> dict[str, int] | None:
+    """Sizes and values with which formulas about the open model are true; None if none is found.
+
+    First each sort is made as small as it can be, from its wanted size on; then the numbers are
+    brought near their wanted values.
+    """
+    solver = Incremental(settings.each_within(_SECONDS))
+    space = System(proof.model).space
+    numbers = {each.name: space.number(each) for each in proof.numbers}
+    inside = (typed(each.type, numbers[each.name], space.bounds) for each in proof.numbers)
+    solver.add(*map(formula, (*assertions, *inside)))
+    sizes = dict(wanted)
+    for name in proof.sorts:
+        for size in range(wanted[name], _MOST_MEMBERS + 1):
+            any_, *members = _members(name, size + 1)
+            solver.push()
+            solver.add(z3.ForAll([any_], z3.Or([any_ == each for each in members])))
+            if (status := solver.check()) == z3.sat:
+                sizes[name] = size
+                break
+            if status == z3.unknown:
+                return None
+            solver.pop()
+        else:
+            return None
+    solution = lightest(solver, total(weight(numbers[n] - wanted[n]) for n in numbers))
+    if solution is None:
+        return None
+    decoder = Decoder(solution)
+    sizes |= {name: int(decoder.truth(z3.Bool(name))) for name in proof.truths}
+    return sizes | {name: decoder.number(each) for name, each in numbers.items()}
+
+
+def _members(sort: str, count: int) -> list[Any]:
+    return [z3.FreshConst(z3.DeclareSort(sort), "member") for _ in range(count)]
+
+
+def _axioms(system: System, proof: Proof) -> tuple[list[Sym], list[Expr]]:
+    """A state, and that it is within its types and satisfies the axioms."""
+    state = system.state("s")
+    axioms = [system.holds(each.parts, state) for each in proof.axioms]
+    return state, [system.typed(state), *axioms, *system.space.facts()]
+
+
+def searchable(instance: Proof, state: State | None = None) -> Proof | None:
+    """The instance with so few values of its open sets and maps that a search can begin.
+
+    Where they have many, it is `sampled`: they keep some that the solver builds to satisfy the
+    axioms, and those that they have in the state. None if there are none.
+    """
+    model = instance.model
+    types = [model.variables[position].type for position in instance.fixed]
+    if prod(map(cardinality, types)) <= _MOST_COMBINATIONS:
+        return instance
+    try:
+        samples = _samples(instance)
+    except Unsupported:
+        samples = []
+    if state is not None:
+        samples.insert(0, tuple(state[position] for position in instance.fixed))
+    if not samples:
+        return None
+    while len(samples) ** len(types) > _MOST_COMBINATIONS:
+        samples.pop()
+    # The axioms are lines of `init`: they sort out combinations that do not fit.
+    initial = list(model.initial)
+    for i, (position, type_) in enumerate(zip(instance.fixed, types, strict=True)):
+        values = tuple(constant(type_, v) for v in dict.fromkeys(each[i] for each in samples))
+        initial[position] = Initial(choice=Values(SetOf(values, type=Set(type_))))
+    return evolve(instance, model=evolve(model, initial=tuple(initial)), sampled=True)
+
+
+def _samples(instance: Proof) -> list[tuple[Value, ...]]:
+    """Values of the open sets and maps in initial states, as near to random ones as may be."""
+    system = System(instance.model)
+    state, assertions = _axioms(system, instance)
+    solver = Incremental(Settings(_SECONDS))
+    solver.add(*map(formula, (*assertions, system.initial(state)[0])))
+    scalars = list(leaves([state[position] for position in instance.fixed]))
+    random, samples = Random(0), []
+    for _ in range(_SAMPLES):
+        wishes = [_wish(each, random) for each in scalars]
+        while (status := solver.check(*wishes)) == z3.unsat and (core := solver.core()):
+            unfit = {each.get_id() for each in random.sample(core, (len(core) + 1) // 2)}
+            wishes = [each for each in wishes if each.get_id() not in unfit]
+        if status != z3.sat:
+            break
+        decoder, variables = Decoder(solver.model()), instance.model.variables
+        samples.append(tuple(decoder.value(variables[p].type, state[p]) for p in instance.fixed))
+    return samples
+
+
+def _wish(scalar: Any, random: Random) -> Any:
+    if z3.is_bool(scalar):
+        return random.choice((scalar, negated(scalar)))
+    return scalar == random.randrange(4)
+
+
+def lightest(solver: Incremental, weight: Expr) -> z3.ModelRef | None:
+    """An example with the least weight, as far as the solver answers; None if it has none."""
+    if solver.check() != z3.sat:
+        return None
+    solution = solver.model()
+    solver.limit(_SECONDS)
+    lowest = 0
+    while lowest < (limit := Decoder(solution).number(weight)):
+        half = (lowest + limit) // 2
+        solver.push()
+        solver.add(formula(weight <= half))
+        if solver.check() == z3.sat:
+            solution = solver.model()
+        else:
+            lowest = half + 1
+        solver.pop()
+    return solution
+
+
+def weight(scalar: Any) -> Any:
+    """How far a truth value or number is from false or 0."""
+    if z3.is_bool(scalar):
+        return choose(scalar, 1, 0)
+    return choose(scalar < 0, -scalar, scalar)
+
+
+def leaves(state: Sequence[Sym]) -> Iterator[Any]:
+    """The constants of the solver that a state of a finite instance is made of."""
+    for sym in state:
+        match sym:
+            case Tagged(tag, forms):
+                yield from leaves([tag])
+                for fields in forms:
+                    yield from leaves(fields or ())
+            case Members() | Counts() | Entries():
+                yield from leaves(list(sym.table.values()))
+            case Slots(_, length, slots):
+                yield from leaves([length, *slots])
+            case bool() | int():
+                pass
+            case _:
+                yield sym

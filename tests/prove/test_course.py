@@ -1,0 +1,147 @@
+"""What a proof says first, what later, and what is left of it when it is stopped."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+
+from modelcheck import api
+from modelcheck.cli import program
+from modelcheck.model.proof import Concluded, Interrupted, Standing
+from modelcheck.solver import queries
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import Question, Settings, ask_all, question
+
+from .test_instances import LATE
+from .tokens import PROOF, TOKENS, fencing, tokens
+
+KEPT = "\nproof Kept\n  for any Node, MAX\n  FenceNeverFalls by induction using TokenWasGranted\n"
+
+
+@pytest.fixture(autouse=True)
+def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """A proof that goes through and one that lacks a lemma; no lemma is found."""
+    monkeypatch.chdir(tmp_path)
+    Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
+    monkeypatch.setattr("modelcheck.combine.prove._with_suggestion", lambda _, each, *rest: each)
+
+
+def prove(*arguments: str) -> tuple[int, str]:
+    result = CliRunner().invoke(program, ["prove", "-j", "1", *arguments], standalone_mode=False)
+    return result.return_value if result.exception is None else 130, result.stdout
+
+
+def interrupt(*_: Any) -> Concluded:
+    raise KeyboardInterrupt
+
+
+def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def look(_: Any, each: Concluded, *rest: Any) -> Concluded:
+        print("LOOKING")
+        return each
+
+    monkeypatch.setattr("modelcheck.combine.prove._with_suggestion", look)
+    before, after = prove("tokens.model")[1].split("LOOKING")
+    assert "is not kept by write(n1)" in before and "lemma" not in before
+    assert "a lemma seems to be missing" in after and "not inductive" not in after
+
+
+def test_without_a_suggestion_two_states_stand_beside_each_other() -> None:
+    code, shown = prove("tokens.model")
+    assert code == 1
+    assert "= note: searched: (Node, MAX) = (1, 1), (2, 1), (2, 2), (2, 4), (3, 1)," in shown
+    assert shown.endswith("\n\n              assumed  reachable\n    n1.token  1        0\n")
+
+
+def test_the_document_has_all_of_it() -> None:
+    (file,) = json.loads(prove("tokens.model", "Fencing", "--format", "json")[1])["files"]
+    first = file["proofs"][0]["arguments"][0]
+    assert first["searched_larger"]
+    assert {"instance": {"Node": "1", "MAX": "1"}, "states": 3, "complete": True} in first[
+        "searched"
+    ]
+    assert first["counterexample"]["nearest"]["service.granted"] == 0
+
+
+def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
+    Path("late.model").write_text(LATE, "utf-8")
+    code, shown = prove("late.model")
+    before, after = shown.split("a larger instance has a violation")
+    assert code == 1 and before.startswith("not inductive") and "lemma" not in before
+    assert "violated[invariant]: Quiet, after step 5" in after
+
+
+def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.combine.prove._with_suggestion", interrupt)
+    code, shown = prove("tokens.model")
+    assert code == 130 and shown.startswith("proved         Kept")
+    assert shown.count("is not kept by write(n1)") == 1
+    assert shown.endswith("not finished: it was interrupted\n")
+    kept, stopped = json.loads(prove("tokens.model", "--format", "json")[1])["files"][0]["proofs"]
+    assert (kept["verdict"], stopped["verdict"]) == ("proved", "not inductive")
+    assert stopped["stopped"] == "it was interrupted"
+
+
+def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
+    def told(text: str) -> None:
+        if text.startswith("searching"):
+            interrupt()
+
+    with pytest.raises(Interrupted) as raised:
+        api.prove(tokens(), progress=told)
+    standings = [each.standing for each in raised.value.proved.concluded]
+    assert standings == [Standing.NOT_INDUCTIVE, Standing.UNKNOWN]
+
+
+def test_without_time_nothing_is_proved() -> None:
+    code, shown = prove("tokens.model", "--seconds", "0")
+    assert code == 3
+    assert shown.count("note: not finished: the time was up") == 2
+
+
+def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The time is up after one query, after two, and so on."""
+    ask, file = queries.ask, tokens()
+    for most in count(1):
+        asked = []
+
+        def counted(*arguments: Any, asked: list[Any] = asked) -> Any:
+            asked.append(ask(*arguments))
+            return asked[-1]
+
+        monkeypatch.setattr(queries, "ask", counted)
+        monkeypatch.setattr(Settings, "late", property(lambda _, a=asked, n=most: len(a) >= n))
+        (proved,) = file.prove()
+        if proved.concluded[0].standing is not Standing.UNKNOWN:
+            break
+        assert proved.stopped == "the time was up"
+    assert most > 3 and proved.concluded[0].standing is Standing.NOT_INDUCTIVE
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
+    made = count()
+
+    def endless() -> Iterator[Question]:
+        while True:
+            yield question("a step", "Line", next(made), [True])
+
+    answers = ask_all(endless(), Settings(threads=threads))
+    assert [next(answers)[0].line for _ in range(3)] == [0, 1, 2]
+    answers.close()
+    assert next(made) < 20
+
+
+def test_a_line_is_asked_about_after_the_actions_that_write_what_it_reads() -> None:
+    proof = fencing()
+    asked = Induction(proof, proof.arguments[0]).questions()
+    steps = [(each.about, each.line) for each in asked if each.about != "initial states"]
+    assert steps == [("grant", 1), ("write", 0), ("write", 1)]
