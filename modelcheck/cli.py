@@ -468,8 +468,8 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
     checks, and -D and --faults change them.
 
     Exit code: 0 if everything is proved, 1 if something is violated or not inductive, 2 if a
-    file or the command line is invalid, 3 if the solver has no answer or a bounded search finds
-    no violation.
+    file or the command line is invalid, 3 if the solver has no answer, the time is up, or a bounded
+    search finds no violation.
     """
     from modelcheck.commands.prove import Proving
 

@@ -92,8 +92,8 @@ _SHARED = (
     ),
     click.option(
         "--seconds", type=Seconds(min=0), metavar="T",
-        help="Stop after T seconds, and report what is known. Each check has so long; all proofs "
-        "together have.",
+        help="Stop after T seconds, and report what is known. The limit is for each check; "
+        "with `prove` it is for the whole command.",
     ),
     click.option(
         "--memory", type=Bytes(), metavar="SIZE",

@@ -265,7 +265,7 @@ def _advice(proved: Proved, width: int) -> Iterator[str]:
 
 def _noted(head: str, notes: Iterable[str], width: int) -> str:
     lines = [head, *(f"  = {each}" for each in notes)]
-    return "\n".join(part for line in lines for part in wrap(visible(line), width, "    "))
+    return "\n".join(part for line in lines for part in wrap_values(visible(line), width, "    "))
 
 
 def _searched(of: Concluded) -> Iterator[str]:
