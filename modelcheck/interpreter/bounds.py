@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import lru_cache
 from typing import TypeAlias
 
 from modelcheck.interpreter.frame import Failed
@@ -17,6 +18,10 @@ from modelcheck.model.values import Value, misfit
 from modelcheck.source import Span
 
 Judge: TypeAlias = Callable[[Value], None]
+Fits: TypeAlias = Callable[[Type, Value], bool]
+
+_FITTING = 4096
+"""So many values that fit are remembered for each place in the text."""
 
 
 def judge(type_: Type, what: str, verb: str, span: Span | None) -> Judge | None:
@@ -33,7 +38,7 @@ def judge(type_: Type, what: str, verb: str, span: Span | None) -> Judge | None:
             raise Failed(failure)
 
     if not isinstance(type_, Range):
-        return raise_misfit
+        return lru_cache(_FITTING)(raise_misfit)
     low, high = type_.low, type_.high
 
     def judge_number(value: Value) -> None:
@@ -41,6 +46,11 @@ def judge(type_: Type, what: str, verb: str, span: Span | None) -> Judge | None:
             raise_misfit(value)
 
     return judge_number
+
+
+def fit_test() -> Fits:
+    """Whether a value fits a type, for one place in the text: it remembers its answers."""
+    return lru_cache(_FITTING)(lambda type_, value: misfit(type_, value) is None)
 
 
 def misfit_failure(

@@ -146,7 +146,7 @@ def decider(binders: Sequence[Binder], body: Meaning, deciding: bool, of: Of) ->
     Members have no order: one without a value is an error only if no other one decides.
     """
     if not binders:
-        return lambda frame: bool(body(frame)) is deciding
+        return body if deciding else lambda frame: not body(frame)
     binder, rest = binders[0], decider(binders[1:], body, deciding, of)
     name, domain, accept = binder.name, domain_values(binder.domain, of), acceptance(binder, of)
     skipped = Failed if is_unordered(binder) else ()

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, TypeAlias
 from attrs import Factory
 
 from modelcheck.classes import define
-from modelcheck.interpreter.bounds import misfit_failure
+from modelcheck.interpreter.bounds import Fits, misfit_failure
 from modelcheck.interpreter.frame import Failed, Frame, slot, undefined
 from modelcheck.model.error_text import no_field_clause, outside_clause, twice_clause
 from modelcheck.model.events import Event
@@ -42,7 +42,7 @@ class Write(NamedTuple):
     member, slot  of a variable of an `each` group, and its position there
     path          fields and keys into the variable's value
     value         by the operator: the new value, or what is added or removed
-    may_misfit    whether the place's type has bounds that a value could leave
+    fits          None if the place's type has no bounds that a value could leave
     """
 
     operator: str
@@ -52,7 +52,7 @@ class Write(NamedTuple):
     path: tuple[Step, ...]
     value: Any
     span: Span | None
-    may_misfit: bool
+    fits: Fits | None
 
 
 class _Target(NamedTuple):
@@ -73,17 +73,17 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
     for write in writes:
         target, _ = _resolve(base, write)
         for other, earlier in groups.items():
-            if target.covers(other) or other.covers(target):
+            if other.position == target.position and (target.covers(other) or other.covers(target)):
                 for each in earlier:
                     _combinable(each, other, write, target)
         groups.setdefault(target, []).append(write)
     after = list(base)
     for target, group in groups.items():
         # An assignment inside another one agrees with it, and the outer one does the work.
-        if not any(other.covers(target) for other in groups if other is not target):
+        if not (target.path and any(o.covers(target) for o in groups if o is not target)):
             _put(after, target, _combined(_get(base, target), group))
     for group in groups.values():
-        if group[0].may_misfit:
+        if group[0].fits is not None:
             # An assignment around this one may have put another form there.
             now, type_ = _resolve(after, group[0])
             _judge(type_, _get(after, now), group[0])
@@ -96,6 +96,8 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
 def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
     """Where the place is, and its type: a field's is that of the form which the value has."""
     variable = write.place.variable
+    if not write.path:
+        return _Target(variable.position, write.slot, ()), variable.type
     value: Any = base[variable.position]
     if write.slot is not None:
         value = value[write.slot]
@@ -142,8 +144,9 @@ def _put(state: list[Any], target: _Target, value: Any) -> None:
 def _replaced(whole: Any, path: tuple[int, ...], value: Any) -> Any:
     if not path:
         return value
-    index, rest = path[0], path[1:]
-    return (*whole[:index], _replaced(whole[index], rest, value), *whole[index + 1 :])
+    parts = list(whole)
+    parts[path[0]] = _replaced(whole[path[0]], path[1:], value)
+    return tuple(parts)
 
 
 def place_name(write: Write) -> str:
@@ -209,7 +212,7 @@ def _combined(old: Any, group: list[Write]) -> Any:
 
 
 def _judge(type_: Type, value: Any, write: Write) -> None:
-    if not write.may_misfit:
+    if write.fits is None or write.fits(type_, value):
         return
     failure = misfit_failure(type_, value, f"`{place_name(write)}`", "would become", write.span)
     if failure is not None:

@@ -10,11 +10,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, assert_never
 
-from modelcheck.interpreter.bounds import judge
+from modelcheck.interpreter.bounds import fit_test, judge
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame, Meaning, Of, slot
 from modelcheck.interpreter.markers import Tracker, marker_execution
-from modelcheck.interpreter.next_state import Execution, Write, Written
+from modelcheck.interpreter.next_state import Execution, Step, Write, Written
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.statements import (
     AbandonOperation,
@@ -35,6 +35,7 @@ from modelcheck.model.statements import (
 )
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.terms import Term
+from modelcheck.model.types import Sort
 from modelcheck.source import Span
 
 
@@ -174,9 +175,10 @@ def _lose(statement: Lose, of: Of) -> Execution:
 
 def _write(operator: str, place: Place, value: Term, span: Span | None, of: Of) -> Execution:
     variable, owner, meaning = place.variable, place.variable.owner, of(value)
-    may_misfit = not always_fits(place.type)
+    fits = None if always_fits(place.type) else fit_test()
     index = None if place.index is None else of(place.index)
     index_type = None if place.index is None else place.index.type
+    by_member = isinstance(owner.key, Sort)  # a member is its own position
     keys: list[Any] = [
         (of(step.key), step.key.type) if isinstance(step, AtKey) else step.name
         for step in place.path
@@ -187,12 +189,12 @@ def _write(operator: str, place: Place, value: Term, span: Span | None, of: Of) 
         if index is not None:
             assert owner.key is not None and index_type is not None
             member = index(frame)
-            member_slot = slot(owner.key, member, index_type, place.span)
-        path = tuple(key if isinstance(key, str) else (key[0](frame), key[1]) for key in keys)
+            member_slot = member if by_member else slot(owner.key, member, index_type, place.span)
+        path: tuple[Step, ...] = ()
+        for key in keys:
+            path += (key if isinstance(key, str) else (key[0](frame), key[1]),)
         new = meaning(frame)
-        written.writes.append(
-            Write(operator, place, member, member_slot, path, new, span, may_misfit)
-        )
+        written.writes.append(Write(operator, place, member, member_slot, path, new, span, fits))
         written.touched.append((owner, member))
 
     assert (owner.key is None) == (index is None), f"{variable.full_name}: an index if `each`"

@@ -102,8 +102,11 @@ class Meanings:
         """The meaning of a function's body, in a frame that has its parameters."""
         known = self._calls.get(id(function))
         if known is None:
-            known = self._calls[id(function)] = (function, _function(function, self.of))
+            known = self._calls[id(function)] = (function, self._build_function(function))
         return known[1]
+
+    def _build_function(self, function: Function) -> Meaning:
+        return _function(function, self.of)
 
     def _build(self, term: Term) -> Meaning:
         match term:

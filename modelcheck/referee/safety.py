@@ -90,10 +90,12 @@ class Safety:
         match each:
             case Invariant():
                 targets = self.violated[each.name] = Targets()
-                self._of_states.append((each.name, all_of(each.parts, semantics), targets, False))
+                self._of_states.append(
+                    (each.name, _in_state(each.parts, semantics), targets, False)
+                )
             case Reachable():
                 targets = self.witnessed[each.name] = Targets()
-                self._of_states.append((each.name, all_of(each.parts, semantics), targets, True))
+                self._of_states.append((each.name, _in_state(each.parts, semantics), targets, True))
             case StepProperty():
                 targets = self.violated[each.name] = Targets()
                 self._of_steps.append((each, all_of(each.parts, semantics), targets))
@@ -193,6 +195,12 @@ def _has_order(each: Claim, semantics: Semantics) -> Meaning:
     assert tracker is not None, "a model with a claim has a history"
     number = [claim.name for claim in tracker.claims].index(each.name)
     return lambda frame: not tracker.is_violated(frame.state[-1], number)  # type: ignore[arg-type]
+
+
+def _in_state(parts: Sequence[Term], semantics: Semantics) -> Meaning:
+    """As `all_of`, for lines that speak of one state."""
+    meanings = [semantics.meanings.of_state(part) for part in parts]
+    return lambda frame: all(holds(frame) for holds in meanings)
 
 
 def all_of(parts: Sequence[Term], semantics: Semantics) -> Meaning:

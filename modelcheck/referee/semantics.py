@@ -23,8 +23,8 @@ from modelcheck.histories.numbering import BEGIN, tracker_of
 from modelcheck.interpreter.choices import acceptance, domain_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.next_state import Written, reset, write_all
+from modelcheck.interpreter.remembering import RememberingMeanings
 from modelcheck.interpreter.statements import Statements, guard_meaning
-from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.collective import is_collective
 from modelcheck.model.equations import least_value
 from modelcheck.model.events import Event
@@ -61,7 +61,7 @@ class Semantics:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.meanings = Meanings()
+        self.meanings = RememberingMeanings()
         history = model.history
         self.tracker = None if history is None else tracker_of(history)
         self.statements = Statements(self.meanings, self.tracker)
@@ -182,11 +182,12 @@ class Semantics:
         return state if written.history is None else (*state[:-1], written.history)
 
     def _forget(self, state: State, owner: Owner, member: Value | None) -> State:
+        slots = _slots(owner, member)
         for variable, first in zip(self.model.variables, self.model.initial, strict=True):
             if variable.volatile and variable.owner.name == owner.name:
                 assert first.value is not None, "a volatile variable has one initial value"
                 initial = self.meanings.of(first.value)(Frame((), {}))
-                state = reset(state, variable.position, _slots(owner, member), initial)
+                state = reset(state, variable.position, slots, initial)
         return state
 
     # --- names ---
@@ -224,6 +225,7 @@ class _Steps:
             for binder in action.binders
         ]
         self.guards = [guard_meaning(each, semantics.meanings) for each in action.guards]
+        self.limits = [each.limit if isinstance(each, Guard) else None for each in action.guards]
         self.updates = semantics.statements.block(action.updates)
         self.lane, self.collective = semantics.model.lane(action), is_collective(action)
         keys = {o.name: o.key for o in semantics.model.owners if o.key is not None}
@@ -237,7 +239,7 @@ class _Steps:
         for bound, failure in self._choose(frame, 0):
             if failure is None:
                 try:
-                    if not self._is_enabled(frame):
+                    if self._first_false(frame) is not None:
                         continue
                 except Failed as failed:
                     failure = failed.failure
@@ -249,16 +251,15 @@ class _Steps:
 
     def limits_at(self, state: State) -> Iterator[str]:
         """Of each choice the first guard that is false, if it is a limit."""
-        limits = [each.limit if isinstance(each, Guard) else None for each in self.action.guards]
-        if not any(limits) or self._is_spent(state):
+        if not any(self.limits) or self._is_spent(state):
             return
         for _, failure in self._choose(frame := Frame(state, {}), 0):
-            false = (
-                text for text, guard in zip(limits, self.guards, strict=True) if not guard(frame)
-            )
-            with contextlib.suppress(Failed):
-                if failure is None and (limit := next(false, None)):
-                    yield limit
+            try:
+                false = self._first_false(frame) if failure is None else None
+            except Failed:
+                continue
+            if false is not None and (limit := self.limits[false]):
+                yield limit
 
     def _is_spent(self, state: Any) -> bool:
         return self.action.at_most is not None and state[self.action.counter] >= self.action.at_most
@@ -270,16 +271,17 @@ class _Steps:
             frame.names[name] = value
             if accept is not None:
                 accept(frame)  # it binds names
-        self._is_enabled(frame)  # so do guards
+        self._first_false(frame)  # so do guards
         with contextlib.suppress(Failed):  # a step that is not taken
             self.updates(frame, written)
         return written.events
 
-    def _is_enabled(self, frame: Frame) -> bool:
-        for guard in self.guards:  # noqa: SIM110  (asked for every choice: no generator)
+    def _first_false(self, frame: Frame) -> int | None:
+        """The position of the first guard that is false; None if the instance is enabled."""
+        for position, guard in enumerate(self.guards):
             if not guard(frame):
-                return False
-        return True
+                return position
+        return None
 
     def _choose(self, frame: Frame, depth: int) -> Iterator[tuple[int, Failure | None]]:
         """All choices of the header from binder `depth` on: how many names are bound, or a failure.
@@ -302,7 +304,9 @@ class _Steps:
             except Failed as failed:
                 yield depth + 1, failed.failure
                 continue
-            if accepted:
+            if accepted and depth + 1 == len(self.header):
+                yield depth + 1, None
+            elif accepted:
                 yield from self._choose(frame, depth + 1)
 
     def _step(self, frame: Frame, arguments: tuple[Value, ...]) -> Instance:
