@@ -105,7 +105,7 @@ def always_fits(type_: Type) -> bool:
 
 def agree(left: Type, right: Type) -> bool:
     """Whether a value of one type may be compared with one of the other, bounds aside."""
-    if isinstance(left, Nothing) or isinstance(right, Nothing):
+    if left is right or isinstance(left, Nothing) or isinstance(right, Nothing):
         return True
     if isinstance(left, Int | Range) and isinstance(right, Int | Range):
         return True

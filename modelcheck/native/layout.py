@@ -151,6 +151,7 @@ def is_bit_set(set_: Set) -> bool:
     return count <= set_.bound.bit_length() + set_.bound * bits
 
 
+@lru_cache(maxsize=65536)
 def capacity(collection: Set | Bag | Seq) -> int:
     """The most elements that a list of them has room for."""
     if collection.bound is None:
@@ -411,6 +412,9 @@ def _unpacked(entry: Entry, known: dict[int, Value], code: int) -> Value:
 
 def layout_of(model: Model) -> Layout:
     """Where everything is in a state. Raises Unsupported."""
+    # An earlier model has equal types, and to find that they are equal takes long.
+    for cached in (is_dense, width, is_bit_set, capacity, field_offsets):
+        cached.cache_clear()
     wanted: list[tuple[str, Type, int | None]] = [
         (v.full_name, v.type, None if v.owner.key is None else cardinality(v.owner.key))
         for v in model.variables
