@@ -17,18 +17,17 @@ from modelcheck.source import Source
 def parse(source: Source) -> tree.File:
     """As `parser.parse`. Spans refer to this very source, which is not stored."""
 
-    class Writer(pickle.Pickler):
-        def persistent_id(self, part: object) -> int | None:
-            return 0 if part is source else None
-
     class Reader(pickle.Unpickler):
-        def persistent_load(self, _: object) -> Source:
-            return source
+        def find_class(self, module: str, name: str) -> object:
+            found = super().find_class(module, name)
+            return (lambda: source) if found is Source else found
 
     def make() -> bytes:
         from modelcheck.parse import parser
 
-        Writer(written := io.BytesIO()).dump(parser.parse(source))
+        writer = pickle.Pickler(written := io.BytesIO())
+        writer.dispatch_table = {Source: lambda _: (Source, ())}
+        writer.dump(parser.parse(source))
         return written.getvalue()
 
     file: tree.File = Reader(io.BytesIO(cached([parser_source(), source.text], make))).load()
