@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 from random import Random
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from click.testing import CliRunner
@@ -172,8 +173,15 @@ def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: 
 
 
 def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[int]) -> None:
+    """The search looks at the clock whenever its table grows, so amid many small levels."""
+
+    def ending(search: Search) -> str | None:
+        return "seconds: 1" if search.store and search.store.inserted > 5_000 else None
+
     check = api.load(ROOT / "benchmarks/models/window.model")["l50000"]
-    cut = api.check(check, checkpoint=tmp_path, progress=lambda so_far: so_far.depth > 0)
+    with patch.object(Search, "_ending", ending):
+        cut = api.check(check, checkpoint=tmp_path)
+    assert cut.stats.depth > 100 and cut.stats.distinct < breadth_first._STATES_A_RECORD / 2
     expansions.clear()
     limits = Limits(depth=cut.stats.depth + 10)
     assert said(api.check(check, limits, checkpoint=tmp_path)) == said(api.check(check, limits))
