@@ -77,6 +77,13 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = [item for item in items if item in chosen]
 
 
+@pytest.fixture(autouse=True, scope="module")
+def _old_objects_aside() -> None:
+    """A search that has taken much memory looks for cycles: not among what earlier tests keep."""
+    gc.collect()
+    gc.freeze()
+
+
 def quick(items: list[pytest.Item]) -> set[pytest.Item]:
     """Every test but the slow ones, with the first and the last of its parameters.
 

@@ -4,15 +4,22 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import contextmanager
+from copy import copy
 from typing import Any, TypeAlias
+from unittest.mock import patch
 
 import pytest
+from attrs import evolve
 
 from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, Model
 from modelcheck.model.outcome import Outcome
+from modelcheck.native.budget import current_budget
+from modelcheck.native.lower.program import Program, lower
+from modelcheck.native.search import prepare, stepper
 
 End: TypeAlias = tuple[dict[str, Any], Limits]
 """What ends a search: options of `api.check`, and limits."""
@@ -35,6 +42,28 @@ def differences(native: Outcome, referee: Outcome) -> Iterator[str]:
             yield f"the trace of {ours.name}"
 
 
+@contextmanager
+def written_once() -> Iterator[None]:
+    """Searches of the very same model share its code, which takes longer to write than to run."""
+    known: dict[tuple[object, ...], tuple[Model, Program]] = {}
+
+    def lower_once(model: Model, *how: Any, **more: Any) -> Program:
+        key = (id(model), *how, *more.items())
+        if key not in known:
+            known[key] = model, lower(model, *how, **more)
+        program = known[key][1]
+        module = copy(program.module)  # a search adds to it
+        for name, value in vars(program.module).items():
+            if isinstance(value, list | dict):
+                setattr(module, name, copy(value))
+        module.budget = current_budget()
+        return evolve(program, module=module)
+
+    with patch.object(prepare, "lower", lower_once), patch.object(stepper, "lower", lower_once):
+        yield
+
+
+@written_once()
 def compare(check: Check, *ends: End, threads: tuple[int, ...] = THREADS) -> None:
     """Fail unless counts, verdicts, traces, reasons and warnings are the same, or the refusals."""
     for how, limits in ends:

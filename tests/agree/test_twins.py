@@ -96,6 +96,7 @@ def used(edges: Collection[tuple[object, tuple[str, object], object]]) -> set[st
 
 def assert_same(what: str, found: Collection[object], expected: Collection[object]) -> None:
     """As `==`, but says which few differ: a whole graph is no message."""
-    only_found, only_expected = set(found) - set(expected), set(expected) - set(found)
+    ours, theirs = set(found), set(expected)
+    only_found, only_expected = ours - theirs, theirs - ours
     assert not only_found, f"{what} that only the referee sees: {list(only_found)[:3]}"
     assert not only_expected, f"{what} that only the twin sees: {list(only_expected)[:3]}"

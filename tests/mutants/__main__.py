@@ -21,7 +21,7 @@ def main(path: Path) -> None:
     for mutant in mutants:
         if noticed_soon(original, mutant) is not None:
             continue
-        how = noticed(original, mutant)
+        how = noticed(original, mutant, late=True)
         print(f"{mutant.name}: {how or 'nothing notices it'}", file=sys.stderr)
         (survivors if how is None else late).append(mutant.name)
     print(f"mutants = {len(mutants)}")

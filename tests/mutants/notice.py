@@ -17,7 +17,8 @@ from modelcheck.source import Source
 from modelcheck.why.vacuity import file_warnings
 from mutants.mutate import Mutant, mutants
 
-SHORT = (Limits(states=50), Limits(states=250))
+_FEW = 50
+SHORT = (Limits(states=_FEW), Limits(states=250))
 """Most mutants are noticed near the initial state. A limit never makes a verdict differ."""
 WHOLE = Limits(states=160_000)
 
@@ -38,6 +39,8 @@ class Original:
     warnings: frozenset[str]
     checks: list[str]
     """The one that has last noticed a mutant comes first: neighbours fail alike."""
+    small: frozenset[str]
+    """The checks that a short search comes to the end of."""
 
     @classmethod
     def read(cls, path: Path) -> Original:
@@ -45,17 +48,22 @@ class Original:
         file = api.load_file(path)
         outcomes = [api.check(file[name], surprises=True) for name in file if name != LARGER]
         assert all(outcome.as_expected and not _surprise(outcome) for outcome in outcomes)
-        return cls(path.as_posix(), api.read_source(path), _warnings(outcomes), _checks(file))
+        small = frozenset(each.check.name for each in outcomes if each.stats.distinct <= _FEW)
+        source = api.read_source(path)
+        return cls(path.as_posix(), source, _warnings(outcomes), _checks(file), small)
 
 
 def mutants_of(path: Path) -> list[Mutant]:
     return mutants(parse(api.read_source(path)))
 
 
-def noticed(original: Original, mutant: Mutant) -> str | None:
-    """How the mutant is noticed, None if it survives. Raises Unfinished."""
+def noticed(original: Original, mutant: Mutant, *, late: bool = False) -> str | None:
+    """How the mutant is noticed, None if it survives. Raises Unfinished.
+
+    late  a short search is known to notice nothing: it is tried only where it may be a whole one
+    """
     try:
-        return _noticed_at_all(_file(original, mutant), original)
+        return _noticed_at_all(_file(original, mutant), original, late)
     except Refused as refused:
         return f"refused: {refused.diagnostics[0].id}"
 
@@ -88,12 +96,14 @@ def _noticed_soon(file: api.File) -> str | None:
     return None
 
 
-def _noticed_at_all(file: api.File, original: Original) -> str | None:
+def _noticed_at_all(file: api.File, original: Original, late: bool) -> str | None:
     outcomes = {}
     for name in original.checks:
-        outcomes[name] = api.check(file[name], SHORT[0], "referee")
-        if _surprise(outcomes[name]) is None and outcomes[name].limits:
-            outcomes[name] = api.check(file[name], WHOLE, surprises=True, threads=1)
+        check, short = file[name], not late or name in original.small
+        if short:
+            outcomes[name] = api.check(check, SHORT[0], "referee")
+        if not short or (_surprise(outcomes[name]) is None and outcomes[name].limits):
+            outcomes[name] = api.check(check, WHOLE, surprises=True, threads=1)
         if (surprise := _surprise(outcomes[name])) is not None:
             original.checks.sort(key=name.__ne__)
             return surprise

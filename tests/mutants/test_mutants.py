@@ -30,6 +30,8 @@ LISTED: dict[str, dict[str, Any]] = {
     path.stem: tomllib.loads(path.read_text("utf-8"))
     for path in sorted(Path(__file__).with_name("survivors").glob("*.toml"))
 }
+NAMES = [pytest.param(name, marks=pytest.mark.xdist_group(f"mutants-{name}")) for name in LISTED]
+"""One process reads and searches each file as it stands."""
 
 
 @cache
@@ -51,15 +53,15 @@ def original(name: str) -> Original:
     return Original.read(PROTOCOLS[name])
 
 
-def unnoticed(name: str, chosen: Collection[str]) -> set[str]:
+def unnoticed(name: str, chosen: Collection[str], *, late: bool = False) -> set[str]:
     """Those of the chosen mutants that nothing notices."""
     found = [each for each in mutants(name) if each.name in chosen]
-    return {each.name for each in found if noticed(original(name), each) is None}
+    return {each.name for each in found if noticed(original(name), each, late=late) is None}
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("sample", [True, pytest.param(False, marks=pytest.mark.full)])
-@pytest.mark.parametrize("name", LISTED)
+@pytest.mark.parametrize("name", NAMES)
 def test_what_is_left_out_is_noticed_or_listed_with_a_reason(name: str, sample: bool) -> None:
     """What nothing notices is a missing property, or a redundant line."""
     needs_all = survivors(name) + late(name)
@@ -69,13 +71,13 @@ def test_what_is_left_out_is_noticed_or_listed_with_a_reason(name: str, sample: 
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("name", LISTED)
+@pytest.mark.parametrize("name", NAMES)
 def test_what_needs_a_whole_search_is_noticed_or_survives_as_listed(name: str) -> None:
     """What is noticed now is no survivor."""
-    assert unnoticed(name, survivors(name) + late(name)) == set(survivors(name))
+    assert unnoticed(name, survivors(name) + late(name), late=True) == set(survivors(name))
 
 
-@pytest.mark.parametrize("name", LISTED)
+@pytest.mark.parametrize("name", NAMES)
 def test_the_totals_are_those_stated(name: str) -> None:
     assert len(mutants(name)) == LISTED[name]["mutants"]
     assert len(survivors(name)) == LISTED[name]["mutants"] - LISTED[name]["noticed"]
@@ -87,7 +89,7 @@ def test_45_mutants_of_the_fenced_leader_are_34_statements_and_11_conjuncts() ->
     assert len(set(survivors("fenced_leader")) - set(parts)) == 10
 
 
-@pytest.mark.parametrize("name", LISTED)
+@pytest.mark.parametrize("name", NAMES)
 def test_at_most_a_third_of_a_file_survives(name: str) -> None:
     assert 3 * len(survivors(name)) <= len(mutants(name))
 
@@ -96,7 +98,7 @@ def test_every_shipped_protocol_has_mutants() -> None:
     assert LISTED.keys() == PROTOCOLS.keys()
 
 
-@pytest.mark.parametrize("name", LISTED)
+@pytest.mark.parametrize("name", NAMES)
 def test_what_is_listed_is_a_mutant_once_and_has_a_reason(name: str) -> None:
     assert LISTED[name].keys() <= {"mutants", "noticed", "late", "survivors"}
     listed = survivors(name) + late(name)

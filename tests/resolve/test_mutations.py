@@ -62,12 +62,13 @@ def load_and_close(text: str, path: str) -> str:
 
 def attack(number: int, seed: int) -> None:
     chooser = random.Random(seed)
-    texts = [path.read_text("utf-8") for path in GOOD]
-    everything = sorted({token for text in texts for token in tokens(text)})
-    seen = set()
+    texts = [tokens(path.read_text("utf-8")) for path in GOOD]
+    everything = sorted({token for own in texts for token in own})
+    cases, seen = [], set()
     for _ in range(number):
         which = chooser.randrange(len(GOOD))
-        text = mutated(chooser, tokens(texts[which]), everything)
+        cases.append((which, mutated(chooser, texts[which], everything)))
+    for which, text in sorted(cases):  # the parser keeps the declarations that it has just read
         try:
             seen.add(load_and_close(text, str(GOOD[which])))
         except Exception as error:

@@ -30,6 +30,7 @@ from modelcheck.report import json_output, summary, violation
 from modelcheck.source import Source
 from tests import declared
 from tests.explore.test_outcomes import drawn
+from tests.outcomes import written_once
 from tests.refinement.test_refinement import SEEDED, Seeded
 
 from .same import KINDS, ROOT, check_of, said
@@ -99,8 +100,9 @@ def shipped() -> Iterator[Any]:
 @pytest.mark.parametrize(("path", "name"), list(shipped()))
 def test_a_shipped_check_in_three_parts(path: Path, name: str) -> None:
     check = api.load(path)[name]
-    for symmetry in (True, False):
-        compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
+    with written_once():
+        for symmetry in (True, False):
+            compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
 
 
 @pytest.mark.parametrize(

@@ -420,7 +420,9 @@ class Search:
                 if counter in state:
                     new[counter] += 1
                 goes_on = goes_on or ("most" not in action and new != state)
-                there = self.edges[here, name, tuple(map(frozen, arguments))] = frozen(new)
+                pairs = zip(here, state.values(), new.values(), strict=True)
+                there = tuple([was if now is old else frozen(now) for was, old, now in pairs])
+                self.edges[here, name, tuple(map(frozen, arguments))] = there
                 for one, what, holds in PROPERTIES:
                     if what == "step":
                         self.judge(one, what, holds, steps + 1, there, state, new)
