@@ -32,7 +32,7 @@ def with_equations(model: Model) -> Model:
         read |= variables_read(line)
         if may_fail:
             tried |= read
-    within = (_within(each, model.initial[each.position].choice) for each in found)
+    within = (in_choice(each, model.initial[each.position].choice) for each in found)
     init = (*model.init, *filter(None, within))
     return evolve(model, init=init, equations=_ordered(list(found.values())))
 
@@ -97,7 +97,7 @@ def any_value(type_: Type) -> core.Values:
     return core.Values(core.Universe(type_, type=Set(type_)))
 
 
-def _within(variable: Variable, choice: core.Domain | None) -> core.Term | None:
+def in_choice(variable: Variable, choice: core.Domain | None) -> core.Term | None:
     """That the variable has a value of its choice; None if any will do."""
     read = read_of(variable, "<member>")
     match choice:

@@ -67,7 +67,7 @@ class Proof(Documented):
     truths    those that are true or false
     settings  the rest, as written: ("MAX", "3")
     fixed     the variables of `model` that stand for parameters, by position
-    open_capacities  the types whose `up to` it leaves open, and which the model has without one
+    open_capacities  the sets and bags whose `up to` it leaves open: the model has them without
     numbers   the parameters that are open and numbers
     checked   the sizes and values that each check of the file sets
     sampled   whether the variables that stand for parameters have only some of their values

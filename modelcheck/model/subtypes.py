@@ -74,6 +74,8 @@ def covers(target: Type, source: Type) -> bool:
             )
         case Option(item), Option(other_item):
             return covers(item, other_item)
+        case Seq(), Seq() if target.open_bound not in (None, source.open_bound):
+            return False
         case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
             return covers(a, b) and _holds_as_many(m, n)
         case Map(_, value), Map(_, other_value):
@@ -95,6 +97,8 @@ def always_fits(type_: Type) -> bool:
             return all(always_fits(f.type) for form in type_.forms for f in form.fields)
         case Option():
             return always_fits(type_.item)
+        case Seq() if type_.open_bound is not None:
+            return False
         case Set() | Bag() | Seq():
             return type_.bound is None and always_fits(type_.element)
         case Map():

@@ -140,10 +140,14 @@ class Bag:
 
 @frozen(cache_hash=True)
 class Seq:
-    """Sequences of at most `bound` elements; None only for the type of a term."""
+    """Sequences of at most `bound` elements; None for the type of a term, and in a proof.
+
+    open_bound  in a proof: a term over what it generalises, for a capacity that depends on it
+    """
 
     element: Type
     bound: int | None = None
+    open_bound: Bound | None = field(default=None, kw_only=True)
 
 
 @frozen(cache_hash=True)

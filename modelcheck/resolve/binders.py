@@ -188,7 +188,12 @@ def _counted(e: Elaborating, term: tree.Quantified, binders: Sequence[core.Binde
     return all(
         e.counted(term.quantifier, binder.type, written.span, binder.domain)
         for binder, written in zip(binders, term.binders, strict=True)
+        if term.quantifier == "sum" or _is_over_a_bag(binder)
     )
+
+
+def _is_over_a_bag(binder: core.Binder) -> bool:
+    return isinstance(binder.domain, core.Values) and isinstance(binder.domain.term.type, Bag)
 
 
 def _choices(e: Elaborating, binders: Sequence[core.Binder]) -> int | None:

@@ -11,7 +11,6 @@ from modelcheck.model.types import (
     NOTHING,
     Bag,
     Nothing,
-    Set,
     Type,
 )
 from modelcheck.parse import tree
@@ -161,7 +160,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
     if any(isinstance(each.type, Nothing) for each in arguments):
         return e.wrong(term.span)
     one = arguments[0].type
-    counts_them = name == "size" and isinstance(one, Set | Bag)
+    counts_them = name == "size" and isinstance(one, Bag)
     if counts_them and not e.counted(name, element_type(one), term.span):
         return e.wrong(term.span)
     applied = BUILTINS[name].apply(arguments, term.span)

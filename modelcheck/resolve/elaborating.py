@@ -363,7 +363,7 @@ class Elaborating(ABC):
     def counted(
         self, what: str, type_: Type, span: Span, domain: core.Domain | None = None
     ) -> bool:
-        """Whether values of a type can be counted; of one that a proof leaves open they cannot.
+        """Whether values can be added up, or counted in a bag: not if a proof leaves them open.
 
         domain  where the values come from, if they are gone through
         """
@@ -375,10 +375,10 @@ class Elaborating(ABC):
             f"`{what}` over something of any size, in a proof",
             span,
             notes=(
-                f"the proof leaves `{name}` open, and does not know how many members that gives",
+                f"the proof leaves `{name}` open; it knows sizes of sets then, but no sums or bags",
             ),
             help=(
-                "say it with `forall`, `exists`, `empty` or `majority`, "
+                "say it with `forall`, `exists` or the `size` of a set, "
                 "or set the size in the proof",
             ),
         )

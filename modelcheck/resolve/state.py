@@ -12,7 +12,7 @@ from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model import terms as core
-from modelcheck.model.equations import any_value, of_all, read_of, variables_read
+from modelcheck.model.equations import any_value, in_choice, of_all, read_of, variables_read
 from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
@@ -161,6 +161,9 @@ class StateBlock:
                 init.append(equation)
             else:
                 first = self._constant_start(declared, variable.type)
+                if init is not None and (line := self._open_start(declared, variable, first)):
+                    first = Initial(choice=any_value(variable.type))
+                    init.append(line)
             self.module.initial[variable.position] = first
 
     def _equation(
@@ -222,7 +225,6 @@ class StateBlock:
                 declared.name.span,
                 help=("end the line with `= t`, or with `in S` for any member of `S`",),
             )
-        self._refuse_open(choice or initial, declared)
         return Initial(initial, choice)
 
     def _is_volatile(self, declared: tree.Variable) -> bool:
@@ -231,23 +233,26 @@ class StateBlock:
             return True
         return (declared.modifier == "volatile") != self.terms.leaves_out(declared, self.module)
 
-    def _refuse_open(self, begins: core.Term | core.Domain | None, declared: tree.Variable) -> None:
-        read = read_in(begins) if self.terms.general else None
+    def _open_start(
+        self, declared: tree.Variable, variable: Variable, first: Initial
+    ) -> core.Term | None:
+        """That the variable begins so, if that depends on a set or map that a proof leaves open."""
+        read = read_in(first.choice or first.value) if self.terms.general else None
         if read is None:
-            return
-        written = declared.choice or declared.initial
-        assert written is not None
-        self.collector.error(
-            "open-initial",
-            f"`{declared.name.name}` begins as what depends on `{read}`, "
-            "which the proof leaves open",
-            written.span,
-            notes=("in a proof sets and maps that are left open are read as the state is",),
-            help=(
-                f"let `{declared.name.name}` begin with any value of its type, "
-                "and say in `init` which",
-            ),
-        )
+            return None
+        if first.value is None:
+            return in_choice(variable, first.choice)
+        if variable.volatile:
+            assert declared.initial is not None
+            self.collector.error(
+                "open-initial",
+                f"the volatile `{variable.name}` begins as what depends on `{read}`, "
+                "which the proof leaves open",
+                declared.initial.span,
+                notes=("`lose` resets a volatile variable to a constant",),
+                help=("set it back by an update, in place of `volatile`",),
+            )
+        return of_all(variable, "<member>", core.Equal(read_of(variable, "<member>"), first.value))
 
     def _choice(
         self, written: tree.Domain, type_: Type, declared: tree.Variable, scope: Scope

@@ -123,6 +123,8 @@ class TypeTable:
         if ref.bound is None and not is_set:
             self._without_up_to[id(made)] = made
         elif ref.bound is not None and made.bound is None:
+            if self.general and kind is Seq:
+                return Seq(made.element, open_bound=self.bound_term(ref.bound, module))
             self.open_capacities.append(made)
         return made
 

@@ -21,6 +21,7 @@ from modelcheck.model.types import Set
 from modelcheck.model.values import State, Value, cardinality
 from modelcheck.solver.formulas.algebra import Expr, choose, formula, negated, total
 from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.scalars import BOUNDS, size_of_sort, value_of
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
@@ -69,9 +70,8 @@ def nearest_sizes(
     brought near their wanted values.
     """
     solver = Incremental(settings.each_within(_SECONDS))
-    space = System(proof.model).space
-    numbers = {each.name: space.number(each) for each in proof.numbers}
-    inside = (typed(each.type, numbers[each.name], space.bounds) for each in proof.numbers)
+    numbers = {each.name: value_of(each) for each in proof.numbers}
+    inside = (typed(each.type, numbers[each.name], BOUNDS) for each in proof.numbers)
     solver.add(*map(formula, (*assertions, *inside)))
     sizes = dict(wanted)
     for name in proof.sorts:
@@ -79,6 +79,7 @@ def nearest_sizes(
             any_, *members = _members(name, size + 1)
             solver.push()
             solver.add(z3.ForAll([any_], z3.Or([any_ == each for each in members])))
+            solver.add(size_of_sort(name) == size)
             if (status := solver.check()) == z3.sat:
                 sizes[name] = size
                 break

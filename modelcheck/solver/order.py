@@ -210,8 +210,7 @@ class _Rewriter:
             if all(new is old.term for new, old in zip(parts, node.parts, strict=True)):
                 return node.term
             result = node.term.sort()
-        # Two functions of one name must stay two.
-        name = f"{node.term.decl().name()} {node.term.decl().get_id()}"
+        name = node.term.decl().name()
         return z3.Function(name, *(each.sort() for each in parts), result)(*parts)
 
     def _quantifier(self, node: _Node) -> Any:

@@ -28,7 +28,8 @@ from modelcheck.solver.formulas import (
     updates,
 )
 from modelcheck.solver.formulas.path_condition import PathCondition
-from modelcheck.solver.formulas.symbols import ABSENT, Bounds, Slots, Tagged
+from modelcheck.solver.formulas.scalars import Bounds
+from modelcheck.solver.formulas.symbols import ABSENT, Slots, Tagged
 from tests.flipping import Flip, Make, how_noticed
 
 from .corpus import specimen
@@ -330,7 +331,7 @@ FLIPS = [
     Flip(containers, "whole", _result(lambda m: symbols.members_of(m.element, [])), "subsets"),
     Flip(containers, "_as_bag", _result(lambda bag: symbols.counts_of(bag.element, {})), "bags"),
     Flip(containers, "contains", _negated, "rest"),
-    Flip(containers, "_subset", _swapped, "subsets"),
+    Flip(containers, "is_subset", _swapped, "subsets"),
     Flip(containers, "_has_value", _negated, "subsets"),
     *(
         Flip(containers, "combine", _operand(0, _instead({a: b})), by, f"{a} as {b}")

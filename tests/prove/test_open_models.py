@@ -55,7 +55,7 @@ invariant Low
   service.granted <= MAX
 
 invariant Few
-  size(READERS) <= 3
+  (sum n in READERS: 1) <= 3
 
 proof Bounds
   for any Node, MAX, FAST, READERS, WRITERS, HOME
@@ -90,7 +90,7 @@ def test_numbers_and_sorts_stay_open_and_bounds_are_terms() -> None:
     assert types["service.granted"] == UP_TO_MAX
     assert types["service.spare"] == Int(Number(0), Arithmetic("+", Parameter("MAX"), Number(1)))
     assert types["service.fixed"] == Range(0, 2)
-    assert types["service.log"] == Seq(NODE, None)
+    assert types["service.log"] == Seq(NODE, open_bound=Parameter("MAX"))
     assert types["Node.seen"] == Set(NODE)
 
 
@@ -198,9 +198,10 @@ def test_every_proof_of_a_file_is_judged_as_it_is_read() -> None:
     assert ids(without.replace("  with LIMIT = 2\n", "")) == ["open-bound"]
 
 
-def test_initial_values_and_types_do_not_depend_on_sets_left_open() -> None:
+def test_volatile_values_and_types_do_not_depend_on_sets_left_open() -> None:
     begins = QUORUMS.replace("seen: set of Node = {}", "seen: set of Node = READERS")
-    assert ids(begins) == ["open-initial"]
+    assert ids(begins) == []
+    assert ids(begins.replace("seen: set", "volatile seen: set")) == ["open-initial"]
     typed = QUORUMS.replace("fixed: 0..LIMIT", "fixed: 0..min({2, LIMIT})")
     assert ids(typed) == []
     assert ids(typed.replace("{2, LIMIT}", "{k in 0..2 where empty(READERS)}")) != []
@@ -209,15 +210,15 @@ def test_initial_values_and_types_do_not_depend_on_sets_left_open() -> None:
 @pytest.mark.parametrize(
     ("counting", "refused"),
     [
-        ("size(READERS) <= 3", True),
-        ("(count n in Node: n in READERS) <= 3", True),
+        ("size(READERS) <= 3", False),
+        ("(count n in Node: n in READERS) <= 3", False),
         ("(sum k in 0..MAX: k) <= 3", True),
         ("(count p in Place: p == Near) <= 3", False),
         ("len(service.log) <= 3", False),
         ("majority(READERS) or empty(READERS)", False),
     ],
 )
-def test_counting_over_something_of_any_size_is_refused(counting: str, refused: bool) -> None:
+def test_a_sum_over_something_of_any_size_is_refused(counting: str, refused: bool) -> None:
     text = QUORUMS.replace("service.granted <= MAX\n", f"{counting}\n", 1)
     assert ids(text) == (["open-count"] if refused else [])
 

@@ -275,7 +275,7 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
         (box(DOWN + "invariant On\n  box.on\n").replace("Live by", "On by"), "not-provable"),
         (box(DOWN, "(box.x, [1])"), "not-a-rank"),
         (box(DOWN, "box.x while box.x"), "not-a-condition"),
-        (box(DOWN, "size(box.todo)", more=TODO), "open-count"),
+        (box(DOWN, "(sum n in box.todo: 1)", more=TODO), "open-count"),
         (box(DOWN, "box.k", more="    proof k: bool = true"), "proof-ghost"),
         (box(DOWN, "n"), "unknown-name"),
     ],

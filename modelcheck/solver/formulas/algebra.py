@@ -256,6 +256,22 @@ def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
     return z3.QuantifierRef(made, _CONTEXT)
 
 
+def occurs(variable: Any, body: Any) -> bool:
+    """Whether the variable stands in the formula."""
+    if isinstance(body, bool):
+        return False
+    seen, todo = set(), [body]
+    while todo:
+        each = todo.pop()
+        if each.get_id() in seen:
+            continue
+        seen.add(each.get_id())
+        if each.eq(variable):
+            return True
+        todo += each.children() if not z3.is_quantifier(each) else [each.body()]
+    return False
+
+
 def formula(truth: Expr) -> z3.BoolRef:
     """The truth value as the solver takes it."""
     if isinstance(truth, bool):

@@ -26,12 +26,14 @@ from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
+    Indexed,
     Members,
     Slots,
     Sym,
     Tagged,
     is_small,
     lift,
+    position_in,
     shapes,
 )
 from modelcheck.solver.formulas.unknowns import typed
@@ -74,13 +76,17 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                 _judge_open(element, value, less(0, count), frame)
             if bound is not None:
                 reach.fail("capacity", less(bound, total(sym.table.values())))
-        case Seq(element, bound):
-            assert isinstance(sym, Slots) and isinstance(source, Seq)
-            for i, each in enumerate(sym.slots):
-                with reach.under(less(i, sym.length)):
-                    judge(element, each, source.element, frame)
-            if bound is not None:
-                reach.fail("capacity", less(bound, sym.length))
+        case Seq(element):
+            assert isinstance(sym, Slots | Indexed) and isinstance(source, Seq)
+            if isinstance(sym, Slots):
+                for i, each in enumerate(sym.slots):
+                    with reach.under(less(i, sym.length)):
+                        judge(element, each, source.element, frame)
+            elif not covers(element, source.element):
+                position, inside = position_in(sym)
+                fits = typed(element, sym.at(position), frame.space.bounds)
+                reach.fail("range", exists([position], both(inside, negated(fits))))
+            reach.fail("capacity", negated(frame.space.bounds.has_room(type_, sym.length)))
         case Map(key, item):
             assert isinstance(sym, Entries) and isinstance(source, Map)
             if is_small(key):

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple, assert_never
 
 import z3
 
-from modelcheck.model.members import is_unordered
+from modelcheck.model.members import is_unordered, types_in
 from modelcheck.model.terms import (
     Binder,
     Collect,
@@ -28,8 +28,9 @@ from modelcheck.model.terms import (
     Universe,
     Values,
 )
-from modelcheck.model.types import NOTHING, Int, Range, Set, Type
+from modelcheck.model.types import NOTHING, Bag, Int, Range, Set, Type
 from modelcheck.model.values import Value
+from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
     Expr,
     at_most,
@@ -41,16 +42,20 @@ from modelcheck.solver.formulas.algebra import (
     for_all,
     implied,
     less,
+    minus,
     negated,
+    occurs,
     some,
     total,
 )
+from modelcheck.solver.formulas.finite_sets import Whole
 from modelcheck.solver.formulas.frame import Frame
-from modelcheck.solver.formulas.space import occurs
+from modelcheck.solver.formulas.renaming import renamed, renamed_expr
+from modelcheck.solver.formulas.space import whole_of
 from modelcheck.solver.formulas.symbols import (
     Counts,
+    Indexed,
     Members,
-    Shape,
     Slots,
     Sym,
     Unsupported,
@@ -59,6 +64,7 @@ from modelcheck.solver.formulas.symbols import (
     members_by,
     members_of,
     merge,
+    position_in,
     same,
     scalar,
     shapes,
@@ -77,6 +83,7 @@ class Alternative(NamedTuple):
     variables  of the solver, that the value is made of; none if it is one value
     weight     how often it occurs
     ordered    whether it has its place in the order of values
+    whole      with variables: what their values are taken from, if that is a sort or a range
     """
 
     value: Sym
@@ -84,6 +91,7 @@ class Alternative(NamedTuple):
     variables: tuple[Any, ...] = ()
     weight: Expr = 1
     ordered: bool = True
+    whole: Whole | None = None
 
 
 def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Alternative]:
@@ -112,11 +120,21 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
 def _of_type(of: Type, frame: Frame) -> list[Alternative]:
     if is_small(of):
         return [Alternative(lift(of, value), True) for value in universe(of)]
-    return [_of_shape(shape, True) for shape in shapes(of, "x", frame.space.bounds)]
+    must_be_exact(of)
+    return _of_shapes(of, lambda _: True, frame)
 
 
-def _of_shape(shape: Shape, condition: Expr) -> Alternative:
-    return Alternative(shape.value, both(shape.typed, condition), shape.variables)
+def must_be_exact(of: Type) -> None:
+    """Raises Unsupported if the formulas may know more values of the type than it has."""
+    if dependence(of) is not None and any(isinstance(each, Set | Bag) for each in types_in(of)):
+        raise Unsupported("all values of a type with a set or a bag in it, of any size")
+
+
+def _of_shapes(of: Type, has: Callable[[Sym], Expr], frame: Frame) -> list[Alternative]:
+    return [
+        Alternative(s.value, both(s.typed, has(s.value)), s.variables, whole=whole_of(of))
+        for s in shapes(of, "x", frame.space.bounds)
+    ]
 
 
 def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
@@ -133,10 +151,7 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
                 ordered = len(items) == 1 or all(isinstance(value, int) for _, value in items)
                 listed = sorted(items, key=itemgetter(1)) if ordered else items
                 return [Alternative(value, there, ordered=ordered) for there, value in listed]
-            return [
-                _of_shape(shape, collection.has(shape.value))
-                for shape in shapes(element, "x", frame.space.bounds)
-            ]
+            return _of_shapes(element, collection.has, frame)
         case Counts(element):
             if is_small(element):
                 return [
@@ -144,10 +159,11 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
                     for value, n in sorted(collection.table.items())
                     if n is not False
                 ]
-            return [
-                _of_shape(shape, less(0, collection.count(shape.value)))
-                for shape in shapes(element, "x", frame.space.bounds)
-            ]
+            return _of_shapes(element, lambda v: less(0, collection.count(v)), frame)
+        case Indexed():
+            i, inside = position_in(collection)
+            whole = Whole(1, collection.length)
+            return [Alternative(collection.at(i), inside, (i,), whole=whole)]
         case Slots():
             return [
                 Alternative(each, less(i, collection.length))
@@ -187,7 +203,7 @@ def _of_interval(first: Any, last: Any, low: Type, high: Type) -> list[Alternati
     (shape,) = shapes(Int(), "i")
     variable = scalar(shape.value)
     inside = both(at_most(first, variable), at_most(variable, last))
-    return [Alternative(variable, inside, shape.variables)]
+    return [Alternative(variable, inside, shape.variables, whole=Whole(first, last))]
 
 
 def _subsets(members: Members) -> list[Alternative]:
@@ -232,10 +248,7 @@ def quantified(term: Collect | Forall | Exists | Count | Sum | The, frame: Frame
         case Exists(binders, body):
             return _quantify(binders, body, frame, False)
         case Count(binders, body):
-            return total(
-                choose(both(condition, value), weight, 0)
-                for condition, value, weight in _listed(binders, body, frame)
-            )
+            return total(_counted(binders, body, frame, _Choice()))
         case Sum(binders, body):
             return total(
                 choose(condition, value * weight, 0)
@@ -317,6 +330,82 @@ def _for_option(
     return exists(option.variables, both(chosen, inner))
 
 
+class _Choice(NamedTuple):
+    """Of some binders: an alternative of each, put together."""
+
+    condition: Expr = True
+    weight: Expr = 1
+    variables: tuple[Any, ...] = ()
+    whole: Whole | None = None
+
+
+def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choice) -> list[Expr]:
+    """Numbers that add up to how many choices satisfy the body."""
+    if not binders:
+        holds = both(so_far.condition, frame.truth(body))
+        if not so_far.variables:
+            return [choose(holds, so_far.weight, 0)]
+        if not _is_one(so_far.weight):
+            raise Unsupported("counting in a bag, with values of any number")
+        return [frame.space.sets.size(so_far.variables, holds, so_far.whole, frame.reach.bound)]
+    first, numbers = binders[0], []
+    over = first.domain.term.type if isinstance(first.domain, Values) else None
+    for option in alternatives(first, frame, once=isinstance(over, Set)):
+        if option.condition is False:
+            continue
+        if option.variables:
+            frame.space.open_sets(over or first.type, "counting")
+            if isinstance(over, Bag):
+                raise Unsupported("counting in a bag, with values of any number")
+        frame.names[first.name] = option.value
+        with frame.reach.quantified(option.variables, option.condition):
+            fits = accepted(first, frame)
+            if fits is False:
+                continue
+            with frame.reach.under(fits):
+                bind_lets(first, frame)
+                choice = _Choice(
+                    both(so_far.condition, option.condition, fits),
+                    option.weight if _is_one(so_far.weight) else so_far.weight * option.weight,
+                    (*so_far.variables, *option.variables),
+                    None if so_far.variables and option.variables else so_far.whole or option.whole,
+                )
+                numbers += _counted(binders[1:], body, frame, choice)
+    return numbers
+
+
+def size_of(members: Members, frame: Frame) -> Expr:
+    """How many members a set over many values has."""
+    options = _of_collection(members, frame)
+    if members.items is not None:
+        return total(choose(each.condition, 1, 0) for each in _first_only(options, frame))
+    sets = frame.space.open_sets(members.element, "counting")
+    return total(
+        sets.size(each.variables, each.condition, each.whole, frame.reach.bound) for each in options
+    )
+
+
+def extremes(
+    collection: Members | Counts | Indexed, least: bool, frame: Frame
+) -> list[tuple[Expr, Any]]:
+    """Some numbers, and whether each is in the collection; its greatest or least is among them."""
+    found = []
+    for each in _of_collection(collection, frame):
+        number = scalar(each.value)
+        one = _one_of(each, minus(0, number) if least else number, collection.element, frame)
+        found.append((one.condition, scalar(one.value)))
+    return found
+
+
+def _one_of(option: Alternative, key: Expr, over: Type, frame: Frame) -> Alternative:
+    """One of its values with the greatest key, if it has any."""
+    if not option.variables:
+        return option
+    chosen = frame.space.open_sets(over, "choosing").choice(option.variables, option.condition, key)
+    renaming = list(zip(option.variables, chosen, strict=True))
+    return Alternative(renamed(option.value, renaming), renamed_expr(option.condition, renaming))
+
+
 def _listed(
     binders: Sequence[Binder], body: Term, frame: Frame
 ) -> Iterator[tuple[Expr, Any, Expr]]:
@@ -346,7 +435,7 @@ def walk(
     of_set = isinstance(first.domain, Values) and isinstance(first.domain.term.type, Set)
     for option in alternatives(first, frame, once=counting and of_set):
         if option.variables:
-            raise Unsupported("counting, adding up or choosing among values of any number")
+            raise Unsupported("adding up values of any number")
         if option.condition is False:
             continue
         frame.names[first.name] = option.value
@@ -424,7 +513,7 @@ def existing(variables: Sequence[Any], body: Any) -> Any:
     open_ = list(variables)
     if isinstance(body, bool) or not open_:
         return body
-    conjuncts = body.children() if z3.is_and(body) else [body]
+    conjuncts = _conjuncts(body)
     for variable in variables:
         for each in conjuncts:
             if not z3.is_eq(each):
@@ -434,21 +523,39 @@ def existing(variables: Sequence[Any], body: Any) -> Any:
                 left, right = right, left
             if left.eq(variable) and not any(occurs(v, right) for v in open_):
                 body = z3.substitute(body, (variable, right))
-                conjuncts = body.children() if z3.is_and(body) else [body]
-                open_.remove(variable)
+                conjuncts = _conjuncts(body)
+                open_ = [each for each in open_ if not each.eq(variable)]
                 break
     return exists(open_, body)
 
 
+def _conjuncts(body: Any) -> list[Any]:
+    if not z3.is_and(body):
+        return [body]
+    return [inner for each in body.children() for inner in _conjuncts(each)]
+
+
 def _the(term: The, frame: Frame) -> Sym:
+    binder, reach, bounds = term.binder, frame.reach, frame.space.bounds
     found: list[tuple[Expr, Sym]] = []
-    for condition, _ in walk([term.binder], frame):
-        value = frame.names[term.binder.name]
-        fits = both(condition, frame.truth(term.body))
-        if isinstance(term.binder.domain, Values):
+    for option in alternatives(binder, frame):
+        if option.condition is False:
+            continue
+        frame.names[binder.name] = option.value
+        with reach.quantified(option.variables, option.condition):
+            fits = accepted(binder, frame)
+            if fits is False:
+                continue
+            with reach.under(fits):
+                bind_lets(binder, frame)
+                every_fit = both(option.condition, fits, frame.truth(term.body))
+        value, fits, *_ = _one_of(option._replace(condition=every_fit), 0, binder.type, frame)
+        if option.variables:
+            another = both(every_fit, negated(same(option.value, value, bounds)))
+            reach.fail("undefined", exists(option.variables, another))
+        if isinstance(binder.domain, Values):
             # A sequence may hold a value twice: it counts once.
-            earlier = some(both(c, same(value, other, frame.space.bounds)) for c, other in found)
-            fits = both(fits, negated(earlier))
+            fits = both(fits, negated(some(both(c, same(value, v, bounds)) for c, v in found)))
         found.append((fits, value))
     number = total(choose(c, 1, 0) for c, _ in found)
     frame.reach.fail("undefined", negated(equal(number, 1)))

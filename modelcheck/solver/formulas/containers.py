@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, TypeAlias, assert_never
 
-import z3
-
 from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import (
     AsBag,
@@ -34,12 +32,14 @@ from modelcheck.model.types import NOTHING, Bag, Map, Seq, Set, Type
 from modelcheck.model.values import Value
 from modelcheck.solver.formulas.algebra import (
     Expr,
+    at_most,
     both,
     choose,
     counted,
     either,
     equal,
     every,
+    exists,
     for_all,
     implied,
     less,
@@ -49,14 +49,17 @@ from modelcheck.solver.formulas.algebra import (
     some,
     total,
 )
+from modelcheck.solver.formulas.choices import extremes, must_be_exact, size_of
 from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.scalars import Bounds
 from modelcheck.solver.formulas.symbols import (
-    Bounds,
     Counts,
     Entries,
+    Indexed,
     Members,
     Slots,
     Sym,
+    element_or,
     entries_of,
     is_small,
     is_value,
@@ -64,10 +67,10 @@ from modelcheck.solver.formulas.symbols import (
     members_by,
     members_of,
     merge,
+    position_in,
     same,
     scalar,
     shapes,
-    taken_apart,
     universe,
     wider,
 )
@@ -132,6 +135,7 @@ def whole(of: Type, frame: Frame) -> Members:
     """All values of a type."""
     if is_small(of):
         return members_by(of, dict.fromkeys(universe(of), True))
+    must_be_exact(of)
     bounds = frame.space.bounds
     return Members(of, lambda value: typed(of, value, bounds))
 
@@ -153,25 +157,9 @@ def _map(term: MapOf, frame: Frame) -> Sym:
 
     def at(value: Sym) -> Sym:
         kept.names[term.name] = value
-        # Who asks may quantify over the key: a majority in the body is a function of it.
-        known = {each.get_id() for each in kept.reach.bound}
-        variables = [each for each in _variables(value) if each.get_id() not in known]
-        with kept.reach.quantified(variables, True):
-            return kept.value(term.body)
+        return kept.value(term.body)
 
     return Entries(key, at)
-
-
-def _variables(key: Sym) -> list[Any]:
-    """The variables of shapes in a key: theirs are the names that the solver has made up."""
-    found: dict[int, Any] = {}
-    todo = [each for _, _, scalars in taken_apart(key) for each in scalars if z3.is_expr(each)]
-    while todo:
-        each = todo.pop()
-        if each.get_id() not in found:
-            found[each.get_id()] = each
-            todo += each.children()
-    return [each for each in found.values() if z3.is_const(each) and "!" in each.decl().name()]
 
 
 # --- questions ---------------------------------------------------------------------
@@ -183,7 +171,7 @@ def _question(term: _Question, frame: Frame) -> Sym:
             element = frame.value(term.element)
             return contains(frame.value(term.collection), element, frame.space.bounds)
         case Subset():
-            return _subset(
+            return is_subset(
                 _members(frame.value(term.left)), _members(frame.value(term.right)), frame
             )
         case Combine():
@@ -191,7 +179,7 @@ def _question(term: _Question, frame: Frame) -> Sym:
             element = term.type.element if isinstance(term.type, Set) else NOTHING
             return combine(term.operator, _members(left), _members(right), element)
         case Size():
-            return _size(frame.value(term.collection))
+            return _size(frame.value(term.collection), frame)
         case IsEmpty():
             return is_empty(frame.value(term.collection), frame)
         case Extreme():
@@ -220,11 +208,15 @@ def contains(collection: Sym, element: Sym, bounds: Bounds | None = None) -> Exp
                 both(less(i, collection.length), same(each, element, bounds))
                 for i, each in enumerate(collection.slots)
             )
+        case Indexed():
+            i, inside = position_in(collection)
+            return exists([i], both(inside, same(collection.at(i), element, bounds)))
         case _:
             raise TypeError("not a collection")
 
 
-def _subset(left: Members, right: Members, frame: Frame) -> Expr:
+def is_subset(left: Members, right: Members, frame: Frame) -> Expr:
+    """Whether all of the left set is in the right one."""
     if left.items is not None:
         return every(implied(condition, right.has(each)) for condition, each in left.items)
     if is_small(left.element):
@@ -274,13 +266,15 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
     return Members(element, joined[operator], items)
 
 
-def _size(collection: Sym) -> Expr:
+def _size(collection: Sym, frame: Frame) -> Expr:
     match collection:
+        case Members() if not is_small(collection.element):
+            return size_of(collection, frame)
         case Members():
             return counted(collection.table.values())
         case Counts():
             return total(collection.table.values())
-        case Slots():
+        case Slots() | Indexed():
             return collection.length
         case _:
             raise TypeError("not a collection")
@@ -305,7 +299,7 @@ def is_empty(collection: Sym, frame: Frame) -> Expr:
                 for_all(s.variables, equal(collection.count(s.value), 0))
                 for s in shapes(collection.element, "x", frame.space.bounds)
             )
-        case Slots():
+        case Slots() | Indexed():
             return equal(collection.length, 0)
         case _:
             raise TypeError("not a collection")
@@ -314,6 +308,10 @@ def is_empty(collection: Sym, frame: Frame) -> Expr:
 def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
     there: list[tuple[Expr, Any]]
     match collection:
+        case Members() | Counts() if not is_small(collection.element):
+            there = extremes(collection, term.which == "min", frame)
+        case Indexed():
+            there = extremes(collection, term.which == "min", frame)
         case Members():
             there = [(bit, value) for value, bit in collection.table.items()]
         case Counts():
@@ -352,12 +350,12 @@ def _part(term: _Part, frame: Frame) -> Sym:
         case End(which, sequence_term):
             sequence = _slots(frame.value(sequence_term))
             frame.reach.fail("undefined", equal(sequence.length, 0))
-            if which == "first":
-                return pick(sequence, 0)
-            return pick(sequence, minus(sequence.length, 1))
+            return pick(sequence, 1 if which == "first" else sequence.length)
         case Rest():
             sequence = _slots(frame.value(term.sequence))
             frame.reach.fail("undefined", equal(sequence.length, 0))
+            if isinstance(sequence, Indexed):
+                return _shifted(sequence, 1, minus(sequence.length, 1))
             return Slots(sequence.element, minus(sequence.length, 1), sequence.slots[1:])
         case Concat():
             return concat(_slots(frame.value(term.left)), _slots(frame.value(term.right)))
@@ -375,8 +373,8 @@ def _part(term: _Part, frame: Frame) -> Sym:
             assert_never(term)
 
 
-def _slots(value: Sym) -> Slots:
-    assert isinstance(value, Slots)
+def _slots(value: Sym) -> Slots | Indexed:
+    assert isinstance(value, Slots | Indexed)
     return value
 
 
@@ -395,26 +393,24 @@ def is_key(keys: Type, key: Sym, frame: Frame) -> Expr:
     return typed(keys, key, frame.space.bounds)
 
 
-def element_at(sequence: Slots, index: Any, frame: Frame) -> Sym:
+def element_at(sequence: Slots | Indexed, index: Any, frame: Frame) -> Sym:
     """The element at a position from 1; undefined outside."""
     outside = either(less(index, 1), less(sequence.length, index))
     frame.reach.fail("undefined", outside)
-    return pick(sequence, minus(index, 1))
+    return pick(sequence, index)
 
 
-def pick(sequence: Slots, position: Any) -> Sym:
-    """The element at a position from 0; any where there is none."""
-    slots = sequence.slots
-    if isinstance(position, int):
-        if 0 <= position < len(slots):
-            return slots[position]
-        position = 0
-    if not slots:
+def pick(sequence: Slots | Indexed, position: Any) -> Sym:
+    """The element at a position from 1; any where there is none."""
+    if isinstance(sequence, Indexed):
+        return sequence.at(position)
+    if not sequence.slots:
         return anything(sequence.element)
-    result = slots[0]
-    for i, each in enumerate(slots[1:], start=1):
-        result = merge(equal(position, i), each, result)
-    return result
+    return element_or(sequence, position, sequence.slots[0])
+
+
+def _shifted(sequence: Indexed, by: Expr, length: Expr) -> Indexed:
+    return Indexed(sequence.element, length, lambda i: sequence.at(plus(i, by)))
 
 
 def _slice(term: Slice, frame: Frame) -> Sym:
@@ -423,19 +419,24 @@ def _slice(term: Slice, frame: Frame) -> Sym:
     high = sequence.length if term.high is None else scalar(frame.value(term.high))
     start = choose(less(low, 1), 1, low)
     end = choose(less(sequence.length, high), sequence.length, high)
-    length = plus(minus(end, start), 1)
+    length = minus(end, minus(start, 1))
     length = choose(less(length, 0), 0, length)
+    if isinstance(sequence, Indexed):
+        return _shifted(sequence, minus(start, 1), length)
     slots = []
     for i in range(len(sequence.slots)):
-        position = plus(minus(start, 1), i)
-        if isinstance(position, int) and position >= len(sequence.slots):
+        position = plus(start, i)
+        if isinstance(position, int) and position > len(sequence.slots):
             break
         slots.append(pick(sequence, position))
     return Slots(sequence.element, length, tuple(slots))
 
 
-def concat(left: Slots, right: Slots) -> Slots:
+def concat(left: Slots | Indexed, right: Slots | Indexed) -> Slots | Indexed:
     """One behind the other."""
+    element, length = wider(left.element, right.element), plus(left.length, right.length)
+    if isinstance(left, Indexed) or isinstance(right, Indexed):
+        return Indexed(element, length, lambda i: _in_either(left, right, i))
     slots: list[Sym] = []
     for i in range(len(left.slots) + len(right.slots)):
         result: Sym | None = left.slots[i] if i < len(left.slots) else None
@@ -446,5 +447,15 @@ def concat(left: Slots, right: Slots) -> Slots:
                 result = each if result is None else merge(here, each, result)
         assert result is not None
         slots.append(result)
-    element = wider(left.element, right.element)
-    return Slots(element, plus(left.length, right.length), tuple(slots))
+    return Slots(element, length, tuple(slots))
+
+
+def _in_either(left: Slots | Indexed, right: Slots | Indexed, position: Expr) -> Sym:
+    behind = minus(position, left.length)
+    if isinstance(left, Indexed):
+        first = left.at(position)
+        second = element_or(right, behind, first)
+    else:
+        second = pick(right, behind)
+        first = element_or(left, position, second)
+    return merge(at_most(position, left.length), first, second)

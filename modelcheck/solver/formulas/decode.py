@@ -55,7 +55,11 @@ class Decoder:
     def truth(self, expr: Expr) -> bool:
         if isinstance(expr, bool):
             return expr
-        return z3.is_true(self.solution.eval(expr, model_completion=True))  # type: ignore[no-any-return]
+        value = self.solution.eval(expr, model_completion=True)
+        if z3.is_true(value) or z3.is_false(value):
+            return bool(z3.is_true(value))
+        # What is left is a quantifier over a large range, with nothing unknown in it.
+        return bool(z3.Solver().check(value) == z3.sat)
 
     def value(self, type_: Type, sym: Sym) -> Value:
         """The value, of a type that has sizes."""

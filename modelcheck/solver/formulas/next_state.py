@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from typing import Any, TypeAlias
+from collections.abc import Sequence
+from typing import Any
 
 import z3
 from attrs import evolve
@@ -29,10 +29,11 @@ from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import existing
 from modelcheck.solver.formulas.containers import element_at, entry, pick
 from modelcheck.solver.formulas.frame import Frame
-from modelcheck.solver.formulas.space import occurs
+from modelcheck.solver.formulas.renaming import Renaming, renamed, renamed_expr
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
+    Indexed,
     Members,
     Slots,
     Sym,
@@ -154,9 +155,9 @@ def _enter(value: Sym, type_: Type, at: object, step: Into, frame: Frame) -> tup
     key, key_type = step
     if isinstance(type_, Map):
         return entry(value, type_.key, key, key_type, frame), type_.value
-    assert isinstance(type_, Seq) and isinstance(value, Slots)
+    assert isinstance(type_, Seq) and isinstance(value, Slots | Indexed)
     # An empty literal does not say what its elements would be; the place does.
-    typed = Slots(type_.element, value.length, value.slots)
+    typed = evolve(value, element=type_.element)
     return element_at(typed, scalar(key), frame), type_.element
 
 
@@ -202,9 +203,6 @@ def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
 # --- writing -----------------------------------------------------------------------
 
 
-Renaming: TypeAlias = "list[tuple[Any, Any]]"
-
-
 def _put(old: Sym, write: Write, frame: Frame) -> Sym:
     """The variable's value after one write more."""
     variable = write.place.variable
@@ -243,7 +241,13 @@ def _into(
         return Tagged(old.tag, tuple(forms))
     if isinstance(type_, Map):
         return _at_key(old, type_.key, type_.value, step[0], rest, write, renaming, hit)
-    assert isinstance(type_, Seq) and isinstance(old, Slots)
+    assert isinstance(type_, Seq) and isinstance(old, Slots | Indexed)
+    if isinstance(old, Indexed):
+        before = old.at
+        positions = Entries(INT, lambda i: before(scalar(i)))
+        written = _at_key(positions, INT, type_.element, step[0], rest, write, renaming, hit)
+        assert isinstance(written, Entries)
+        return Indexed(wider(old.element, type_.element), old.length, written.at)
     index = renamed(step[0], renaming)
     slots = tuple(
         _into(each, type_.element, rest, write, renaming, both(hit, equal(scalar(index), i + 1)))
@@ -314,6 +318,13 @@ def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr) -> Sym:
         case operator, Counts():
             assert isinstance(value, Counts)
             return _changed_bag(old, operator, value, condition)
+        case _, Indexed():
+            end, before = plus(old.length, 1), old.at
+            return Indexed(
+                wider(old.element, write.source),
+                choose(condition, end, old.length),
+                lambda i: merge(both(condition, equal(i, end)), value, before(i)),
+            )
         case _, Slots():
             slots = [
                 merge(both(condition, equal(old.length, i)), value, each)
@@ -441,53 +452,7 @@ def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:
                 assert isinstance(value, Entries)
                 found.append((condition, here.value, value.at(step[0])))
             else:
-                assert isinstance(here, Seq) and isinstance(value, Slots)
-                if value.slots:
-                    found.append((condition, here.element, pick(value, minus(scalar(step[0]), 1))))
+                assert isinstance(here, Seq) and isinstance(value, Slots | Indexed)
+                if isinstance(value, Indexed) or value.slots:
+                    found.append((condition, here.element, pick(value, scalar(step[0]))))
     return found
-
-
-# --- renaming ----------------------------------------------------------------------
-
-
-def renamed_expr(expr: Expr, renaming: Renaming) -> Expr:
-    """The formula with variables of the solver replaced."""
-    if not renaming or isinstance(expr, bool | int):
-        return expr
-    if not any(occurs(variable, expr) for variable, _ in renaming):
-        return expr
-    pairs = [(variable, _term(variable, new)) for variable, new in renaming]
-    return z3.substitute(expr, pairs)
-
-
-def _term(variable: Any, new: Any) -> Any:
-    if isinstance(new, bool):
-        return z3.BoolVal(new)
-    return z3.IntVal(new) if isinstance(new, int) else new
-
-
-def renamed(sym: Sym, renaming: Renaming) -> Sym:
-    """The value with variables of the solver replaced."""
-    if not renaming:
-        return sym
-    match sym:
-        case Tagged(tag, forms):
-            return Tagged(
-                renamed_expr(tag, renaming),
-                tuple(
-                    None if fields is None else tuple(renamed(f, renaming) for f in fields)
-                    for fields in forms
-                ),
-            )
-        case Members():
-            has: Callable[[Sym], Expr] = lambda v: renamed_expr(sym.has(v), renaming)  # noqa: E731
-            return Members(sym.element, has)
-        case Counts():
-            return Counts(sym.element, lambda v: renamed_expr(sym.count(v), renaming))
-        case Entries():
-            return Entries(sym.key, lambda k: renamed(sym.at(k), renaming))
-        case Slots():
-            slots = tuple(renamed(each, renaming) for each in sym.slots)
-            return Slots(sym.element, renamed_expr(sym.length, renaming), slots)
-        case _:
-            return renamed_expr(scalar(sym), renaming)

@@ -1,31 +1,25 @@
-"""What the formulas of one proof or search share: parameters, bounds, majorities."""
+"""What the formulas of one proof or search share: bounds, finite sets."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import combinations, count
+from itertools import combinations
 from typing import Any
 
-import z3
 from attrs import Factory, evolve
 
 from modelcheck.classes import define
-from modelcheck.model.terms import Arithmetic, Number, Parameter
-from modelcheck.model.types import Bool, Type
+from modelcheck.model.types import Int, Range, Sort, Type
+from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
     Expr,
-    both,
     counted,
     every,
-    exists,
-    for_all,
-    formula,
-    implied,
     less,
     some,
 )
+from modelcheck.solver.formulas.finite_sets import FiniteSets, Whole
+from modelcheck.solver.formulas.scalars import BOUNDS, Bounds, value_of
 from modelcheck.solver.formulas.symbols import (
-    Bounds,
     Members,
     Unsupported,
     is_small,
@@ -38,167 +32,54 @@ _MOST_MAJORITIES = 40
 
 
 @define(eq=False)
-class _Set:
-    """A set, over a type of any size, that something asks for the majority of.
-
-    variables  what the set depends on, apart from the state: of quantifiers around
-    """
-
-    variables: tuple[Any, ...]
-    members: Members
-    holds: Any
-
-
-@define(eq=False)
 class Space:
     """
-    bounds      whether a scalar is within its type
-    majorities  the sets that were asked for a majority, by the type they are over
+    is_open  whether the state has something of any size
+    bounds   whether a scalar is within its type
+    sets     those of any size whose size, majority or greatest member was asked for
     """
 
-    bounds: Bounds = Factory(lambda self: Bounds(self.number), takes_self=True)
-    majorities: dict[str, list[_Set]] = Factory(dict)
-    _known: dict[tuple[str, int], tuple[Any, Any]] = Factory(dict)
-    _labels: Iterator[int] = Factory(count)
+    is_open: bool = False
+    bounds: Bounds = BOUNDS
+    sets: FiniteSets = Factory(FiniteSets)
 
     def copy(self) -> Space:
-        """One that goes on from here. No two sets get one name, in whichever of them."""
-        majorities = {name: list(sets) for name, sets in self.majorities.items()}
-        return evolve(self, majorities=majorities, known=dict(self._known))
+        """One that goes on from here."""
+        return evolve(self, sets=self.sets.copy())
 
-    def parameter(self, name: str, type_: Type) -> Any:
-        """A parameter that is left open."""
-        return z3.Const(name, z3.BoolSort() if isinstance(type_, Bool) else z3.IntSort())
-
-    def number(self, term: Any) -> Any:
-        """The value of a bound: a term over parameters and literals."""
-        match term:
-            case Number(value):
-                return value
-            case Parameter(name):
-                return self.parameter(name, term.type)
-            case Arithmetic(operator, left, right) if operator in ("+", "-", "*"):
-                a, b = self.number(left), self.number(right)
-                return {"+": lambda: a + b, "-": lambda: a - b, "*": lambda: a * b}[operator]()
-            case _:
-                raise Unsupported("a bound of this form")
-
-    # --- majorities ---
+    def open_sets(self, over: Type, what: str) -> FiniteSets:
+        """`sets`, in a proof for any size. Elsewhere formulas must be exact: raises Unsupported."""
+        if not self.is_open and dependence(over) is None:
+            raise Unsupported(f"{what} among so many values")
+        return self.sets
 
     def majority(self, members: Members, of: Type, bound: list[Any]) -> Expr:
         """Whether the set has more than half of the type's values."""
         if is_small(of):
             values = universe(of)
             return _more_than_half([members.table.get(v, False) for v in values])
-        variable, *more = shapes(of, "m")
-        if more or len(variable.variables) != 1:
+        shape, *_ = shapes(of, "m", self.bounds)
+        whole = whole_of(of)
+        if whole is None:
             raise Unsupported("a majority of a union of any size")
-        body = members.has(variable.value)
-        if isinstance(body, bool) and not body:
-            return False
-        return self._asked(members, of, body, variable.variables[0], bound)
+        has = members.has(shape.value)
+        return has is not False and self.sets.majority(shape.value, has, whole, bound)
 
-    def _asked(self, members: Members, of: Type, body: Any, element: Any, bound: list[Any]) -> Any:
-        used = tuple(v for v in bound if occurs(v, body))
-        places = [z3.Const(f"place{i}", v.sort()) for i, v in enumerate((element, *used))]
-        canonical = body
-        if not isinstance(body, bool):
-            renamed = list(zip((element, *used), places, strict=True))
-            canonical = z3.substitute(body, renamed)
-        else:
-            canonical = z3.BoolVal(body)
-        name = repr(of)
-        key = (name, canonical.get_id())
-        known = self._known.get(key)
-        if known is None:
-            sorts = [v.sort() for v in used]
-            label = f"majority{next(self._labels)}/{name}"
-            function = z3.Function(label, *sorts, z3.BoolSort()) if sorts else z3.Bool(label)
-            known = self._known[key] = (canonical, function)
-            holds = function(*used) if used else function
-            self.majorities.setdefault(name, []).append(_Set(used, members, holds))
-        function = known[1]
-        return function(*used) if used else function
-
-    def facts(self) -> Iterator[Any]:
-        """That majorities meet, and that what contains one is one, of all sets asked so far."""
-        for sets in list(self.majorities.values()):
-            for one in sets:
-                yield from self._facts_of(one, one)
-            for one, other in combinations(sets, 2):
-                yield from self._facts_of(one, other)
-                for first, second in ((one, other), (other, one)):
-                    yield _contains(first, second)
-                    yield from _contains_alike(first, second)
-
-    def _facts_of(self, one: _Set, other: _Set) -> Iterator[Any]:
-        element = one.members.element
-        fresh = [z3.FreshConst(v.sort(), "q") for v in other.variables]
-        shape = shapes(element, "m")[0]
-        meets = exists(
-            shape.variables,
-            both(
-                shape.typed,
-                one.members.has(shape.value),
-                _renamed(other.members.has(shape.value), other.variables, fresh),
-            ),
-        )
-        holds = both(one.holds, _renamed(other.holds, other.variables, fresh))
-        yield for_all([*one.variables, *fresh], implied(holds, meets))
+    def facts(self) -> list[Any]:
+        """What is known of the sizes, majorities and greatest members asked for so far."""
+        return self.sets.facts()
 
 
-def _contains(one: _Set, other: _Set) -> Any:
-    """That if the other set contains the one, and the one is a majority, so is the other."""
-    fresh = [z3.FreshConst(v.sort(), "q") for v in other.variables]
-    shape = shapes(one.members.element, "m")[0]
-    inside = for_all(
-        shape.variables,
-        implied(
-            both(shape.typed, one.members.has(shape.value)),
-            _renamed(other.members.has(shape.value), other.variables, fresh),
-        ),
-    )
-    conclusion = _renamed(other.holds, other.variables, fresh)
-    return for_all([*one.variables, *fresh], implied(both(one.holds, inside), conclusion))
-
-
-def _contains_alike(one: _Set, other: _Set) -> Iterator[Any]:
-    """The same for equal variables: the case that steps need, and one the solver has to be shown.
-
-    Where only one of the two majorities is spoken of, nothing else suggests to ask for the other.
-    """
-    sorts = [v.sort() for v in one.variables]
-    if not sorts or sorts != [v.sort() for v in other.variables]:
-        return
-    variables = list(one.variables)
-    shape = shapes(one.members.element, "m")[0]
-    has = _renamed(other.members.has(shape.value), other.variables, variables)
-    holds = _renamed(other.holds, other.variables, variables)
-    inside = for_all(shape.variables, implied(both(shape.typed, one.members.has(shape.value)), has))
-    claim = formula(implied(both(one.holds, inside), holds))
-    yield z3.ForAll(variables, claim, patterns=[one.holds, holds])
-
-
-def _renamed(body: Any, variables: tuple[Any, ...], fresh: list[Any]) -> Any:
-    if isinstance(body, bool) or not fresh:
-        return body
-    return z3.substitute(body, list(zip(variables, fresh, strict=True)))
-
-
-def occurs(variable: Any, body: Any) -> bool:
-    """Whether the variable stands in the formula."""
-    if isinstance(body, bool):
-        return False
-    seen, todo = set(), [body]
-    while todo:
-        each = todo.pop()
-        if each.get_id() in seen:
-            continue
-        seen.add(each.get_id())
-        if each.eq(variable):
-            return True
-        todo += each.children() if not z3.is_quantifier(each) else [each.body()]
-    return False
+def whole_of(of: Type) -> Whole | None:
+    """All values of a sort or a range; None of other types."""
+    match of:
+        case Sort(_, size):
+            return Whole() if size is None else Whole(0, size - 1)
+        case Range(low, high):
+            return Whole(low, high)
+        case Int(low, high) if low is not None and high is not None:
+            return Whole(value_of(low), value_of(high))
+    return None
 
 
 def _more_than_half(bits: list[Expr]) -> Expr:

@@ -9,24 +9,29 @@ taken apart in Python:
     Counts   bag: how often
     Entries  map: what is at a key
     Slots    sequence: its length, and that many elements of a tuple
+    Indexed  sequence of any capacity: its length, and what is at a position
 
 A set, bag or map over few values is a table by value, so the formula about it has
 no quantifier; over many, or over a sort of any size, it is a function of what is
 asked, and a variable of the state is an uninterpreted one. Its arguments are the
 scalars of the element; the forms of unions are told apart beforehand, so that
 `exists m in acks` becomes one quantifier over the fields of a message for each form.
+
+In a proof for any size a collection inside such an element is one scalar too, its *handle*: a
+member of a sort that stands for all values of its type. What is in it is a function of the handle.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, singledispatch
 from itertools import product
 from typing import Any, NamedTuple, TypeAlias, assert_never
 
 import z3
 
 from modelcheck.classes import define
+from modelcheck.model.members import types_in
 from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     Bag,
@@ -43,9 +48,9 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import Value, cardinality, is_finite, values_of
+from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
     NUMBER,
-    TRUTH,
     Expr,
     at_most,
     both,
@@ -58,17 +63,11 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     some,
 )
+from modelcheck.solver.formulas.scalars import NO_BOUNDS, Bounds, solver_sort
+from modelcheck.solver.formulas.scalars import Unsupported as Unsupported
 
 MOST_IN_TABLE = 1024
 """Above, a set over so many values is a function."""
-
-
-class Unsupported(Exception):
-    """What this encoding has no formula for; `what` is a noun phrase."""
-
-    def __init__(self, what: str) -> None:
-        super().__init__(what)
-        self.what = what
 
 
 @define(eq=False)
@@ -153,7 +152,17 @@ class Slots:
     slots: tuple[Sym, ...]
 
 
-Sym: TypeAlias = "Expr | Tagged | Members | Counts | Entries | Slots"
+@define(eq=False)
+class Indexed:
+    """Of a sequence of any capacity; positions count from 1, and outside it anything is there."""
+
+    element: Type
+    length: Expr
+    at: Callable[[Expr], Sym]
+
+
+Collection: TypeAlias = Members | Counts | Entries | Slots | Indexed
+Sym: TypeAlias = "Expr | Tagged | Collection"
 
 
 def is_small(type_: Type) -> bool:
@@ -280,14 +289,14 @@ def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
             types, values = [type_.item] * form, value
         parts = (is_value(t, f, v) for t, f, v in zip(types, fields, values, strict=True))
         return both(sym.is_form(form), *parts)
-    if isinstance(sym, Members | Counts | Entries | Slots):
+    if isinstance(sym, Collection):
         return same(sym, lift(type_, value))
     return equal(scalar(sym), value)
 
 
 def scalar(sym: Sym) -> Any:
     """The value, which is a truth value, a number or a member."""
-    assert not isinstance(sym, Tagged | Members | Counts | Entries | Slots)
+    assert not isinstance(sym, Tagged | Collection)
     return sym
 
 
@@ -328,8 +337,32 @@ def same(left: Sym, right: Sym, bounds: Bounds | None = None) -> Expr:
                 _no_longer(left, len(right.slots)),
                 _no_longer(right, len(left.slots)),
             )
+        case Slots(), Indexed():
+            slots = tuple(right.at(i + 1) for i in range(len(left.slots)))
+            return same(left, Slots(right.element, right.length, slots), bounds)
+        case Indexed(), Slots():
+            return same(right, left, bounds)
+        case Indexed(), Indexed():
+            i, inside = position_in(left)
+            elements = for_all([i], implied(inside, same(left.at(i), right.at(i), bounds)))
+            return both(equal(left.length, right.length), elements)
         case _:
             return equal(scalar(left), scalar(right))
+
+
+def position_in(sequence: Indexed) -> tuple[Any, Expr]:
+    """A new variable, and whether it is a position of the sequence."""
+    i = z3.FreshConst(NUMBER, "i")
+    return i, both(at_most(1, i), at_most(i, sequence.length))
+
+
+def element_or(sequence: Slots | Indexed, position: Expr, other: Sym) -> Sym:
+    """The element at a position from 1; outside the sequence that may be the other value."""
+    if isinstance(sequence, Indexed):
+        return sequence.at(position)
+    for i, each in enumerate(sequence.slots):
+        other = merge(equal(position, i + 1), each, other) if i else each
+    return other
 
 
 def _same_fields(left: Tagged, right: Tagged, bounds: Bounds | None) -> Iterator[Expr]:
@@ -406,6 +439,15 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
                 choose(condition, then.length, otherwise.length),
                 _merge_slots(condition, then.slots, otherwise.slots),
             )
+        case Slots(), Indexed():
+            return merge(negated(condition), otherwise, then)
+        case Indexed(), Slots() | Indexed():
+            one, other = then, otherwise
+            return Indexed(
+                wider(one.element, other.element),
+                choose(condition, one.length, other.length),
+                lambda i: merge(condition, here := one.at(i), element_or(other, i, here)),
+            )
         case _:
             return choose(condition, scalar(then), scalar(otherwise))
 
@@ -445,7 +487,7 @@ def _merge_slots(
 
 
 class Shape(NamedTuple):
-    """All values of a type without collections whose unions have certain forms.
+    """All values of a type whose unions have certain forms.
 
     forms      of the unions in it, in order of occurrence
     variables  one for each scalar
@@ -460,10 +502,27 @@ class Shape(NamedTuple):
 
 def shapes(type_: Type, name: str, bounds: Bounds | None = None) -> list[Shape]:
     """The shapes of a type, with new variables."""
+    if has_collection(type_) and dependence(type_) is None:
+        raise Unsupported("a collection inside an element, among so many values")
     return [
         Shape(forms, tuple(scalars), value, typed)
         for forms, scalars, value, typed in _shapes(type_, name, bounds or NO_BOUNDS)
     ]
+
+
+def has_collection(type_: Type) -> bool:
+    """Whether it is a collection, or has one inside."""
+    return any(isinstance(each, Set | Bag | Seq | Map) for each in types_in(type_))
+
+
+@singledispatch
+def with_handle(type_: Type, name: str, bounds: Bounds) -> tuple[Any, Sym, Expr]:
+    """A new variable for any collection of the type, the collection, and that it is of the type.
+
+    Sound, as the variable's sort may have one member for each such collection. It is an unknown
+    value, so `unknowns` says how.
+    """
+    raise TypeError("not a collection")
 
 
 def _shapes(
@@ -482,7 +541,8 @@ def _shapes(
             yield (0,), [], ABSENT, True
             yield from _form_shapes(1, 2, [item], name, bounds)
         case Set() | Bag() | Seq() | Map():
-            raise Unsupported("a collection inside an element, of any size")
+            handle, value, typed = with_handle(type_, name, bounds)
+            yield (), [handle], value, typed
         case Nothing():
             return
         case _:
@@ -497,65 +557,3 @@ def _form_shapes(
         scalars = [s for each in chosen for s in each[1]]
         value = tagged(number, count, tuple(each[2] for each in chosen))
         yield forms, scalars, value, every(each[3] for each in chosen)
-
-
-def taken_apart(sym: Sym) -> list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]]:
-    """Each shape that a value without collections may have: when it has it, forms, scalars."""
-    if not isinstance(sym, Tagged):
-        if isinstance(sym, Members | Counts | Entries | Slots):
-            raise Unsupported("a collection inside an element, of any size")
-        return [(True, (), (sym,))]
-    result: list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]] = []
-    for number, fields in enumerate(sym.forms):
-        here = sym.is_form(number)
-        if here is False or fields is None:
-            continue
-        for chosen in product(*(taken_apart(each) for each in fields)):
-            condition = both(here, *(each[0] for each in chosen))
-            if condition is not False:
-                forms = (number, *(f for each in chosen for f in each[1]))
-                scalars = tuple(s for each in chosen for s in each[2])
-                result.append((condition, forms, scalars))
-    return result
-
-
-def solver_sort(type_: Type) -> Any:
-    """The solver's sort of a scalar type."""
-    match type_:
-        case Bool():
-            return TRUTH
-        case Range() | Int():
-            return NUMBER
-        case Sort():
-            return NUMBER if type_.size is not None else z3.DeclareSort(type_.name)
-        case _:
-            raise Unsupported("a collection inside an element, of any size")
-
-
-@define(eq=False)
-class Bounds:
-    """Which scalars are within their type.
-
-    number  the value of a bound, which in a proof may depend on what it generalises; None if such
-            bounds do not matter
-    """
-
-    number: Callable[[Any], Expr] | None
-
-    def of(self, type_: Type, value: Any) -> Expr:
-        """Whether the scalar is a value of the type."""
-        match type_:
-            case Range(low, high):
-                return both(at_most(low, value), at_most(value, high))
-            case Int(low, high) if self.number is not None:
-                return both(
-                    True if low is None else at_most(self.number(low), value),
-                    True if high is None else at_most(value, self.number(high)),
-                )
-            case Sort() if type_.size is not None:
-                return both(at_most(0, value), less(value, type_.size))
-            case _:
-                return True
-
-
-NO_BOUNDS = Bounds(None)

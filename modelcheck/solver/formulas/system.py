@@ -21,6 +21,7 @@ from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Universe, Values
 from modelcheck.model.types import Range, Set
 from modelcheck.model.variables import Variable
+from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
@@ -33,7 +34,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.choices import Alternative, accepted, alternatives, bind_lets
-from modelcheck.solver.formulas.containers import contains
+from modelcheck.solver.formulas.containers import contains, is_subset
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.next_state import state_after
 from modelcheck.solver.formulas.path_condition import PathCondition
@@ -42,7 +43,6 @@ from modelcheck.solver.formulas.symbols import (
     Entries,
     Members,
     Sym,
-    Unsupported,
     is_small,
     same,
     shapes,
@@ -91,7 +91,7 @@ class System:
 
     model: Model
     strict: bool = True
-    space: Space = Factory(Space)
+    space: Space = Factory(lambda self: Space(_is_open(self.model)), takes_self=True)
     binds: bool = False
 
     # --- states ---
@@ -282,6 +282,10 @@ class System:
         return Transition(action, arguments, enabled, failed, after, written.returned, variables)
 
 
+def _is_open(model: Model) -> bool:
+    return any(dependence((each.type, each.owner.key)) for each in model.variables)
+
+
 def _failing(action: Action, frame: Frame, depth: int) -> Transition:
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
     return Transition(action, arguments, False, dict(frame.reach.failed), frame.state)
@@ -328,7 +332,4 @@ def in_domain(domain: Domain, variable: Variable, value: Sym, frame: Frame) -> E
         case Subsets(whole):
             members = frame.value(whole)
             assert isinstance(members, Members) and isinstance(value, Members)
-            if is_small(value.element):
-                bits = (implied(bit, members.table.get(v, False)) for v, bit in value.table.items())
-                return every(bits)
-            raise Unsupported("an initial subset of values of any number")
+            return is_subset(value, members, frame)

@@ -84,6 +84,7 @@ from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.path_condition import PathCondition
+from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
     ABSENT,
@@ -110,7 +111,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case Absent():
             return ABSENT
         case Parameter():
-            value: Sym = frame.space.parameter(term.name, term.type)
+            value: Sym = value_of(term)
             return value
         case Name():
             return frame.names[term.name]

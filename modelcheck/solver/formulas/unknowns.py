@@ -7,10 +7,14 @@ each shape of its arguments.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from hashlib import sha256
+from itertools import product
 from typing import Any, assert_never
+from weakref import WeakKeyDictionary
 
 import z3
 
+from modelcheck.model.members import types_in
 from modelcheck.model.types import (
     Bag,
     Bool,
@@ -26,6 +30,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import misfit
+from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
     NUMBER,
     TRUTH,
@@ -36,16 +41,20 @@ from modelcheck.solver.formulas.algebra import (
     choose,
     equal,
     every,
+    exists,
     for_all,
     implied,
     less,
     negated,
+    some,
     total,
 )
+from modelcheck.solver.formulas.scalars import BOUNDS, Bounds, solver_sort
 from modelcheck.solver.formulas.symbols import (
-    Bounds,
+    Collection,
     Counts,
     Entries,
+    Indexed,
     Members,
     Slots,
     Sym,
@@ -57,10 +66,11 @@ from modelcheck.solver.formulas.symbols import (
     is_small,
     members_by,
     merge,
+    position_in,
+    same,
     shapes,
-    solver_sort,
-    taken_apart,
     universe,
+    with_handle,
 )
 
 
@@ -104,7 +114,9 @@ def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
             return unknown_entries(key, item, name, at)
         case Seq(element, bound):
             if bound is None:
-                raise Unsupported("a sequence of any length")
+                return Indexed(
+                    element, leaf(NUMBER, ":len"), lambda i: unknown(element, f"{name}[]", (*at, i))
+                )
             slots = tuple(unknown(element, f"{name}[{i}]", at) for i in range(bound))
             return Slots(element, leaf(NUMBER, ":len") if bound else 0, slots)
         case Nothing():
@@ -117,8 +129,32 @@ def anything(type_: Type) -> Sym:
     """A value where there is none, so that no matter which is right."""
     if isinstance(type_, Nothing):
         raise Unsupported("an element of an empty literal")
+    if isinstance(type_, Seq) and type_.bound is None:
+        return Slots(type_.element, 0, ())
+    if dependence(type_) is None and any(_has_any_length(each) for each in types_in(type_)):
+        raise Unsupported("a sequence of any length")
     label = z3.FreshConst(TRUTH, "nothing").decl().name()
     return unknown(type_, label)
+
+
+def _has_any_length(type_: Type) -> bool:
+    return isinstance(type_, Seq) and type_.bound is None
+
+
+_HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()
+
+
+@with_handle.register(Set)
+@with_handle.register(Bag)
+@with_handle.register(Seq)
+@with_handle.register(Map)
+def _with_handle(type_: Set | Bag | Seq | Map, name: str, bounds: Bounds) -> tuple[Any, Sym, Expr]:
+    label = f"{type(type_).__name__.lower()} {sha256(repr(type_).encode()).hexdigest()[:12]}"
+    handle = z3.FreshConst(z3.DeclareSort(label), name)
+    value = unknown(type_, f"of {label}", (handle,))
+    assert isinstance(value, Collection)
+    _HANDLES[value] = type_, handle
+    return handle, value, typed(type_, value, bounds)
 
 
 def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
@@ -138,7 +174,7 @@ def unknown_entries(key: Type, item: Type, name: str, at: tuple[Any, ...] = ()) 
 
     def entry(value: Sym) -> Sym:
         result: Sym | None = None
-        for condition, forms, scalars in taken_apart(value):
+        for condition, forms, scalars in _taken_apart(key, value):
             label = name + "".join(f"/{f}" for f in forms)
             here = unknown(item, label, (*at, *scalars))
             result = here if result is None else merge(condition, here, result)
@@ -155,12 +191,50 @@ def _predicate(
 
     def ask(value: Sym) -> Expr:
         result: Expr = nothing
-        for condition, forms, scalars in taken_apart(value):
+        try:
+            parts = _taken_apart(element, value)
+        except Unsupported:
+            if sort is not TRUTH:
+                raise
+            # A collection that was computed has no handle: look for an element equal to it.
+            options = shapes(element, "x")
+            return some(
+                exists(s.variables, both(ask(s.value), same(s.value, value, BOUNDS)))
+                for s in options
+            )
+        for condition, forms, scalars in parts:
             label = name + "".join(f"/{f}" for f in forms)
             result = choose(condition, applied(label, sort, (*at, *scalars)), result)
         return result
 
     return ask
+
+
+def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]]:
+    """Each shape that a value may have: when it has it, forms, scalars."""
+    if isinstance(sym, Collection):
+        of, handle = _HANDLES.get(sym, (None, None))
+        if of != type_:
+            raise Unsupported("a collection inside an element of a bag, of any size")
+        return [(True, (), (handle,))]
+    if not isinstance(sym, Tagged):
+        return [(True, (), (sym,))]
+    result: list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]] = []
+    for number, fields in enumerate(sym.forms):
+        here = sym.is_form(number)
+        if here is False or fields is None:
+            continue
+        if isinstance(type_, Union):
+            types = [each.type for each in type_.forms[number].fields]
+        else:
+            types = [type_.item if isinstance(type_, Option) else type_] * len(fields)
+        for chosen in product(*map(_taken_apart, types, fields)):
+            condition = both(here, *(each[0] for each in chosen))
+            if condition is not False:
+                forms = (number, *(f for each in chosen for f in each[1]))
+                scalars = tuple(s for each in chosen for s in each[2])
+                result.append((condition, forms, scalars))
+    return result
 
 
 def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
@@ -203,14 +277,17 @@ def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
         case Map(key, item):
             assert isinstance(sym, Entries)
             return typed_entries(key, item, sym, bounds)
-        case Seq(element, bound):
-            assert isinstance(sym, Slots)
-            parts = (
-                either_outside(i, sym.length, typed(element, each, bounds))
-                for i, each in enumerate(sym.slots)
-            )
-            most = True if bound is None else sym.length <= bound
-            return both(sym.length >= 0, most, *parts)
+        case Seq(element):
+            assert isinstance(sym, Slots | Indexed)
+            if isinstance(sym, Indexed):
+                i, inside = position_in(sym)
+                elements = for_all([i], implied(inside, typed(element, sym.at(i), bounds)))
+            else:
+                elements = every(
+                    either_outside(i, sym.length, typed(element, each, bounds))
+                    for i, each in enumerate(sym.slots)
+                )
+            return both(at_most(0, sym.length), bounds.has_room(type_, sym.length), elements)
         case Nothing():
             return True
         case _:

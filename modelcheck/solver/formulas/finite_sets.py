@@ -1,0 +1,377 @@
+"""What first-order logic cannot say of a finite set: its size, a majority, its greatest member.
+
+A set is given by variables and a formula about them. It becomes a term of a sort of sets: an
+unknown function of what else the formula depends on, with a fact that says who is in it. Size and
+majority are unknown functions of that term, of which some true facts are stated.
+
+Soundness: in any instance, let the sort be all finite sets, and size and majority what they are.
+Every set of the language is finite, so the terms have values, and every fact holds. So the facts
+exclude no run. They do not say all: an example of the solver's need not be one.
+
+The facts about several sizes are one: if an inequality holds of what each member adds to the
+sets, it holds of the sums. Compare von Gleissenthall, Bjørner and Rybalchenko, "Cardinalities
+and universal quantifiers for verifying parameterized systems", 2016.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from functools import cache
+from hashlib import sha256
+from itertools import combinations, permutations
+from typing import Any, NamedTuple
+
+import z3
+from attrs import Factory
+
+from modelcheck.classes import define, frozen
+from modelcheck.solver.formulas.algebra import (
+    NUMBER,
+    TRUTH,
+    Expr,
+    applied,
+    at_most,
+    both,
+    choose,
+    equal,
+    exists,
+    implied,
+    less,
+    minus,
+    negated,
+    occurs,
+    plus,
+    some,
+    term_of,
+    total,
+)
+
+_LATE = 8
+"""A weight: the solver uses such facts on the question's own sets first, and on new ones late."""
+
+
+class Whole(NamedTuple):
+    """What a set is taken from: the numbers from `first` to `last`; without them, a whole sort."""
+
+    first: Expr | None = None
+    last: Expr | None = None
+
+    def has(self, value: Any) -> Expr:
+        """Whether the value is one of it."""
+        if self.first is None or self.last is None:
+            return True
+        return both(at_most(self.first, value), at_most(value, self.last))
+
+    def has_size(self, size: Any) -> Expr:
+        """Whether it has so many values; of a sort that is not known."""
+        if self.first is None or self.last is None:
+            return True
+        between = plus(minus(self.last, self.first), 1)
+        return equal(size, choose(less(between, 0), 0, between))
+
+
+@frozen(eq=False)
+class _Schema:
+    """Formulas, with places for all in them that a quantifier around may bind.
+
+    elements   stand for the variables
+    arguments  what stood at the places
+    """
+
+    name: str
+    elements: list[Any]
+    formulas: list[Any]
+    places: list[Any]
+    arguments: list[Any]
+
+
+@frozen(eq=False)
+class _Use:
+    """A set under quantifiers, as a term for any values of what they bind.
+
+    free     the places of the arguments that have their variables, the outermost first
+    general  the set at its places
+    here     the set with its other arguments as they are
+    """
+
+    free: list[Any]
+    general: Any
+    here: Any
+
+
+@define(eq=False)
+class FiniteSets:
+    """The sets that formulas have asked about.
+
+    parent  whose facts count too: a value made there may ask it later
+    """
+
+    parent: FiniteSets | None = None
+    _facts: dict[Hashable, Sequence[Any]] = Factory(dict)
+    _uses: dict[int, _Use] = Factory(dict)
+
+    def copy(self) -> FiniteSets:
+        """One that goes on from here."""
+        return FiniteSets(self)
+
+    def facts(self) -> list[Any]:
+        """What is known of the sets asked about so far."""
+        found: dict[Hashable, Sequence[Any]] = {}
+        uses: dict[int, _Use] = {}
+        for each in self._family():
+            found |= each._facts
+            uses |= each._uses
+        # How a majority and a size go together matters only where there are sizes.
+        wanted = (k for k in found if not isinstance(k, _IfSized) or ("size", k.sort) in found)
+        return [*(fact for key in wanted for fact in found[key]), *_alike(list(uses.values()))]
+
+    def _family(self) -> list[FiniteSets]:
+        return [self] if self.parent is None else [*self.parent._family(), self]
+
+    def size(
+        self,
+        variables: Sequence[Any],
+        has: Expr,
+        whole: Whole | None = None,
+        bound: Sequence[Any] = (),
+    ) -> Expr:
+        """For how many values of the variables the formula holds.
+
+        bound  the variables of the quantifiers around; they only guide the solver
+        """
+        if has is False:
+            return 0
+        members = self._used(self._schema(variables, has), bound)
+        sorts = tuple(each.sort() for each in variables)
+        self._facts["size", members.sort().name()] = _of_sizes(sorts)
+        if whole is not None:
+            self._take_from(variables, has, whole)
+        return _size(members)
+
+    def _take_from(self, variables: Sequence[Any], has: Expr, whole: Whole) -> None:
+        """Wherever the set is spoken of, so is the whole."""
+        schema = self._schema(variables, has, *(each for each in whole if each is not None))
+        inside, *ends = schema.formulas
+        (element,) = schema.elements
+        _, fact = self._everything(element, Whole(*ends))
+        part = self._set([element], inside)
+        self._facts["whole", schema.name] = [_always(schema.places, fact, part)]
+
+    def _everything(self, variable: Any, whole: Whole) -> tuple[Any, Any]:
+        """The whole as a set, and what is known of it."""
+        everything = self._set([variable], whole.has(variable))
+        return everything, both(_is_whole(everything), whole.has_size(_size(everything)))
+
+    def majority(self, variable: Any, has: Expr, whole: Whole, bound: Sequence[Any]) -> Expr:
+        """Whether the formula holds of more than half of a whole that depends on no variable."""
+        schema = self._schema([variable], both(whole.has(variable), has))
+        members = self._used(schema, bound)
+        everything, fact = self._everything(variable, whole)
+        name = f"majority of {everything.decl().name()}"
+        self._facts[name] = _of_majorities(name, variable.sort())
+        part = applied(schema.name, members.sort(), schema.places)
+        counted = applied(name, TRUTH, [part]) == (2 * _size(part) > _size(everything))
+        key = _IfSized(members.sort().name(), name, schema.name)
+        self._facts[key] = [_always(schema.places, counted, part), fact]
+        return applied(name, TRUTH, [members])
+
+    def choice(self, variables: Sequence[Any], has: Expr, key: Expr = 0) -> list[Any]:
+        """Values of the variables of which the formula holds, with the greatest key, if any."""
+        schema = self._schema(variables, has, key)
+
+        def chosen(at: Sequence[Any]) -> list[Any]:
+            return [applied(f"{schema.name} {i}", v.sort(), at) for i, v in enumerate(variables)]
+
+        inside, own_key = schema.formulas
+        pairs = list(zip(schema.elements, chosen(schema.places), strict=True))
+        best = both(z3.substitute(inside, pairs), at_most(own_key, z3.substitute(own_key, pairs)))
+        self._facts[schema.name] = [
+            z3.ForAll([*schema.places, *schema.elements], implied(inside, best))
+        ]
+        return chosen(schema.arguments)
+
+    def _used(self, schema: _Schema, bound: Sequence[Any]) -> Any:
+        members, free, arguments = self._defined(schema), dict[int, Any](), list(schema.arguments)
+        for variable in bound:
+            for i, each in enumerate(schema.arguments):
+                if occurs(variable, each):
+                    free[i] = arguments[i] = schema.places[i]
+        if free:
+            general, here = (
+                applied(schema.name, members.sort(), a) for a in (schema.places, arguments)
+            )
+            self._uses[here.get_id()] = _Use(list(free.values()), general, here)
+        return members
+
+    def _set(self, variables: Sequence[Any], has: Expr) -> Any:
+        return self._defined(self._schema(variables, has))
+
+    def _defined(self, schema: _Schema) -> Any:
+        sort = _sets_of(tuple(each.sort() for each in schema.elements))
+        if schema.name not in self._facts:
+            there = _is_in(schema.elements, applied(schema.name, sort, schema.places))
+            variables = [*schema.places, *schema.elements]
+            self._facts[schema.name] = [_always(variables, there == schema.formulas[0], there)]
+        return applied(schema.name, sort, schema.arguments)
+
+    def _schema(self, variables: Sequence[Any], *formulas: Expr) -> _Schema:
+        """Formulas that differ only in their arguments get one name."""
+        terms = [term_of(each) for each in formulas]
+        arguments = _arguments(variables, terms)
+        elements = [applied(f"element!{i}", v.sort(), ()) for i, v in enumerate(variables)]
+        places = [applied(f"place!{i}", a.sort(), ()) for i, a in enumerate(arguments)]
+        pairs = list(zip([*variables, *arguments], [*elements, *places], strict=True))
+        plain = [z3.substitute(each, pairs) for each in terms]
+        text = repr([[e.sort().name() for e in (*elements, *places)], [e.sexpr() for e in plain]])
+        name = f"set {sha256(text.encode()).hexdigest()[:16]}"
+        return _Schema(name, elements, plain, places, arguments)
+
+
+class _IfSized(NamedTuple):
+    sort: str
+    majority: str
+    members: str
+
+
+def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
+    """The largest terms without the variables that have a made-up constant; of truths, constants.
+
+    Only made-up constants, which have a `!` in their names, are ever bound by a quantifier.
+    """
+    seen = {each.get_id(): (True, False) for each in variables}
+    found: dict[int, Any] = {}
+
+    def look(term: Any) -> tuple[bool, bool]:
+        """Whether the term must stay; whether it has a made-up constant."""
+        key = term.get_id()
+        if key not in seen:
+            parts = [] if z3.is_var(term) else term.children()
+            inside = [look(each) for each in parts]
+            made_up = any(b for _, b in inside) or (z3.is_const(term) and "!" in term.decl().name())
+            stays = z3.is_var(term) or any(a for a, _ in inside)
+            seen[key] = stays or (bool(parts) and z3.is_bool(term)), made_up
+        return seen[key]
+
+    todo, done = list(formulas)[::-1], set()
+    while todo:
+        term = todo.pop()
+        stays, made_up = look(term)
+        if made_up and not stays:
+            found[term.get_id()] = term
+        elif made_up and term.get_id() not in done:
+            done.add(term.get_id())
+            todo += term.children()[::-1]
+    return list(found.values())
+
+
+# --- facts -------------------------------------------------------------------------
+
+
+def _sets_of(sorts: tuple[Any, ...]) -> Any:
+    return z3.DeclareSort(f"set of {', '.join(each.name() for each in sorts)}")
+
+
+def _is_in(element: Sequence[Any], members: Any) -> Any:
+    return applied(f"in {members.sort().name()}", TRUTH, [*element, members])
+
+
+def _size(members: Any) -> Any:
+    return applied(f"size of {members.sort().name()}", NUMBER, [members])
+
+
+def _is_whole(members: Any) -> Any:
+    """Of any set this may hold: it only tells the solver where to use a fact."""
+    return applied(f"whole {members.sort().name()}", TRUTH, [members])
+
+
+def _always(variables: Sequence[Any], fact: Any, *when: Any, weight: int = 1) -> Any:
+    """The fact for all values; the solver uses it where all terms of `when` occur."""
+    if not variables:
+        return fact
+    return z3.ForAll(list(variables), fact, weight, patterns=[z3.MultiPattern(*when)])
+
+
+def _alike(uses: Sequence[_Use]) -> Iterator[Any]:
+    """Where one set is spoken of, so are the others for the same values: that one before a step.
+
+    These say nothing, but nothing else would make the solver think of the other set.
+    """
+    for one, other in permutations(uses, 2):
+        if [e.sort() for e in (one.here, *one.free)] == [
+            e.sort() for e in (other.here, *other.free)
+        ]:
+            there = z3.substitute(other.here, list(zip(other.free, one.free, strict=True)))
+            spoken = applied(f"spoken of {there.sort().name()}", TRUTH, [there])
+            yield _always(one.general.children(), spoken, one.general)
+
+
+@cache
+def _of_majorities(name: str, sort: Any) -> list[Any]:
+    """Two majorities meet, and what contains one is one."""
+    s, t = z3.Consts("s t", _sets_of((sort,)))
+    x = [z3.Const("x", sort)]
+    one, other = applied(name, TRUTH, [s]), applied(name, TRUTH, [t])
+    meet = exists(x, both(_is_in(x, s), _is_in(x, t)))
+    sticks_out = exists(x, both(_is_in(x, s), negated(_is_in(x, t))))
+    return [
+        _always([s, t], implied(both(one, other), meet), one, other),
+        _always([s, t], implied(both(one, negated(other)), sticks_out), one, other),
+    ]
+
+
+@cache
+def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
+    r, s, t, u = z3.Consts("r s t u", _sets_of(sorts))
+    x, y = ([z3.Const(f"{name}{i}", sort) for i, sort in enumerate(sorts)] for name in "xy")
+    differ = some(negated(equal(a, b)) for a, b in zip(x, y, strict=True))
+    n, whole = _size, _is_whole(u)
+
+    def only(element: list[Any]) -> Any:
+        return both(_is_in(element, s), negated(_is_in(element, t)))
+
+    def compared(more: list[Any], fewer: list[Any], weight: int = 1) -> Any:
+        """If the sizes of the ones add up to more, something is in more of them."""
+        sets = list(dict.fromkeys([*more, *fewer]))
+        larger = total(map(n, more)) > total(map(n, fewer))
+        fact = implied(
+            larger, exists(x, _outnumber(*([_is_in(x, e) for e in some] for some in (more, fewer))))
+        )
+        return _always(
+            sets, fact, *(whole if each is u else n(each) for each in sets), weight=weight
+        )
+
+    two = both(_is_in(x, s), _is_in(y, s), differ)
+    gains = both(_is_in(y, t), negated(_is_in(y, s)))
+    return [
+        _always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s)),
+        _always([s], (n(s) > 1) == exists([*x, *y], two), n(s)),
+        compared([s], [t]),
+        # One member more or less.
+        _always(
+            [s, t], implied(both(n(s) >= n(t), exists(y, gains)), exists(x, only(x))), n(s), n(t)
+        ),
+        _always(
+            [s, t],
+            implied(n(s) > n(t) + 1, exists([*x, *y], both(only(x), only(y), differ))),
+            n(s),
+            n(t),
+        ),
+        # Quorums meet: two; two outside a third set, such as the faulty; three.
+        compared([s, t], [u]),
+        compared([s, t], [u, r], _LATE),
+        compared([r, s, t], [u, u], _LATE),
+        # A set and its parts.
+        compared([s, t], [r], _LATE),
+        compared([r], [s, t], _LATE),
+    ]
+
+
+def _outnumber(more: Sequence[Any], fewer: Sequence[Any]) -> Any:
+    """Whether more of the first truth values hold than of the second."""
+
+    def at_least(count: int, truths: Sequence[Any]) -> Any:
+        return some(both(*chosen) for chosen in combinations(truths, count))
+
+    return some(
+        both(at_least(k, more), negated(at_least(k, fewer))) for k in range(1, len(more) + 1)
+    )

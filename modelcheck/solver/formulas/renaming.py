@@ -1,0 +1,61 @@
+"""Formulas and values with variables of the solver replaced."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeAlias
+
+import z3
+
+from modelcheck.solver.formulas.algebra import Expr, occurs, term_of
+from modelcheck.solver.formulas.symbols import (
+    Counts,
+    Entries,
+    Indexed,
+    Members,
+    Slots,
+    Sym,
+    Tagged,
+    scalar,
+)
+
+Renaming: TypeAlias = "list[tuple[Any, Any]]"
+
+
+def renamed_expr(expr: Expr, renaming: Renaming) -> Expr:
+    """The formula with variables of the solver replaced."""
+    if not renaming or isinstance(expr, bool | int):
+        return expr
+    if not any(occurs(variable, expr) for variable, _ in renaming):
+        return expr
+    return z3.substitute(expr, [(variable, term_of(new)) for variable, new in renaming])
+
+
+def renamed(sym: Sym, renaming: Renaming) -> Sym:
+    """The value with variables of the solver replaced."""
+    if not renaming:
+        return sym
+    match sym:
+        case Tagged(tag, forms):
+            return Tagged(
+                renamed_expr(tag, renaming),
+                tuple(
+                    None if fields is None else tuple(renamed(f, renaming) for f in fields)
+                    for fields in forms
+                ),
+            )
+        case Members():
+            has: Callable[[Sym], Expr] = lambda v: renamed_expr(sym.has(v), renaming)  # noqa: E731
+            return Members(sym.element, has)
+        case Counts():
+            return Counts(sym.element, lambda v: renamed_expr(sym.count(v), renaming))
+        case Entries():
+            return Entries(sym.key, lambda k: renamed(sym.at(k), renaming))
+        case Slots():
+            slots = tuple(renamed(each, renaming) for each in sym.slots)
+            return Slots(sym.element, renamed_expr(sym.length, renaming), slots)
+        case Indexed():
+            length = renamed_expr(sym.length, renaming)
+            return Indexed(sym.element, length, lambda i: renamed(sym.at(i), renaming))
+        case _:
+            return renamed_expr(scalar(sym), renaming)

@@ -1,0 +1,92 @@
+"""Truth values, numbers and members: the solver's sorts for them, and their bounds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, assert_never
+
+import z3
+
+from modelcheck.classes import define
+from modelcheck.model.terms import Arithmetic, Number, Parameter, Size, Term, Universe
+from modelcheck.model.types import Bool, Int, Range, Seq, Sort, Type
+from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, at_most, both, less
+from modelcheck.solver.formulas.finite_sets import FiniteSets
+
+
+class Unsupported(Exception):
+    """What this encoding has no formula for; `what` is a noun phrase."""
+
+    def __init__(self, what: str) -> None:
+        super().__init__(what)
+        self.what = what
+
+
+def value_of(term: Term) -> Any:
+    """Of a parameter that is left open, or of a bound: a term over parameters and literals."""
+    match term:
+        case Number(value):
+            return value
+        case Parameter(name):
+            return applied(name, TRUTH if isinstance(term.type, Bool) else NUMBER, ())
+        case Arithmetic(operator, left, right) if operator in ("+", "-", "*"):
+            a, b = value_of(left), value_of(right)
+            return a + b if operator == "+" else a - b if operator == "-" else a * b
+        case Size(Universe(Sort(_, None) as of)):
+            return size_of_sort(of.name)
+        case _:
+            raise Unsupported("a bound of this form")
+
+
+def size_of_sort(name: str) -> Any:
+    """How many members a sort of any size has."""
+    return FiniteSets().size([z3.FreshConst(z3.DeclareSort(name))], True)
+
+
+def solver_sort(type_: Bool | Range | Int | Sort) -> Any:
+    """The solver's sort of a scalar type."""
+    match type_:
+        case Bool():
+            return TRUTH
+        case Range() | Int():
+            return NUMBER
+        case Sort():
+            return NUMBER if type_.size is not None else z3.DeclareSort(type_.name)
+        case _:
+            assert_never(type_)
+
+
+@define(eq=False)
+class Bounds:
+    """Which scalars are within their type.
+
+    number  the value of a bound, which in a proof may depend on what it generalises; None if such
+            bounds do not matter
+    """
+
+    number: Callable[[Any], Expr] | None
+
+    def of(self, type_: Type, value: Any) -> Expr:
+        """Whether the scalar is a value of the type."""
+        match type_:
+            case Range(low, high):
+                return both(at_most(low, value), at_most(value, high))
+            case Int(low, high) if self.number is not None:
+                return both(
+                    True if low is None else at_most(self.number(low), value),
+                    True if high is None else at_most(value, self.number(high)),
+                )
+            case Sort() if type_.size is not None:
+                return both(at_most(0, value), less(value, type_.size))
+            case _:
+                return True
+
+    def has_room(self, type_: Seq, length: Expr) -> Expr:
+        """Whether so many elements fit into a sequence of the type."""
+        if type_.open_bound is not None and self.number is not None:
+            return at_most(length, self.number(type_.open_bound))
+        return type_.bound is None or at_most(length, type_.bound)
+
+
+BOUNDS = Bounds(value_of)
+NO_BOUNDS = Bounds(None)
