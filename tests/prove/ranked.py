@@ -8,7 +8,6 @@ A rank is drawn without regard to the system, so most are wrong: none may prove 
 from __future__ import annotations
 
 import sys
-from collections import Counter
 from random import Random
 
 from modelcheck import api
@@ -78,17 +77,16 @@ def holds(file: api.File, name: str) -> bool:
     return all(each[name].verdict is Verdict.HOLDS for each in outcomes)
 
 
-def judged(seed: int) -> tuple[bool, bool]:
-    """Whether the conditions of the rank are met, and whether the property holds."""
+def judged(seed: int) -> bool | None:
+    """Whether the property holds, if the conditions of its rank are met; else None."""
     file = loaded(drawn(seed))
     proof = open_proof(file.resolved, "Any")
     (ranking,) = proof.arguments[0].rankings
     prover = Prover(proof, ranking, (), instances(file.resolved, "Any"), Settings(), lambda _: None)
-    return prover.unmet() is None, holds(file, "Live")
+    return holds(file, "Live") if prover.unmet() is None else None
 
 
 if __name__ == "__main__":
-    seeds = range(int(sys.argv[1]), int(sys.argv[2]))
-    results = {seed: judged(seed) for seed in seeds}
-    print("(proved, holds):", dict(Counter(results.values())))
-    print("proved and false:", [seed for seed in seeds if results[seed] == (True, False)])
+    results = {seed: judged(seed) for seed in range(int(sys.argv[1]), int(sys.argv[2]))}
+    print("proved and true:", list(results.values()).count(True))
+    print("proved and false:", [seed for seed, true in results.items() if true is False])
