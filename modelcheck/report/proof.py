@@ -180,7 +180,7 @@ def _excerpt(
     run = run_of(met)
     notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
     if met.unmet is not None:
-        why = [_reached(met)] if run else [_assumed(of, met, known), _reached(met)]
+        why = [] if run else [_assumed(of, met, known), _reached(met)]
         return rank.explained(met, met.unmet, [*why, *notes], command, width)
     found = as_found(met)
     if run is not None:

@@ -15,7 +15,7 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.model.outcome import Verdict
-from modelcheck.model.proof import Counterexample
+from modelcheck.model.proof import Counterexample, Reach
 from modelcheck.model.rank import Ranking, Unmet
 from modelcheck.model.values import Value, show
 from modelcheck.referee.semantics import Semantics
@@ -137,6 +137,8 @@ def _fair_steps(met: Counterexample) -> list[str]:
 
 
 def _help(met: Counterexample, unmet: Unmet) -> list[str]:
+    if met.reach is not Reach.REACHABLE:
+        return ["if no run gets there, rule the first state out by a lemma after `using`"]
     match unmet.condition.kind:
         case "dropped":
             return ["say after `while` what holds from the premise until the goal"]

@@ -23,7 +23,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.choices import accepted, alternatives, bind_lets
-from modelcheck.solver.formulas.symbols import Sym, same
+from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.formulas.unknowns import unknown
 from modelcheck.solver.induction import equals
@@ -119,8 +119,9 @@ class Conditions:
         """That the names of the line's `forall` have values of their domains."""
         frame = self.system.frame(self.state)
         for binder in self.ranking.obligation.binders:
+            if not (options := alternatives(binder, frame)):
+                raise Unsupported("a `forall` with nothing to go through")
             value, bounds = unknown(binder.type, f"chosen.{binder.name}"), frame.space.bounds
-            options = alternatives(binder, frame)
             yield some(both(each.condition, same(value, each.value, bounds)) for each in options)
             frame.names[binder.name] = value
             yield accepted(binder, frame)
