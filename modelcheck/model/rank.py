@@ -10,8 +10,7 @@ the state reaches the goal or lowers the first j parts of the rank. An action is
 j* if, while the goal is owed and these parts stay as they are,
 
 (1) an instance that helps goes on helping; or
-(2) it is strongly fair, has finitely many instances, and no step of an instance that helps in one
-    state is in vain in another.
+(2) it is strongly fair, and no step of an instance that helps in one state is in vain in another.
 
 Level j is *due* where an instance of a reliable action helps at level j. The rule asks that
 
@@ -21,10 +20,11 @@ Level j is *due* where an instance of a reliable action helps at level j. The ru
 
 NOTE(sound): take a fair run that owes the goal for ever, from its last bounded fault on; so (1)
 and (4) do not ask about such faults. Suppose that the first j parts come to rest. Then level j is
-due only finitely often: by (1) an instance would stay enabled, by (2) one would be enabled again
-and again; it would be taken, and end the rest. So by (4) part j + 1 at last only falls, and comes
-to rest too: numbers by (3), and sets, bags and maps since all values of the language are finite.
-In the end no level is due, against (5). A property that blocks has such a run too.
+due only finitely often. For by (1) an instance would stay enabled; by (2) one would be enabled
+again and again, since the variables of a proof have bounds, and so the run has finitely many
+states. It would be taken, and end the rest. So by (4) part j + 1 at last only falls, and comes to
+rest too: numbers by (3), and sets, bags and maps since they are finite. In the end no level is
+due, against (5). A property that blocks has such a run too.
 
 `eventually always p` is owed in every state and never reached. By (5) `p` is false only finitely
 often.

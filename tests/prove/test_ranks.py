@@ -56,6 +56,7 @@ FLIP = "action flip\n  box.on := not box.on\n"
 UP = "fault up{}\n  box.x := MAX\n"
 CHOICE = "action down(b in bool)\n  when box.x > 0\n  if b\n    box.x -= 1\n  else\n    {}\n"
 TODO = "    todo: set of Node = Node"
+QUEUE = "    queue: seq of Node up to MAX = []"
 DRAIN = "fair action take(n in box.todo)\n  box.todo -= n\n"
 DRAINED = "eventually empty(box.todo)"
 EACH = "  each Node\n    k: 0..1 = 0\n    log: seq of bool up to 1 = []"
@@ -187,6 +188,16 @@ RANKS = {
         ),
         "proved",
     ),
+    "a length": (
+        box(
+            "fair action pop\n  when not empty(box.queue)\n  box.queue := rest(box.queue)\n"
+            "action push(n in Node)\n  when empty(box.queue)\n  box.queue += n\n",
+            "len(box.queue)",
+            "always eventually empty(box.queue)",
+            QUEUE,
+        ),
+        "proved",
+    ),
     "negative": (box(DOWN, "box.x - 2"), "negative"),
     "without a value": (box(DOWN, f"(box.x, {NONE_LOGGED})", more=EACH), "undefined"),
     "stands still": (box(DOWN, "1"), "stuck"),
@@ -214,6 +225,8 @@ STEPS_THAT_FAIL = {
     "an open capacity": box(
         ZERO.format("", "box.seen += {true, false}"), more="    seen: set of bool up to MAX = {}"
     ),
+    "a full sequence": box(ZERO.format("(n in Node)", "box.queue := [n, n]"), more=QUEUE),
+    "the one of several": box(ZERO.format("", "box.on := (the n in Node: true) in Node")),
     "range in a loop": box(ZERO.format("", "for n in Node\n    n.k += 2"), more=EACH),
     "two writes in a loop": box(
         ZERO.format("(m in Node)", "m.k := 0\n  for n in Node\n    n.k := 1"), more=EACH
@@ -278,6 +291,10 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
         (box(DOWN, "(sum n in box.todo: 1)", more=TODO), "open-count"),
         (box(DOWN, "box.k", more="    proof k: bool = true"), "proof-ghost"),
         (box(DOWN, "n"), "unknown-name"),
+        # The rule for strong fairness is sound only as long as these are refused.
+        (box(DOWN, more="    k: int = 0"), "not-finite"),
+        (box(DOWN, more="    k: seq of Node = []"), "not-finite"),
+        (box(DOWN, more="    k: bag of Node = {}"), "not-finite"),
     ],
     ids=lambda each: each if "\n" not in each else "",
 )

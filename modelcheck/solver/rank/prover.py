@@ -7,14 +7,10 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from attrs import Factory
 
 from modelcheck.classes import define, frozen
-from modelcheck.model.members import types_in
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Instances, Proof, Query
 from modelcheck.model.rank import Condition, Ranking, Reliable
-from modelcheck.model.terms import Binder, Interval, Name, Read
-from modelcheck.model.types import Bag, Int, Seq
 from modelcheck.model.values import State
-from modelcheck.model.visit import walk
 from modelcheck.solver.counterexample import scopes, smallest
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -120,8 +116,8 @@ class Prover:
         sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
         if doubted := next(filter(None, (doubt(self.proof, each) for each in sharing)), None):
             return doubted
-        is_strong = action.fairness.strong and all(map(_has_few_instances, sharing))
-        if is_strong and not self._first_unmet([Condition("in vain", fair=fair, level=level)]):
+        in_vain = Condition("in vain", fair=fair, level=level)
+        if action.fairness.strong and self._first_unmet([in_vain]) is None:
             return None
         steps = [Condition("disabled", 0, each, fair, level) for each in self._unbounded()]
         return self._first_unmet(steps)
@@ -179,19 +175,3 @@ def query(asked: Question, answer: Answer, *, refuted: bool = False) -> Query:
             answer.seconds,
         )
     return Query(asked.about, asked.name, asked.line, "unknown", answer.seconds, answer.reason)
-
-
-def _has_few_instances(action: Action) -> bool:
-    """Whether its arguments after `per` have finitely many values, in any one instance."""
-    assert action.fairness is not None
-    return all(_has_few_values(action.binders[position]) for position in action.fairness.per)
-
-
-def _has_few_values(binder: Binder) -> bool:
-    if isinstance(binder.domain, Interval) and isinstance(binder.type, Int):
-        return not any(isinstance(each, Read | Name) for each in walk(binder.domain))
-    return not any(
-        (isinstance(each, Int) and None in (each.low, each.high))
-        or (isinstance(each, Bag | Seq) and each.bound is None)
-        for each in types_in(binder.type)
-    )
