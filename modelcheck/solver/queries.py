@@ -15,13 +15,14 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from math import ceil
 from pathlib import Path
 from threading import Event, Lock
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 import z3
 from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.solver.formulas.algebra import Expr, formula
+from modelcheck.solver.formulas.finite_sets import is_costly
 from modelcheck.solver.order import ordered
 
 TIME_UP = "the time was up"
@@ -114,19 +115,38 @@ def question(about: str, name: str, line: int, assertions: Sequence[Expr]) -> Qu
     return Question(about, name, line, tuple(formula(each) for each in assertions))
 
 
-# Ways to ask: the share of the time that each gets, whether numbers are an order, and options.
-_WAYS: tuple[tuple[float, bool, dict[str, Any]], ...] = (
-    (0.05, False, {}),
-    (0.05, False, {"auto_config": False, "mbqi": False}),
-    (0.2, True, {}),
-    (0.15, True, {"random_seed": 17}),
-    (0.15, False, {"random_seed": 17}),
-    (0.2, False, {"auto_config": False, "mbqi": False, "random_seed": 5, "phase_selection": 0}),
-    (0.2, False, {"random_seed": 101, "phase_selection": 5}),
-)
+class _Way(NamedTuple):
+    """A way to ask.
 
-_AT_ONCE = 0.15
-"""Seconds for each of the first two ways, at most: they answer at once or not at all."""
+    share    of the time
+    order    whether numbers are an order
+    costly   whether the costly facts about sizes are among the assertions
+    at_most  seconds
+    """
+
+    share: float
+    options: dict[str, Any]
+    order: bool = False
+    costly: bool = False
+    at_most: float | None = None
+
+
+_MATCHING = {"auto_config": False, "mbqi": False}
+"""Quantifiers get the terms of the question only, and none from guessed models."""
+
+_SHALLOW = {"auto_config": False, "qi.eager_threshold": 2.0, "qi.lazy_threshold": 2.0}
+"""Terms that came of quantifiers are not put into them again and again."""
+
+_WAYS = (
+    _Way(0.05, {}, at_most=0.15),  # these answer at once or not at all
+    _Way(0.05, _MATCHING, at_most=0.15),
+    _Way(0.2, {}, order=True),
+    _Way(0.05, _SHALLOW),
+    _Way(0.15, {"random_seed": 17}, costly=True),
+    _Way(0.15, {"random_seed": 17}, order=True, costly=True),
+    _Way(0.15, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
+    _Way(0.2, {"random_seed": 101, "phase_selection": 5}, costly=True),
+)
 
 
 class Incremental:
@@ -192,31 +212,33 @@ _COPYING = Lock()
 def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> Answer:
     """The answer, or "unknown" when the time is up, or soon after `dropped` is set."""
     started, reason = time.monotonic(), "no way to ask it was tried"
-    has_order = True
-    for way, (share, as_order, options) in enumerate(_WAYS):
+    too_weak: list[_Way] = []
+    for way in _WAYS:
         if settings.late or (dropped is not None and dropped.is_set()):
             reason = TIME_UP
             break
-        if as_order and not has_order:
+        if any(way.order >= each.order and way.costly <= each.costly for each in too_weak):
             continue
         context = z3.Context()
         with _COPYING:
             copies = [assertion.translate(context) for assertion in asked.assertions]
-        rewritten = ordered(copies) if as_order else None
+        kept = [each for each in copies if way.costly or not is_costly(each)]
+        rewritten = ordered(kept) if way.order else None
         solver = z3.Solver(ctx=context)
-        limit = settings.seconds and share * settings.seconds
-        set_timeout(solver, settings.left(limit if way > 1 else _least(limit, _AT_ONCE)))
-        solver.set("random_seed", settings.seed + options.get("random_seed", 0))
-        for name, value in options.items():
+        limit = _least(settings.seconds and way.share * settings.seconds, way.at_most)
+        set_timeout(solver, settings.left(limit))
+        solver.set("random_seed", settings.seed + way.options.get("random_seed", 0))
+        for name, value in way.options.items():
             if name != "random_seed":
                 solver.set(name, value)
-        solver.add(*(rewritten or copies))
+        solver.add(*(rewritten or kept))
         status = solver.check()
         seconds = time.monotonic() - started
         if status == z3.unsat:
             return Answer("unsat", seconds)
-        if status == z3.sat and rewritten is not None:
-            has_order = False  # an order may lack numbers: its example is none
+        if status == z3.sat and (rewritten is not None or len(kept) < len(copies)):
+            # An example that lacks numbers, or has not heard all facts, is none.
+            too_weak.append(way._replace(costly=len(kept) == len(copies)))
             continue
         if status == z3.sat:
             return Answer("sat", seconds, sizes=_sizes(solver.model()))

@@ -56,7 +56,7 @@ def test_nothing_lies_between_a_number_and_the_next(step: int, expected: Any) ->
 def test_an_example_that_lacks_numbers_is_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     holes = [for_all([X], z3.And(has(X), X <= 7))]
     assert answer(ordered(holes)) == z3.sat
-    monkeypatch.setattr(queries, "_WAYS", ((1.0, True, {}), (1.0, True, {}), (1.0, False, {})))
+    monkeypatch.setattr(queries, "_WAYS", sorted(queries._WAYS, key=lambda way: not way.order))
     assert ask(question("", "", 0, holes), Settings()).status == "unsat"
 
 

@@ -46,8 +46,7 @@ from modelcheck.solver.formulas.algebra import (
     total,
 )
 
-_LATE = 8
-"""A weight: the solver uses such facts on the question's own sets first, and on new ones late."""
+_COSTLY = "costly"
 
 
 class Whole(NamedTuple):
@@ -267,6 +266,11 @@ def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
 # --- facts -------------------------------------------------------------------------
 
 
+def is_costly(fact: Any) -> bool:
+    """Whether it is one of the facts about any three sets, which few proofs need."""
+    return isinstance(fact, z3.QuantifierRef) and fact.qid() == _COSTLY
+
+
 def _sets_of(sorts: tuple[Any, ...]) -> Any:
     return z3.DeclareSort(f"set of {', '.join(each.name() for each in sorts)}")
 
@@ -284,11 +288,11 @@ def _is_whole(members: Any) -> Any:
     return applied(f"whole {members.sort().name()}", TRUTH, [members])
 
 
-def _always(variables: Sequence[Any], fact: Any, *when: Any, weight: int = 1) -> Any:
+def _always(variables: Sequence[Any], fact: Any, *when: Any, name: str = "") -> Any:
     """The fact for all values; the solver uses it where all terms of `when` occur."""
     if not variables:
         return fact
-    return z3.ForAll(list(variables), fact, weight, patterns=[z3.MultiPattern(*when)])
+    return z3.ForAll(list(variables), fact, qid=name, patterns=[z3.MultiPattern(*when)])
 
 
 def _alike(uses: Sequence[_Use]) -> Iterator[Any]:
@@ -324,45 +328,36 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
     r, s, t, u = z3.Consts("r s t u", _sets_of(sorts))
     x, y = ([z3.Const(f"{name}{i}", sort) for i, sort in enumerate(sorts)] for name in "xy")
     differ = some(negated(equal(a, b)) for a, b in zip(x, y, strict=True))
-    n, whole = _size, _is_whole(u)
+    n = _size
 
     def only(element: list[Any]) -> Any:
         return both(_is_in(element, s), negated(_is_in(element, t)))
 
-    def compared(more: list[Any], fewer: list[Any], weight: int = 1) -> Any:
+    def compared(more: list[Any], fewer: list[Any], name: str = "") -> Any:
         """If the sizes of the ones add up to more, something is in more of them."""
         sets = list(dict.fromkeys([*more, *fewer]))
         larger = total(map(n, more)) > total(map(n, fewer))
-        fact = implied(
-            larger, exists(x, _outnumber(*([_is_in(x, e) for e in some] for some in (more, fewer))))
-        )
-        return _always(
-            sets, fact, *(whole if each is u else n(each) for each in sets), weight=weight
-        )
+        in_more = _outnumber([_is_in(x, e) for e in more], [_is_in(x, e) for e in fewer])
+        when = (_is_whole(u) if each is u else n(each) for each in sets)
+        return _always(sets, implied(larger, exists(x, in_more)), *when, name=name)
 
     two = both(_is_in(x, s), _is_in(y, s), differ)
-    gains = both(_is_in(y, t), negated(_is_in(y, s)))
+    one_lost = exists(y, both(_is_in(y, t), negated(_is_in(y, s))))
+    one_gained, two_gained = exists(x, only(x)), exists([*x, *y], both(only(x), only(y), differ))
     return [
         _always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s)),
         _always([s], (n(s) > 1) == exists([*x, *y], two), n(s)),
         compared([s], [t]),
         # One member more or less.
-        _always(
-            [s, t], implied(both(n(s) >= n(t), exists(y, gains)), exists(x, only(x))), n(s), n(t)
-        ),
-        _always(
-            [s, t],
-            implied(n(s) > n(t) + 1, exists([*x, *y], both(only(x), only(y), differ))),
-            n(s),
-            n(t),
-        ),
+        _always([s, t], implied(both(n(s) >= n(t), one_lost), one_gained), n(s), n(t)),
+        _always([s, t], implied(n(s) > n(t) + 1, two_gained), n(s), n(t)),
         # Quorums meet: two; two outside a third set, such as the faulty; three.
         compared([s, t], [u]),
-        compared([s, t], [u, r], _LATE),
-        compared([r, s, t], [u, u], _LATE),
+        compared([s, t], [u, r]),
+        compared([r, s, t], [u, u], _COSTLY),
         # A set and its parts.
-        compared([s, t], [r], _LATE),
-        compared([r], [s, t], _LATE),
+        compared([s, t], [r], _COSTLY),
+        compared([r], [s, t], _COSTLY),
     ]
 
 
