@@ -85,7 +85,7 @@ def test_a_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -
 def confirm(path: Path, name: str, tmp_path: Path) -> None:
     """Every answer about the finite instance of size 2, without exception."""
     (info,) = (each for each in loaded(path).proofs if each.name == name)
-    maps = {"BADGE": "each n in Node: n"}
+    maps = {"BADGE": "each n in Node: n", "LIARS": "0"}
     replaced = tuple((each, maps.get(each, "2")) for each in info.general)
     for each in certified(path, name, tmp_path, replaced):
         assert not each["quantifiers"]
