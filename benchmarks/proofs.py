@@ -65,7 +65,8 @@ def measure(text: str, limit: float) -> tuple[str, str, str]:
             print(f"no report: {error}", file=sys.stderr)
             return "no report", "-", "-"
     (line,) = proof["arguments"]
-    return proof["verdict"], f"{done.seconds:.1f}", str(len(line["lemmas"] or line["found"]))
+    count = len(line["lemmas"]) or len(re.findall(r"\n  \S", line["found"] or ""))
+    return proof["verdict"], f"{done.seconds:.1f}", str(count)
 
 
 def main(arguments: Sequence[str] | None = None) -> None:

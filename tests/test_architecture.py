@@ -190,9 +190,9 @@ def test_there_is_no_import_cycle() -> None:
 
 
 def test_lemma_search_is_used_only_through_its_package() -> None:
-    outside = (each for each in all_imports() if not each.module.startswith("solver.lemmas"))
-    used = {each.imported.partition("solver.lemmas.")[2] for each in outside}
-    assert used == {"", "judge_pdr", "suggest_lemma", "Sample"}
+    outside = (each for each in all_imports() if not each.module.startswith("lemmas"))
+    used = {each.imported.partition("modelcheck.lemmas.")[2] for each in outside}
+    assert used == {"", "judge_pdr", "suggest_lemma"}
 
 
 def test_no_file_has_more_than_600_lines_but_the_syntax_tree() -> None:

@@ -76,7 +76,7 @@ def _proved(proved: Proved) -> Iterator[str]:
     if proved.alive is None:
         return
     for each in proved.concluded:
-        if each.standing is Standing.PROVED and each.scope is None:
+        if each.standing is Standing.PROVED:
             yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 

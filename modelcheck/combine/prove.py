@@ -21,14 +21,13 @@ from attrs import evolve
 from modelcheck.combine.proof_search import nearest, reached, with_searches
 from modelcheck.combine.rank import by_rank
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.limits import Limits
+from modelcheck.lemmas import judge_pdr, suggest_lemma
 from modelcheck.model.model import (
     Invariant,
     Property,
     StepProperty,
 )
 from modelcheck.model.proof import (
-    Argument,
     Concluded,
     Counterexample,
     Instances,
@@ -42,16 +41,11 @@ from modelcheck.model.terms import Term
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.referee.safety import step_frame
-from modelcheck.referee.search import explore
 from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import LARGEST, SMALL, Example, scopes
-from modelcheck.solver.lemmas import Sample, judge_pdr, suggest_lemma
+from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.queries import TIME_UP, Settings
-
-MINED_FROM = 10_000
-"""Lemmas are mined from so many states at most."""
 
 
 class Disagreement(Exception):
@@ -93,7 +87,8 @@ def prove(
         for number, argument in enumerate(proof.arguments):
             if settings.late:
                 break
-            judged = _judge(proof, argument, known, instances, settings, certificate, told)
+            judge = judge_pdr if argument.method == "pdr" else engine.judge
+            judged = judge(proof, argument, known, instances, settings, certificate, told)
             for each in _conclusions(proof, judged, instances, settings, told):
                 if argument.rankings and each.standing is Standing.PROVED:  # only its lemmas are
                     each = by_rank(proof, each, known, instances, settings, certificate, told)
@@ -117,27 +112,6 @@ def prove(
     return so_far(TIME_UP if settings.late else None)
 
 
-def _judge(
-    proof: Proof,
-    argument: Argument,
-    known: tuple[Invariant, ...],
-    instances: Instances,
-    settings: Settings,
-    certificate: Certificate | None,
-    told: Callable[[str], None],
-) -> engine.Judged:
-    """What the solver says of an argument."""
-    if argument.method == "pdr":
-        return judge_pdr(proof, argument, known, instances, settings, reachable)
-    return engine.judge(proof, argument, known, instances, settings, certificate, told)
-
-
-def reachable(proof: Proof) -> Sequence[State]:
-    """States that an instance reaches: the nearest ones, if they are many."""
-    run = explore(Semantics(proof.model), Limits(states=MINED_FROM), lambda _: False)
-    return run.graph.states
-
-
 def _with(known: tuple[Invariant, ...], proved: Iterable[Property]) -> tuple[Invariant, ...]:
     new = (each for each in proved if isinstance(each, Invariant) and each not in known)
     return (*known, *new)
@@ -152,15 +126,9 @@ def _conclusions(
 ) -> Iterator[Concluded]:
     """What the solver's answers mean. Each is true, and says more than the one before."""
     example = judged.example
-    result = Concluded(
-        judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found, judged.scope
-    )
-    if judged.proved and judged.scope is None:
+    result = Concluded(judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found)
+    if judged.proved:
         yield evolve(result, standing=Standing.PROVED)
-    elif judged.proved and judged.scope is not None:
-        # The proof says more than that, and so it is not proved.
-        shown = ", ".join(f"{name} = {size}" for name, size in judged.scope)
-        yield evolve(result, reason=f"it is proved for {shown} only")
     elif example is None:
         yield (result := evolve(result, reason=judged.unknown))
         yield from _in_larger(proof, result, scopes(proof, instances), settings, told)
@@ -209,39 +177,14 @@ def _advice(
         yield each
     if each.standing is Standing.VIOLATED or settings.late:
         return
-    told("looking for a lemma")
-    yield (each := _with_suggestion(proof, each, example, known, instances, settings, told))
     met = each.counterexample
     assert met is not None
-    if met.suggestion is None and met.reach is Reach.NOT_IN_SCOPE and not settings.late:
+    suggestion = suggest_lemma(proof, each.argument, known, example, instances, settings, told)
+    if suggestion is not None:
+        yield evolve(each, counterexample=evolve(met, suggestion=suggestion))
+    elif met.reach is Reach.NOT_IN_SCOPE and not settings.late:
         state = nearest(example.proof, example.states[0], settings)
         yield evolve(each, counterexample=evolve(met, nearest=state))
-
-
-def _with_suggestion(
-    proof: Proof,
-    each: Concluded,
-    example: Example,
-    known: tuple[Invariant, ...],
-    instances: Instances,
-    settings: Settings,
-    told: Callable[[str], None],
-) -> Concluded:
-    """With a lemma that would help, where one is missing and the file's atoms give one."""
-    found = each.counterexample
-    if found is None or found.reach is not Reach.NOT_IN_SCOPE:
-        return each
-    seen = [Sample(dict(example.sizes), example.proof, reachable(example.proof))]
-    # What is true in one instance may be an accident of its size.
-    sizes = {name: size for name, size in example.sizes if name not in proof.truths}
-    size = 1 + max(sizes.values(), default=LARGEST)
-    if size <= LARGEST:
-        larger = {**dict(example.sizes), **dict.fromkeys(sizes, size)}
-        instance = instances(larger)
-        if instance is not None:
-            seen.append(Sample(larger, instance, reachable(instance)))
-    suggestion = suggest_lemma(proof, each.argument, known, example, seen, settings)
-    return evolve(each, counterexample=evolve(found, suggestion=suggestion))
 
 
 # --- a counterexample to induction -----------------------------------------------------

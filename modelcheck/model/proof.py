@@ -18,7 +18,7 @@ from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.outcome import Found
 from modelcheck.model.rank import Ranking, Unmet
-from modelcheck.model.terms import Parameter, Term
+from modelcheck.model.terms import Function, Parameter, Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import State
@@ -71,6 +71,8 @@ class Proof(Documented):
     numbers   the parameters that are open and numbers
     checked   the sizes and values that each check of the file sets
     sampled   whether the variables that stand for parameters have only some of their values
+    lets      that the model uses and a lemma could call
+    names     that a lemma cannot bind, since they have a meaning in the file
     """
 
     name: str
@@ -86,6 +88,8 @@ class Proof(Documented):
     numbers: tuple[Parameter, ...] = ()
     checked: tuple[tuple[tuple[str, int], ...], ...] = ()
     sampled: bool = False
+    lets: tuple[Function, ...] = field(default=(), repr=False)
+    names: frozenset[str] = field(default=frozenset(), repr=False)
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
         """The sizes and values of an instance, as the file would write them."""
@@ -151,14 +155,14 @@ class Reach(Enum):
 
 @frozen
 class Suggestion:
-    """A lemma that would rule a counterexample to induction out.
+    """A lemma that is proved for any size, and helps after a counterexample to induction.
 
     text    a `lemma` declaration, as the file would have it
-    states  in how many reachable states of the checks it was seen to hold
+    proves  whether the argument goes through with it; else it only rules the first state out
     """
 
     text: str
-    states: int
+    proves: bool
 
 
 @frozen
@@ -209,9 +213,7 @@ class Concluded:
     """What came of one argument.
 
     queries          in the order in which they were answered
-    found            lemmas that the tool found itself, as declarations (`pdr`)
-    scope            the finite instance that it was proved for, and no more, and so is UNKNOWN;
-                     else None
+    found            of `pdr`: the lemma that it is proved with, as a declaration
     reason           of UNKNOWN, and of a proof that an axiom has emptied: why, a clause
     searched         the instances in which no run was found that breaks a goal or a lemma
     searched_larger  whether that search went on to the largest instances that are tried
@@ -221,8 +223,7 @@ class Concluded:
     standing: Standing
     queries: tuple[Query, ...]
     counterexample: Counterexample | None = None
-    found: tuple[str, ...] = ()
-    scope: tuple[tuple[str, str], ...] | None = None
+    found: str | None = None
     reason: str | None = None
     searched: tuple[Searched, ...] = ()
     searched_larger: bool = False

@@ -32,7 +32,7 @@ from modelcheck.report import rank
 from modelcheck.report.cells import lanes, step_name
 from modelcheck.report.lanes import table
 from modelcheck.report.violation import violation
-from modelcheck.text import WIDTH, plural, visible, wrap, wrap_values
+from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
 _STANDING_WIDTH = len(Standing.NOT_INDUCTIVE.value)
 _HANG = " " * (_STANDING_WIDTH + 2)
@@ -67,6 +67,9 @@ def findings(proved: Proved, command: str = "", width: int = WIDTH) -> str:
     parts = [summary(proved, width)]
     known: list[str] = []
     for each in proved.concluded:
+        if each.found is not None:
+            said = f"found for {listing(each.argument.names)}, and proved too:"
+            parts.append("\n".join([*wrap(said, width), "", *_indented(each.found)]))
         if each.counterexample is not None:
             parts.append(counterexample(each, each.counterexample, command, width, known))
         if each.standing is Standing.UNKNOWN and (each.reason or each.queries):
@@ -90,7 +93,8 @@ def summary(proved: Proved, width: int = WIDTH) -> str:
     lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
     for each in proved.concluded:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
-        lines += [line for text in _remarks(each) for line in _hanging(text, width)]
+        if each.reason is not None and each.standing is not Standing.UNKNOWN:
+            lines += _hanging(f"note: {each.reason}", width)
     if proved.stopped is not None:
         lines += _hanging(f"note: not finished: {proved.stopped}", width)
     elif proved.alive is None:
@@ -131,15 +135,7 @@ def argument(of: Argument) -> str:
 
 def _came(of: Concluded) -> str:
     queries = f"{len(of.queries):,} {'query' if len(of.queries) == 1 else 'queries'}"
-    scope = "" if of.scope is None else f", proved for {instance(of.scope)} only"
-    return f"{of.standing.value}{scope}, {queries}"
-
-
-def _remarks(of: Concluded) -> list[str]:
-    remarks = []
-    if of.reason is not None and of.standing is not Standing.UNKNOWN:
-        remarks.append(f"note: {of.reason}")
-    return [*remarks, *(f"found: {' '.join(each.split())}" for each in of.found)]
+    return f"{of.standing.value}, {queries}"
 
 
 # --- counterexamples -----------------------------------------------------------------
@@ -249,10 +245,9 @@ def _advice(proved: Proved, width: int) -> Iterator[str]:
             head = f"the search found no run that breaks `{met.name}`{end}"
             yield _noted(head, _searched(each), width)
         if met.suggestion is not None:
-            said = (
-                "this lemma would rule the first state out; it was true in all "
-                f"{plural(met.suggestion.states, 'reachable state')} that were looked at:"
-            )
+            said = "this lemma is true and rules the first state out, but may not be enough:"
+            if met.suggestion.proves:
+                said = "with this lemma after `using`, the line is proved:"
             yield "\n".join([*wrap(said, width), "", *_indented(met.suggestion.text)])
         if met.nearest is not None:
             said = (

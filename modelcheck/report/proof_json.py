@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from attrs import asdict
+
 from modelcheck.model.model import Liveness
 from modelcheck.model.proof import Concluded, Counterexample, Proved, Query
 from modelcheck.model.trace import Trace
@@ -38,8 +40,7 @@ def _concluded(of: Concluded) -> dict[str, Any]:
         "k": of.argument.k,
         "verdict": of.standing.value,
         "reason": of.reason,
-        "scope": None if of.scope is None else dict(of.scope),
-        "found": list(of.found),
+        "found": of.found,
         "queries": [_query(each) for each in of.queries],
         "counterexample": None if met is None else _counterexample(met),
         "searched": [
@@ -82,7 +83,5 @@ def _counterexample(met: Counterexample) -> dict[str, Any]:
             if met.nearest is None
             else entries_of(met.model, Trace((met.nearest,), ()))[0]["state"]
         ),
-        "suggestion": (
-            None if suggestion is None else {"text": suggestion.text, "states": suggestion.states}
-        ),
+        "suggestion": (None if suggestion is None else asdict(suggestion)),
     }

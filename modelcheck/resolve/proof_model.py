@@ -10,12 +10,14 @@ from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, Refused
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
-from modelcheck.model.terms import Parameter
+from modelcheck.model.terms import Function, Parameter
 from modelcheck.model.types import Bool
+from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms
+from modelcheck.resolve.calls import function, parameter_types
 from modelcheck.resolve.closing import Closing
-from modelcheck.resolve.names import Module, ParameterEntity, SortEntity
+from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, SortEntity
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
 from modelcheck.resolve.rank import rankings
@@ -105,9 +107,23 @@ class _Proving:
                 for term in dict.fromkeys(self.closing.values.values())
                 if isinstance(term, Parameter) and not isinstance(term.type, Bool)
             ),
+            lets=self._lets(model),
+            names=frozenset(self.module.lower_names()),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
+
+    def _lets(self, model: Model) -> tuple[Function, ...]:
+        """For arguments of their declared types."""
+        used = {each.span for each in walk(model) if isinstance(each, Function)}
+        found: list[Function] = []
+        for name, entity in self.module.lower.items():
+            if isinstance(entity, LetEntity) and entity.span in used:
+                types = parameter_types(self.closing.terms, entity.parameters, entity.module)
+                made = function(self.closing.terms, entity, types, entity.span)
+                if made is not None and not self.collector.errors:
+                    found.append(evolve(made[0], name=name))
+        return tuple(found)
 
     def _is_truth(self, name: str) -> bool:
         entity = self.module.upper.get(name)

@@ -36,8 +36,7 @@ class Judged:
     queries: tuple[Query, ...]
     example: Example | None = None
     unknown: str | None = None
-    found: tuple[str, ...] = ()
-    scope: tuple[tuple[str, str], ...] | None = None
+    found: str | None = None
 
     @property
     def proved(self) -> bool:

@@ -13,7 +13,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.model.proof import Concluded, Interrupted, Standing
+from modelcheck.model.proof import Interrupted, Standing
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Question, Settings, ask_all, question
@@ -29,7 +29,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """A proof that goes through and one that lacks a lemma; no lemma is found."""
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
-    monkeypatch.setattr("modelcheck.combine.prove._with_suggestion", lambda _, each, *rest: each)
+    monkeypatch.setattr("modelcheck.combine.prove.suggest_lemma", lambda *_: None)
 
 
 def prove(*arguments: str) -> tuple[int, str]:
@@ -37,18 +37,17 @@ def prove(*arguments: str) -> tuple[int, str]:
     return result.return_value if result.exception is None else 130, result.stdout
 
 
-def interrupt(*_: Any) -> Concluded:
+def interrupt(*_: Any) -> None:
     raise KeyboardInterrupt
 
 
 def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    def look(_: Any, each: Concluded, *rest: Any) -> Concluded:
+    def look(*_: Any) -> None:
         print("LOOKING")
-        return each
 
-    monkeypatch.setattr("modelcheck.combine.prove._with_suggestion", look)
+    monkeypatch.setattr("modelcheck.combine.prove.suggest_lemma", look)
     before, after = prove("tokens.model")[1].split("LOOKING")
     assert "is not kept by write(n1)" in before and "lemma" not in before
     assert "a lemma seems to be missing" in after and "not inductive" not in after
@@ -80,7 +79,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
 
 
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.combine.prove._with_suggestion", interrupt)
+    monkeypatch.setattr("modelcheck.combine.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
     assert code == 130 and shown.startswith("proved         Kept")
     assert shown.count("is not kept by write(n1)") == 1

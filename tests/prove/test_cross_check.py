@@ -139,7 +139,6 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
     wrong = changed(api.check(file["once"]), "Few", verdict=Verdict.FAILS)
     for claimed in (
         proved(file, Standing.UNKNOWN),
-        proved(file, scope=(("Node", "2"),)),
         evolve(proved(file), alive=None),
     ):
         assert isinstance(cross_check.cross_check(wrong, (claimed,)), Agreement)

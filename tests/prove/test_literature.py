@@ -61,12 +61,11 @@ def test_without_its_lemmas_a_file_has_the_same_goal_and_no_hint(name: str) -> N
 
 @pytest.mark.slow
 def test_the_table_has_a_row_for_a_name(capsys: pytest.CaptureFixture[str]) -> None:
-    main(["decentralized_lock", "--limit", "20"])
+    main(["decentralized_lock", "--limit", "600"])
     _, _, row = capsys.readouterr().out.splitlines()
     name, verdict, _, lemmas, _, inferred, _, found, _ = row.strip("| ").split(" | ")
     assert (name, verdict, lemmas) == ("decentralized_lock", "proved", "2")
-    assert inferred in ("proved", "unknown")
-    assert int(found) > 0 or inferred == "unknown"
+    assert inferred == "proved" and int(found) > 0
 
 
 # --- broken variants -------------------------------------------------------------------

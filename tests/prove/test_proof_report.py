@@ -78,9 +78,9 @@ def test_whether_the_first_state_can_be_reached_is_said() -> None:
 
 
 def test_a_suggested_lemma_stands_below_as_the_file_would_have_it() -> None:
-    guess = Suggestion("lemma Guess\n  forall n in Node: n.token <= service.granted", 12)
+    guess = Suggestion("lemma Guess\n  forall n in Node: n.token <= service.granted", False)
     shown = report(not_inductive(stray_token(suggestion=guess)))
-    assert "it was true in all 12 reachable states" in shown
+    assert "but may not be enough" in shown
     assert shown.endswith("\n\n    lemma Guess\n      forall n in Node: n.token <= service.granted")
 
 

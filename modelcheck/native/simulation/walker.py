@@ -205,6 +205,18 @@ class Walker:
 
     # --- one run again ---
 
+    def states_of(self, run: int) -> list[bytes]:
+        """The states of a whole run; none if it draws no initial state."""
+        words = self.shape.words + 1
+        log = self.c.allocate("log", (self.c.most_steps + 1) * words)
+        self.ignore(range(self.shape.hits))
+        self.use_starts(array("q"))
+        self.begin(run, run + 1)
+        while self.walk() is not Status.DONE:
+            pass
+        self.c.log = 0
+        return [] if self.c.lost else [state for _, state in read_log(log, words, self.steps + 1)]
+
     def retrace(self, run: int, steps: int) -> list[tuple[int, bytes]]:
         """The first `steps` steps of a run: where the step chosen stood among the successors of the
         state before, and the state; the first entry is the initial state's."""

@@ -1,0 +1,104 @@
+"""Finds lemmas. The rest of the package uses only these two functions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from itertools import count
+
+from attrs import evolve
+
+from modelcheck.lemmas.instance import Violated
+from modelcheck.lemmas.search import Search
+from modelcheck.lemmas.text import declaration
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Argument, Instances, Proof, Suggestion
+from modelcheck.model.terms import Term
+from modelcheck.solver.certificate import Certificate
+from modelcheck.solver.counterexample import Example
+from modelcheck.solver.engine import Judged, judge
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.queries import Settings
+from modelcheck.solver.steps import NoAnswer
+
+__all__ = ["judge_pdr", "suggest_lemma"]
+
+PDR_SECONDS = 120.0
+"""For the lemmas of one line, unless the settings have a deadline."""
+
+SUGGESTION_SECONDS = 30.0
+"""For lemmas that mend a proof, and half as much again for one that only rules a state out."""
+
+
+def judge_pdr(
+    proof: Proof,
+    argument: Argument,
+    known: tuple[Invariant, ...],
+    instances: Instances,
+    settings: Settings,
+    certificate: Certificate | None,
+    told: Callable[[str], None],
+) -> Judged:
+    """What comes of an argument `by pdr`: of induction, with a lemma that was found.
+
+    known  invariants that arguments before have proved
+    told   called with what is being done, in a few words
+    """
+    limited = settings if settings.deadline is not None else settings.within(PDR_SECONDS)
+    try:
+        lines = Search(proof, argument, known, instances, limited, told).lemmas()
+    except Violated:
+        return Judged(argument, (), unknown="a run of a small instance breaks a goal or a lemma")
+    except NoAnswer:
+        return Judged(argument, (), unknown="no lemmas were found in time; `--seconds` gives more")
+    except Unsupported as unsupported:
+        return Judged(argument, (), unknown=f"the encoding has no formula for {unsupported.what}")
+    if lines is None:
+        reason = "no lemmas were found that prove it; `by induction` shows what is missing"
+        return Judged(argument, (), unknown=reason)
+    lemma = Invariant(_unused("Found", proof), tuple(lines), lemma=True)
+    whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
+    judged = judge(proof, whole, known, lambda sizes: None, settings, certificate, told)
+    found = declaration(lemma, proof) if lines and judged.proved else None
+    return evolve(judged, argument=argument, found=found)
+
+
+def suggest_lemma(
+    proof: Proof,
+    argument: Argument,
+    known: tuple[Invariant, ...],
+    example: Example,
+    instances: Instances,
+    settings: Settings,
+    told: Callable[[str], None],
+) -> Suggestion | None:
+    """A lemma with which the argument goes through; else one that rules out the example's state.
+
+    Either is proved for any size, so no larger instance contradicts it. None if neither is found
+    in time.
+    """
+    name = _unused("Suggested", proof)
+
+    def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
+        return Suggestion(declaration(Invariant(name, tuple(lines)), proof), proves)
+
+    whole = Search(proof, argument, known, instances, settings.within(SUGGESTION_SECONDS), told)
+    with suppress(Violated, NoAnswer, Unsupported):
+        with suppress(NoAnswer, Unsupported):
+            if lines := whole.lemmas():
+                return suggestion(lines, True)
+        limited = settings.within(SUGGESTION_SECONDS / 2)
+
+        def search(*lemmas: Invariant) -> Search:
+            alone = Argument((), lemmas, "induction")
+            return Search(proof, alone, known, instances, limited, told, whole)
+
+        for line in search().against(example):
+            if (more := search(Invariant(name, (line,))).lemmas()) is not None:
+                return suggestion([line, *more], False)
+    return None
+
+
+def _unused(stem: str, proof: Proof) -> str:
+    taken = {each.name for each in proof.model.properties}
+    return next(name for n in count(1) if (name := f"{stem}{n if n > 1 else ''}") not in taken)

@@ -1,0 +1,312 @@
+"""Terms in thousands of states at once.
+
+The value of a term is a table from each value to the states in which the term has it, and a set
+of states is the bits of one integer. So a connective is one machine instruction for dozens of
+states, and an operator is applied once for each combination of values, not for each state.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from math import prod
+from typing import Any, TypeAlias
+
+from modelcheck.interpreter.choices import subsets
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.terms import (
+    And,
+    Binder,
+    Call,
+    Collect,
+    Count,
+    Domain,
+    Exists,
+    Forall,
+    If,
+    Implies,
+    In,
+    Interval,
+    Let,
+    MapOf,
+    Name,
+    Not,
+    Or,
+    Read,
+    Subsets,
+    Sum,
+    Term,
+    The,
+    Values,
+)
+from modelcheck.model.types import Map
+from modelcheck.model.values import State, key_positions, make_set, values_of
+from modelcheck.model.visit import children, rebuilt
+
+Column: TypeAlias = dict[Any, int]
+"""For each value the states in which a term has it; where it has none, a state is nowhere."""
+
+Names: TypeAlias = Mapping[str, Column]
+
+
+class Columns:
+    """Some states of a closed model, and the values of terms in them.
+
+    all  every state; the first is the lowest bit
+
+    Under `forall` and `exists` a condition without a value counts as false, and `count` and `sum`
+    pass over it: what is found here is a candidate, and never a verdict.
+    """
+
+    def __init__(self, states: Sequence[State], meanings: Meanings) -> None:
+        self.states, self._meanings = states, meanings
+        self.all = (1 << len(states)) - 1
+        self._known: dict[tuple[Any, ...], Any] = {}
+        self._free: dict[int, tuple[object, tuple[str, ...]]] = {}
+        self._operators: dict[int, tuple[list[Term], Callable[..., Any]]] = {}
+        self._kept: list[object] = []  # what is known by its `id` stays alive
+
+    def true(self, term: Term, names: Names) -> int:
+        """The states in which a condition holds."""
+        return self.of(term, names).get(True, 0)
+
+    def of(self, term: Term, names: Names) -> Column:
+        """The values of a term."""
+        if isinstance(term, Name):
+            return names[term.name]
+        column: Column = self._once(term, names, self._column)
+        return column
+
+    def choices(self, binders: Sequence[Binder], names: Names) -> Iterator[tuple[int, Names]]:
+        """The choices of the binders, each with the states that have it.
+
+        The first choice of a set's element is its least one in each state, and so on.
+        """
+        if not binders:
+            yield self.all, names
+            return
+        binder = binders[0]
+        for there, value in self._once(binder.domain, names, self._slots):
+            inner = {**names, binder.name: value}
+            if binder.where is not None:
+                there &= self.true(binder.where, inner)
+            for name, term in binder.lets:
+                inner[name] = self.of(term, inner)
+            for also, innermost in self.choices(binders[1:], inner) if there else ():
+                if there & also:
+                    yield there & also, innermost
+
+    def _once(self, part: Any, names: Names, work: Callable[[Any, Names], Any]) -> Any:
+        key = (id(part), *[id(names.get(name)) for name in self._names(part)])
+        found = self._known.get(key)
+        if found is None:
+            found = self._known[key] = work(part, names)
+        return found
+
+    def _names(self, part: Any) -> tuple[str, ...]:
+        """The names that stand in it."""
+        known = self._free.get(id(part))
+        if known is None:
+            inner = (name for each in children(part, called=False) for name in self._names(each))
+            names = (part.name,) if isinstance(part, Name) else tuple(dict.fromkeys(inner))
+            known = self._free[id(part)] = part, names
+        return known[1]
+
+    def _column(self, term: Term, names: Names) -> Column:
+        match term:
+            case Read(variable, None):
+                return _grouped(state[variable.position] for state in self.states)
+            case Read(variable, index) if index is not None and variable.owner.key is not None:
+                positions, keys = key_positions(variable.owner.key), self.of(index, names)
+                return _merged(
+                    (value, there & where)
+                    for key, there in keys.items()
+                    if key in positions
+                    for value, where in self._member(variable.position, positions[key]).items()
+                )
+            case Not(operand):
+                return {not value: where for value, where in self.of(operand, names).items()}
+            case And(operands) | Or(operands):
+                decisive, undecided, decided = isinstance(term, Or), self.all, 0
+                for each in operands:
+                    column = self.of(each, names)
+                    decided |= undecided & column.get(decisive, 0)
+                    undecided &= column.get(not decisive, 0)
+                return {decisive: decided, not decisive: undecided}
+            case Implies(left, right):
+                return self._either(left, self.of(right, names), {True: self.all}, names)
+            case If(condition, then, otherwise):
+                branches = self.of(then, names), self.of(otherwise, names)
+                return self._either(condition, *branches, names)
+            case Let(name, value, body):
+                return self.of(body, {**names, name: self.of(value, names)})
+            case Call(function, arguments):
+                given = zip(function.parameters, arguments, strict=True)
+                return self.of(function.body, {p: self.of(a, names) for (p, _), a in given})
+            case In(element, collection):
+                whole = self.of(collection, names)
+                holding, there = self._holding(whole), 0
+                for value, where in self.of(element, names).items():
+                    there |= where & holding.get(value, 0)
+                return {True: there, False: self.all ^ there}
+            case Forall() | Exists() | Collect() | Count() | Sum() | The() | MapOf():
+                return self._quantified(term, names)
+            case _:
+                needed, operator = self._operator(term)
+                return self._applied(operator, [self.of(each, names) for each in needed])
+
+    def _member(self, variable: int, member: int) -> Column:
+        key = ("member", variable, member)
+        if key not in self._known:
+            values: Iterable[Any] = (state[variable] for state in self.states)
+            self._known[key] = _grouped(each[member] for each in values)
+        column: Column = self._known[key]
+        return column
+
+    def _holding(self, collection: Column) -> Column:
+        """For each element the states in which the collection has it."""
+        key = ("holding", id(collection))
+        if key not in self._known:
+            pairs = ((each, where) for value, where in collection.items() for each in value)
+            self._known[key] = _merged(pairs)
+        column: Column = self._known[key]
+        return column
+
+    def _either(self, condition: Term, then: Column, otherwise: Column, names: Names) -> Column:
+        return _merged(
+            (value, where & there)
+            for truth, there in self.of(condition, names).items()
+            for value, where in (then if truth else otherwise).items()
+        )
+
+    # --- operators ---
+
+    def _operator(self, term: Term) -> tuple[list[Term], Callable[..., Any]]:
+        """The operands of a term that needs them all, and what the interpreter makes of them."""
+        if id(term) not in self._operators:
+            operands: list[Term] = []
+
+            def hole(part: Any) -> Any:
+                if isinstance(part, tuple):
+                    return tuple(map(hole, part))
+                if not isinstance(part, Term):
+                    return part
+                operands.append(part)
+                return Name(len(operands) - 1, type=part.type)  # type: ignore[arg-type]
+
+            meaning = self._meanings.of(rebuilt(term, hole))
+            self._operators[id(term)] = operands, lambda values: meaning(Frame((), values))
+        return self._operators[id(term)]
+
+    def _applied(self, operator: Callable[[Any], Any], operands: Sequence[Column]) -> Column:
+        """The operator, applied to each combination of values that some state has."""
+        combinations: Iterable[tuple[tuple[Any, ...], int]] = [((), self.all)]
+        if prod(map(len, operands)) > 4 * len(self.states):
+            rows = zip(*(_spread(each, len(self.states)) for each in operands), strict=True)
+            combinations = [(row, 1 << i) for i, row in enumerate(rows) if None not in row]
+        else:
+            for column in operands:
+                combinations = [
+                    ((*values, value), both)
+                    for values, there in combinations
+                    for value, where in column.items()
+                    if (both := there & where)
+                ]
+        result: Column = {}
+        for values, there in combinations:
+            try:
+                value = operator(values)
+            except Failed:
+                continue
+            result[value] = result.get(value, 0) | there
+        return result
+
+    # --- quantifiers ---
+
+    def _slots(self, domain: Domain, names: Names) -> list[tuple[int, Column]]:
+        """The first value of the domain, the second, and so on, with the states that have one."""
+        match domain:
+            case Interval(low, high):
+                ends = [self.of(low, names), self.of(high, names)]
+                whole = self._applied(lambda both: tuple(range(both[0], both[1] + 1)), ends)
+            case Values(term):
+                whole = self.of(term, names)
+            case Subsets(term):
+                whole = self._applied(lambda one: tuple(subsets(one[0])), [self.of(term, names)])
+        slots: list[Column] = [{} for _ in range(max(map(len, whole), default=0))]
+        for values, where in whole.items():
+            for slot, value in zip(slots, values, strict=False):
+                slot[value] = slot.get(value, 0) | where
+        return [(sum(slot.values()), slot) for slot in slots]
+
+    def _quantified(
+        self, term: Forall | Exists | Collect | Count | Sum | The | MapOf, names: Names
+    ) -> Column:
+        match term:
+            case Forall(binders, body) | Exists(binders, body):
+                decisive, decided = isinstance(term, Exists), 0
+                for there, inner in self.choices(binders, names):
+                    true = self.true(body, inner)
+                    decided |= there & (true if decisive else ~true)
+                return {decisive: decided, not decisive: self.all ^ decided}
+            case Collect(head, binders):
+                each = (
+                    (there, self.of(head, inner)) for there, inner in self.choices(binders, names)
+                )
+                return self._folded((), lambda set_, one: make_set((*set_, one)), each)
+            case Count(binders, body) | Sum(binders, body):
+                each = (
+                    (there, self.of(body, inner)) for there, inner in self.choices(binders, names)
+                )
+                return self._folded(0, lambda total, one: total + one, each)
+            case The(binder, body):
+                chosen = self.choices((binder,), names)
+                each = ((there & self.true(body, i), i[binder.name]) for there, i in chosen)
+                found = self._folded((), lambda set_, one: make_set((*set_, one)), each)
+                return {values[0]: where for values, where in found.items() if len(values) == 1}
+            case MapOf(name, body):
+                assert isinstance(term.type, Map)
+                keys = [{key: self.all} for key in values_of(term.type.key)]
+                self._kept.append(keys)
+                return self._applied(tuple, [self.of(body, {**names, name: key}) for key in keys])
+
+    def _folded(
+        self, first: Any, step: Callable[[Any, Any], Any], items: Iterable[tuple[int, Column]]
+    ) -> Column:
+        result = {first: self.all}
+        for there, item in items:
+            chosen = {value: where & there for value, where in item.items()}
+            further = self._applied(lambda pair: step(*pair), [result, chosen])
+            rest = self.all ^ sum(further.values())
+            result = _merged(
+                [*((v, where & rest) for v, where in result.items()), *further.items()]
+            )
+        return result
+
+
+def value_in(column: Column, state: int) -> Any:
+    """The value in the state with this number, which has one."""
+    return next(value for value, where in column.items() if where >> state & 1)
+
+
+def _grouped(values: Iterable[Any]) -> Column:
+    return _merged((value, 1 << number) for number, value in enumerate(values))
+
+
+def _merged(pairs: Iterable[tuple[Any, int]]) -> Column:
+    column: Column = {}
+    for value, where in pairs:
+        if where:
+            column[value] = column.get(value, 0) | where
+    return column
+
+
+def _spread(column: Column, states: int) -> list[Any]:
+    """For each state the value, or None."""
+    values: list[Any] = [None] * states
+    for value, where in column.items():
+        while where:
+            number = where.bit_length() - 1
+            values[number] = value
+            where ^= 1 << number
+    return values

@@ -1,0 +1,137 @@
+"""A finite instance of an open proof: what open terms mean in it, and states that it reaches."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from contextlib import closing, suppress
+from random import Random
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.interpreter.frame import Frame, Meaning
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.lemmas.vocabulary import Atom
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, Model
+from modelcheck.model.proof import Proof
+from modelcheck.model.terms import Number, Parameter, Truth
+from modelcheck.model.types import Bool, Int, Range, Sort
+from modelcheck.model.values import State
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import rebuilt
+from modelcheck.native.layout import Unsupported
+from modelcheck.native.search.engine import NotCompiled, OrderMatters, Run
+from modelcheck.native.search.settings import SearchSettings
+from modelcheck.native.simulation.walker import Walker, compile_walks
+from modelcheck.solver.instances import searchable
+from modelcheck.solver.queries import Settings
+
+_MOST_STATES = 4000
+_RUNS, _RUN_STEPS = 2000, 100
+
+_SEARCHED_SIZE, _MOST_SEARCHED = 2, 100_000
+"""Random runs miss rare states, so the smallest instances are searched."""
+
+
+class Violated(Exception):
+    """A run breaks what was to be proved."""
+
+
+class Instance:
+    """
+    sizes  of what the open proof generalises
+    proof  the instance
+    """
+
+    def __init__(self, sizes: Mapping[str, int], proof: Proof) -> None:
+        self.sizes, self.proof = dict(sizes), proof
+        self.meanings = Meanings()
+        self._closed: dict[int, tuple[Any, Any]] = {}
+        self._meanings: dict[int, list[Meaning]] = {}
+
+    def closed(self, part: Any) -> Any:
+        """A term, binder or property of the open model, as the instance has it."""
+        known = self._closed.get(id(part))
+        if known is None:
+            known = self._closed[id(part)] = part, self._close(part)
+        return known[1]
+
+    def _close(self, part: Any) -> Any:
+        match part:
+            case Variable():
+                return self.proof.model.variables[part.position]
+            case Parameter(name, type=Bool()):
+                return Truth(bool(self.sizes[name]))
+            case Parameter(name):
+                return Number(self.sizes[name], type=Range(self.sizes[name], self.sizes[name]))
+            case Sort(name, None):
+                return evolve(part, size=self.sizes[name])
+            case Int(low, high) if low is not None and high is not None:
+                nowhere = Frame((), {})
+                return Range(*(self.meanings.of(self.closed(end))(nowhere) for end in (low, high)))
+            case _:
+                return rebuilt(part, self.closed)
+
+    def meanings_of(self, atoms: list[Atom]) -> list[Meaning]:
+        """For the interpreter; the list is one that a vocabulary keeps."""
+        if id(atoms) not in self._meanings:
+            self._meanings[id(atoms)] = [self.meanings.of(self.closed(e.term)) for e in atoms]
+        return self._meanings[id(atoms)]
+
+    def reachable(self, claims: Collection[str], settings: Settings) -> list[State]:
+        """Some thousands of different reachable states, always the same; of few, all.
+
+        claims  the names of properties. Raises Violated if one of them is seen to fail
+
+        None are found if the model has no machine code, or hardly any initial state.
+        Cost: to compile the model, and a fraction of a second.
+        """
+        proof = searchable(self.proof)
+        if proof is None:
+            return []
+        wanted = tuple(each for each in proof.model.properties if each.name in claims)
+        model = evolve(proof.model, properties=wanted, history=None)
+        states: list[State] = []
+        with suppress(Unsupported, NotCompiled, OrderMatters):
+            if max(self.sizes.values(), default=0) <= _SEARCHED_SIZE:
+                states, complete = _searched(model, not proof.sampled, settings)
+                if complete:
+                    return states
+            states += _walked(model)
+        return states
+
+
+def _searched(model: Model, symmetry: bool, settings: Settings) -> tuple[list[State], bool]:
+    """The nearest states up to renaming, and whether the search has seen all."""
+    limits = Limits(states=_MOST_SEARCHED, seconds=settings.left())
+    how = SearchSettings(1, symmetry=symmetry, keep_going=True)
+    with closing(Run(Check("lemmas", model, ()), limits, how)) as run:
+        if any(run.is_seen(each.name) for each in model.properties):
+            raise Violated
+        levels = range(len(run.explored.levels))
+        codes = [code for depth in levels for code in run.codes(depth)]
+        return list(map(run.unpack, _some(codes, 3 * _MOST_STATES))), run.explored.complete
+
+
+def _walked(model: Model) -> list[State]:
+    """States of random runs."""
+    walks = compile_walks(model, 0)
+    if walks.tables is None:
+        return []
+    walker, last_new = Walker(walks, 0, _RUN_STEPS), 0
+    seen: dict[bytes, None] = {}
+    for run in range(_RUNS):
+        states, before = walker.states_of(run), len(seen)
+        if any(walker.hits[: len(model.properties)]):
+            raise Violated
+        seen.update(dict.fromkeys(states))
+        last_new = run if len(seen) > before else last_new
+        if not states or run > 2 * last_new + 30 or len(seen) > 5 * _MOST_STATES:
+            break
+    codes = [int.from_bytes(each, "little") for each in seen]
+    return list(map(walks.program.layout.unpack, _some(codes, _MOST_STATES)))
+
+
+def _some(codes: list[int], most: int) -> list[int]:
+    return codes if len(codes) <= most else Random(0).sample(codes, most)

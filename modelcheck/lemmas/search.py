@@ -1,0 +1,285 @@
+"""Finds lemmas that are inductive together with the goals.
+
+The solver shows a step that breaks a goal in a small instance. The shortest clauses that exclude
+the state before the step, and no reachable one, become candidates. When no step breaks the goal
+any more, the candidates that prevent it become goals in their turn. If no clause excludes a state,
+the state after the step must be allowed too, and candidates that are false there are dropped.
+This is Houdini (Flanagan and Leino, 2001), with candidates that are made when they are needed.
+
+What is inductive in small instances is tried for any size. If it fails, a larger one is added.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import closing
+from itertools import chain, cycle, islice, product
+from typing import TypeAlias
+
+from attrs import evolve
+
+from modelcheck.lemmas.instance import Instance
+from modelcheck.lemmas.separate import Clause, Rows, Sample, Separator
+from modelcheck.lemmas.text import term_of
+from modelcheck.lemmas.vocabulary import HEAVIEST, Vocabulary
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Argument, Goal, Instances, Proof
+from modelcheck.model.terms import Term
+from modelcheck.solver.counterexample import Example, example, scopes, sizable
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.induction import INITIAL, Induction
+from modelcheck.solver.instances import sizes_for_axioms
+from modelcheck.solver.queries import Question, Settings, ask_all
+from modelcheck.solver.steps import NoAnswer, Steps
+
+MOST_COST = 7
+"""Of a clause: three elements and four literals, for one."""
+
+SAMPLED = ((1,), (2,), (3,), (4, 3), (3, 4))
+"""The sizes of the instances whose reachable states are looked at first. See `Search._sized`."""
+
+_COMPARED, _TAKEN = 40, 3
+"""Of the cheapest clauses against a state so many are compared, and so many become candidates."""
+
+_REMEMBERED = 30
+"""Counterexamples to induction by which clauses are compared."""
+
+_QUICK = 4.0
+"""Seconds for a question about any size."""
+
+Claim: TypeAlias = int | Clause
+"""A goal or a given lemma, by its number, or a candidate."""
+
+
+class Search:
+    """The search for the lemmas of one argument. Raises NoAnswer at the settings' deadline.
+
+    known    invariants that were proved before
+    told     called with what is being done, in a few words
+    earlier  a search in the same proof, whose atoms and reachable states are used again
+    """
+
+    def __init__(
+        self,
+        proof: Proof,
+        argument: Argument,
+        known: tuple[Invariant, ...],
+        instances: Instances,
+        settings: Settings,
+        told: Callable[[str], None],
+        earlier: Search | None = None,
+    ) -> None:
+        self._proof, self._argument, self._known = proof, argument, known
+        self._instances, self._settings, self._told = instances, settings, told
+        self._goals: list[Goal] = [*argument.goals, *(e for e in argument.lemmas if e not in known)]
+        self._vocabulary: Vocabulary = earlier._vocabulary if earlier else Vocabulary(proof)
+        self._samples: list[Sample] = earlier._samples if earlier else []
+        self._separator = Separator(self._vocabulary, self._samples, self._check_time)
+        self._solvers: list[tuple[Instance, Steps]] = []
+        self._lemmas: dict[Clause, Invariant] = {}
+        self._alive: list[Clause] = []
+        self._dropped: set[Clause] = set()
+        self._needs: dict[Claim, list[Clause]] = {}
+        """The candidates that keep steps from breaking a claim."""
+        self._unwanted: deque[Rows] = deque(maxlen=_REMEMBERED)
+
+    def lemmas(self) -> list[Term] | None:
+        """Lines with which the argument is proved for any size; None if no clauses do that.
+
+        Raises Unsupported and Violated.
+        """
+        for sizes in SAMPLED:
+            self._sample(self._sized(*sizes))
+        first = chain([self._sized(2)], (each for each, _ in scopes(self._proof, self._instances)))
+        if not any(map(self._solve_in, first)):
+            return None
+        self._solve_in(self._sized(1))
+        while (chosen := self._inductive()) is not None:
+            found = tuple(evolve(self._lemmas[e], name=f"#{n}") for n, e in enumerate(chosen))
+            argument = evolve(self._argument, lemmas=(*self._argument.lemmas, *found), k=1)
+            asked = self._unproved(argument)
+            if asked is None:
+                return [each.parts[0] for each in found]
+            if any(map(self._solve_in, self._larger(argument, asked))):
+                continue
+            if not chosen:
+                break
+            # The solver is lost, or all instances are too small: do without the likeliest cause.
+            suspect = chosen[int(asked.name[1:]) if asked.name.startswith("#") else -1]
+            self._dropped.add(suspect)
+            self._keep([each for each in self._alive if each != suspect])
+        return None
+
+    def against(self, wrong: Example) -> list[Term]:
+        """The best few clauses that are false in the example's first state. Raises Violated."""
+        instance = self._sample(dict(wrong.sizes))
+        if instance is None or wrong.action is None:
+            return []
+        clauses = self._excluding(Rows(self._vocabulary, instance, wrong.states[0]))
+        return [term_of(each, self._vocabulary, self._proof.names) for each in clauses[:_TAKEN]]
+
+    def _check_time(self) -> None:
+        if self._settings.late:
+            raise NoAnswer
+
+    # --- instances ---
+
+    def _sized(self, *sizes: int) -> Mapping[str, int]:
+        """What is open has these sizes in turn, as far as the axioms allow; even is true."""
+        pairs = zip(sizable(self._proof), cycle(sizes))
+        wanted = {name: 1 - n % 2 if name in self._proof.truths else n for name, n in pairs}
+        return wanted if self._instances(wanted) else sizes_for_axioms(self._proof, wanted)
+
+    def _sample(self, sizes: Mapping[str, int]) -> Instance | None:
+        """The instance, whose reachable states are allowed from now on; None if there is none."""
+        for each in self._samples:
+            if each.instance.sizes == sizes:
+                return each.instance
+        self._check_time()
+        self._told("looking for lemmas: running small instances")
+        proof = self._instances(sizes)
+        if proof is None:
+            return None
+        instance = Instance(sizes, proof)
+        states = instance.reachable([each.name for each in self._goals], self._settings)
+        sample = Sample(self._vocabulary, instance, states)
+        self._samples.append(sample)
+        self._keep([each for each in self._alive if sample.allows(each)])
+        return instance
+
+    def _solve_in(self, sizes: Mapping[str, int]) -> bool:
+        """Ask about the steps of this instance too; whether that is new, and can be done."""
+        instance = self._sample(sizes)
+        if instance is None or any(instance is each for each, _ in self._solvers):
+            return False
+        given = [instance.closed(each) for each in self._goals if isinstance(each, Invariant)]
+        try:
+            steps = Steps(instance.proof, given, instance.closed(self._known), self._settings)
+        except Unsupported:
+            return False
+        self._solvers.append((instance, steps))
+        self._needs.clear()
+        return True
+
+    # --- for any size ---
+
+    def _unproved(self, argument: Argument) -> Question | None:
+        """The first question that is not soon answered as a proof needs it."""
+        self._told("looking for lemmas: trying them for any size")
+        questions = Induction(self._proof, argument, self._known).questions()
+        with closing(ask_all(questions, self._settings.each_within(_QUICK))) as answers:
+            found = next((asked for asked, answer in answers if answer.status != "unsat"), None)
+        self._check_time()
+        return found
+
+    def _larger(self, argument: Argument, asked: Question) -> Iterator[Mapping[str, int]]:
+        """Sizes with which there may be a counterexample to the question."""
+
+        def with_lemmas(sizes: Mapping[str, int]) -> Proof | None:
+            proof = self._instances(sizes)
+            if proof is None:
+                return None
+            properties = (*proof.model.properties, *Instance(sizes, proof).closed(argument.lemmas))
+            return evolve(proof, model=evolve(proof.model, properties=properties))
+
+        yield self._sized(3)
+        about, steps = (asked.about, asked.name, asked.line), 0 if asked.about == INITIAL else None
+        quick = self._settings.within(_QUICK)
+        if found := example(self._proof, argument, self._known, about, with_lemmas, quick, steps):
+            yield dict(found.sizes)
+        yield self._sized(4)
+
+    # --- in the instances ---
+
+    def _inductive(self) -> list[Clause] | None:
+        """Candidates that are inductive with the goals, none of them spare; None if none are."""
+        while True:
+            wanted: list[Claim] = list(range(len(self._goals)))
+            for each in wanted:
+                wanted += [clause for clause in self._needs.get(each, ()) if clause not in wanted]
+            chosen = [each for each in self._alive if each in wanted]
+            claim = next((each for each in wanted if each not in self._needs), None)
+            if claim is None:
+                return self._without_spare(chosen)
+            self._told(f"looking for lemmas: {len(chosen)} of {len(self._lemmas)} seem needed")
+            if not self._support(claim, chosen):
+                return None
+
+    def _support(self, claim: Claim, chosen: list[Clause]) -> bool:
+        """Find what the claim needs, or drop it; False if it is a goal, and nothing helps."""
+        core = self._prevented(claim, chosen)
+        while core is None and (core := self._prevented(claim, self._alive)) is None:
+            instance, steps = self._last
+            state = steps.before()
+            if state is not None and self._learn(Rows(self._vocabulary, instance, state)):
+                continue
+            if not isinstance(claim, Clause):
+                return False
+            after = Rows(self._vocabulary, instance, steps.after())
+            self._separator.assumed.append(after)
+            self._dropped.add(claim)
+            self._keep([e for e in self._alive if e != claim and not after.excluded_by(e)])
+            return True
+        for spare in [each for each in reversed(core) if each not in chosen]:
+            if spare in core:
+                rest = [e for e in self._alive if e != spare and (e in core or e in chosen)]
+                smaller = self._prevented(claim, rest)
+                core = core if smaller is None else smaller
+        self._needs[claim] = core
+        return True
+
+    def _prevented(self, claim: Claim, assumed: Sequence[Clause]) -> list[Clause] | None:
+        """Those of the assumed that keep steps from breaking the claim; None if a step does."""
+        self._check_time()
+        goal = self._lemmas[claim] if isinstance(claim, Clause) else self._goals[claim]
+        used: set[int] = set()
+        for instance, steps in self._solvers:
+            self._last = instance, steps
+            lemmas = [instance.closed(self._lemmas[each]) for each in assumed]
+            core = steps.ask(instance.closed(goal), lemmas)
+            if core is None:
+                return None
+            used.update(core)
+        return [assumed[number] for number in sorted(used)]
+
+    def _learn(self, unwanted: Rows) -> bool:
+        """Whether new candidates exclude the state."""
+        found = self._excluding(unwanted)[:_TAKEN]
+        self._unwanted.append(unwanted)
+        self._alive = sorted([*self._alive, *found], key=lambda each: each.cost)
+        for each in found:
+            if each not in self._lemmas:
+                term = term_of(each, self._vocabulary, self._proof.names)
+                self._lemmas[each] = Invariant("", (term,), lemma=True)
+        return bool(found)
+
+    def _excluding(self, unwanted: Rows) -> list[Clause]:
+        """The cheapest new clauses that exclude the state; first those that exclude most others."""
+        for cost, weight in sorted(product(range(MOST_COST, 0, -1), range(HEAVIEST + 1)), key=sum):
+            clauses = self._separator.clauses(unwanted, cost, weight)
+            new = (
+                each for each in clauses if each not in self._dropped and each not in self._alive
+            )
+            if found := list(dict.fromkeys(islice(new, _COMPARED))):
+                return sorted(found, key=lambda e: -sum(r.excluded_by(e) for r in self._unwanted))
+        return []
+
+    def _keep(self, clauses: list[Clause]) -> None:
+        """Give up all other candidates, and what was concluded from them."""
+        self._alive, left = clauses, set(clauses)
+        self._needs = {each: some for each, some in self._needs.items() if left.issuperset(some)}
+
+    def _without_spare(self, chosen: list[Clause]) -> list[Clause]:
+        """A part that is inductive still; the most costly go first."""
+        for spare in chosen[::-1]:
+            rest = [each for each in chosen if each != spare]
+            claims: list[Claim] = [*range(len(self._goals)), *rest]
+            for claim in (each for each in claims if spare in self._needs[each]):
+                core = self._prevented(claim, rest)
+                if core is None:
+                    break
+                self._needs[claim] = core
+            else:
+                chosen = rest
+        return chosen

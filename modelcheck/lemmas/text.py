@@ -1,0 +1,259 @@
+"""A clause as a term, and that term in the words of the file."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Iterator, Mapping, Sequence
+from itertools import count
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.lemmas.separate import Clause
+from modelcheck.lemmas.vocabulary import Vocabulary, conjunction, negation
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Proof
+from modelcheck.model.terms import (
+    Absent,
+    And,
+    Arithmetic,
+    At,
+    Binder,
+    Call,
+    Collect,
+    Combine,
+    Compare,
+    Equal,
+    Exists,
+    Forall,
+    Function,
+    Get,
+    Implies,
+    In,
+    Interval,
+    IsEmpty,
+    IsForm,
+    IsPresent,
+    Item,
+    Lookup,
+    Majority,
+    Make,
+    Name,
+    Not,
+    Number,
+    Or,
+    Parameter,
+    Present,
+    Read,
+    Size,
+    Subset,
+    Term,
+    Truth,
+    Typed,
+    Universe,
+    Values,
+)
+from modelcheck.model.types import Int, Option, Range, Sort, Type, Union
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import rebuilt, walk
+
+# How tightly a term holds together: one that does less than its place asks for stands in brackets.
+_OPEN, _IMPLIES, _OR, _AND, _NOT, _RELATION, _SUM, _ATOM = range(8)
+
+_WIDTH = 96
+
+
+def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Term:
+    """An implication under a `forall`, whose names are none of those that are taken."""
+    used: set[str] = set()
+
+    def named(binders: Sequence[Binder]) -> dict[str, str]:
+        names = {}
+        for each in binders:
+            names[each.name] = next(
+                n for n in _names(each.type) if n not in used and n not in taken
+            )
+            used.add(names[each.name])
+        return names
+
+    binders: list[Binder] = []
+    elements: list[list[str]] = []
+    for kind in clause.shape.kinds:
+        names = named(vocabulary.binders((0, kind)))
+        binders += _renamed(vocabulary.binders((0, kind)), names)
+        elements.append(list(names.values()))
+    premises: dict[Term, None] = {}
+    conclusions: list[tuple[Term, ...]] = []
+    for atom, block, true in clause.literals:
+        inner = [e for e in walk(atom.term, called=False) if isinstance(e, Binder)]
+        parts = _renamed(atom.parts, block.bound(elements) | named(inner))
+        if true:
+            premises.update(dict.fromkeys(parts))
+        else:
+            conclusions.append(parts)
+    if not conclusions:
+        conclusions.append((negation(premises.popitem()[0]),))
+    ends = [conjunction([p for p in each if p not in premises] or each) for each in conclusions]
+    body = ends[0] if len(ends) == 1 else Or(tuple(ends))
+    if premises:
+        body = Implies(conjunction(list(premises)), body)
+    return Forall(tuple(binders), body) if binders else body
+
+
+def _names(type_: Type) -> Iterator[str]:
+    """`n`, `n2`, ... for a `Node`."""
+    stem = (_type_name(type_) or "i").rpartition(".")[2][0].lower()
+    yield stem
+    yield from (f"{stem}{number}" for number in count(2))
+
+
+def _renamed(part: Any, names: Mapping[str, str]) -> Any:
+    def put(each: Any) -> Any:
+        if isinstance(each, Function | Variable | Type):
+            return each
+        each = rebuilt(each, put)
+        return evolve(each, name=names[each.name]) if isinstance(each, Name | Binder) else each
+
+    return put(part)
+
+
+def _type_name(type_: Type) -> str | None:
+    if isinstance(type_, Int | Range):
+        return None if type_.declared is None else type_.declared.name
+    return type_.name if isinstance(type_, Sort | Union) else None
+
+
+def declaration(lemma: Invariant, proof: Proof) -> str:
+    """A lemma whose lines come from `term_of`, as the proof's file would have it."""
+    lines = [f"lemma {lemma.name}"]
+    for part in lemma.parts:
+        lines.append("  ")
+        for piece in re.split(r"(?<=:) | (?=implies |and |or )", text(part, proof)):
+            if len(lines[-1]) + len(piece) >= _WIDTH and lines[-1].strip():
+                lines.append(" " * 6)
+            lines[-1] += f" {piece}" if lines[-1].strip() else piece
+    return "\n".join(lines)
+
+
+def text(term: Term, proof: Proof) -> str:
+    """A term of `term_of`, as the proof's file would have it."""
+    return _Words(term, proof).at_least(_OPEN, term)
+
+
+class _Words:
+    """
+    items  the names that `is some(...)` has given, for the options that are looked into
+    """
+
+    def __init__(self, whole: Term, proof: Proof) -> None:
+        parts = list(walk(whole, called=False))
+        self._taken = {*proof.names, *(each.name for each in parts if isinstance(each, Binder))}
+        self._opened = {each.option for each in parts if isinstance(each, Item)}
+        self._parameters = proof.fixed
+        self.items: dict[Term, str] = {}
+
+    def at_least(self, strength: int, term: Term) -> str:
+        words, has = self._worded(term)
+        return words if has >= strength else f"({words})"
+
+    def _worded(self, term: Term) -> tuple[str, int]:
+        match term:
+            case Present(item):
+                return self._worded(item)
+            case Arithmetic(operator, left, right) | Combine(operator, left, right):
+                return f"{self.at_least(_SUM, left)} {operator} {self.at_least(_ATOM, right)}", _SUM
+            case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
+                return self._relation(term, True), _RELATION
+            case Not(Equal() | In() | IsForm() | IsPresent() as relation):
+                return self._relation(relation, False), _RELATION
+            case Not(operand):
+                return f"not {self.at_least(_ATOM, operand)}", _NOT
+            case And(operands):
+                return " and ".join(self.at_least(_NOT, each) for each in operands), _AND
+            case Or(operands):
+                return " or ".join(self.at_least(_AND, each) for each in operands), _OR
+            case Implies(left, right):
+                premise = self.at_least(_OR, left)
+                least = _OPEN if isinstance(right, Exists) else _OR
+                return f"{premise} implies {self.at_least(least, right)}", _IMPLIES
+            case Forall(binders, body) | Exists(binders, body):
+                word = "forall" if isinstance(term, Forall) else "exists"
+                return f"{word} {self._binders(binders)}: {self.at_least(_OPEN, body)}", _OPEN
+            case _:
+                return self._atom(term), _ATOM
+
+    def _atom(self, term: Term) -> str:
+        match term:
+            case Truth(value) | Number(value):
+                return str(value).lower()
+            case Absent():
+                return "none"
+            case Parameter(name) | Name(name):
+                return name
+            case Item(option):
+                return self.items[option]
+            case Read(variable, _) if variable.position in self._parameters:
+                return variable.name
+            case Read(variable, None):
+                return variable.full_name
+            case Read(variable, index) if index is not None:
+                return f"{self.at_least(_ATOM, index)}.{variable.name}"
+            case Get(subject, field):
+                return f"{self.at_least(_ATOM, subject)}.{field}"
+            case Lookup(whole, key) | At(whole, key):
+                return f"{self.at_least(_ATOM, whole)}[{self.at_least(_OPEN, key)}]"
+            case Make(form, arguments, type=Union(_, forms)):
+                return self._applied(forms[form].name, *arguments)
+            case Call(function, arguments):
+                return self._applied(function.name, *arguments)
+            case IsEmpty(operand) | Size(operand) | Majority(operand):
+                word = {IsEmpty: "empty", Size: "len", Majority: "majority"}[type(term)]
+                return self._applied(word, operand)
+            case Collect(head, binders):
+                return f"{{{self.at_least(_OPEN, head)} | {self._binders(binders)}}}"
+            case _:
+                raise AssertionError(f"no vocabulary has {term}")
+
+    def _applied(self, name: str, *arguments: Term) -> str:
+        shown = ", ".join(self.at_least(_OPEN, each) for each in arguments)
+        return f"{name}({shown})" if arguments else name
+
+    def _relation(self, term: Term, positive: bool) -> str:
+        match term:
+            case IsPresent(option) if positive and option in self._opened:
+                assert isinstance(option.type, Option)
+                subject = self.at_least(_SUM, option)
+                name = next(n for n in _names(option.type.item) if n not in self._taken)
+                self._taken.add(name)
+                self.items[option] = name
+                return f"{subject} is some({name})"
+            case IsPresent(option):
+                return f"{self.at_least(_SUM, option)} {'!=' if positive else '=='} none"
+            case IsForm(Typed(type=Union(_, forms)) as subject, form):
+                return (
+                    f"{self.at_least(_SUM, subject)} is {'not ' * (not positive)}{forms[form].name}"
+                )
+            case Equal(left, right):
+                operator = "==" if positive else "!="
+            case In(left, right):
+                operator = "in" if positive else "not in"
+            case Subset(left, right):
+                operator = "subset"
+            case _:
+                assert isinstance(term, Compare)
+                (left,), operator, (right,) = term.left, term.operator, term.right
+        return f"{self.at_least(_SUM, left)} {operator} {self.at_least(_SUM, right)}"
+
+    def _binders(self, binders: Sequence[Binder]) -> str:
+        return ", ".join(map(self._binder, binders))
+
+    def _binder(self, binder: Binder) -> str:
+        match binder.domain:
+            case Values(term) if not isinstance(term, Universe):
+                domain = self.at_least(_SUM, term)
+            case Interval(low, high) if _type_name(binder.type) is None:
+                domain = f"{self.at_least(_SUM, low)}..{self.at_least(_SUM, high)}"
+            case _:
+                domain = str(_type_name(binder.type))
+        where = "" if binder.where is None else f" where {self.at_least(_OR, binder.where)}"
+        return f"{binder.name} in {domain}{where}"

@@ -1,0 +1,138 @@
+"""Which conditions keep the steps of a finite instance from breaking another one.
+
+One solver has all steps, and is asked thousands of times, with other conditions switched on.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
+
+import z3
+
+from modelcheck.model.model import Invariant, StepProperty
+from modelcheck.model.proof import Goal, Proof
+from modelcheck.model.types import Union
+from modelcheck.model.values import State
+from modelcheck.solver.formulas.algebra import Expr, both, formula, implied, negated, some
+from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.symbols import Entries, Members, Sym, same
+from modelcheck.solver.formulas.system import System
+from modelcheck.solver.queries import Incremental, Settings
+
+_FEW = (2, 4, 6, 9, 13)
+
+
+class NoAnswer(Exception):
+    """The solver did not answer in its time."""
+
+
+class Steps:
+    """The steps of a finite instance, and its initial states. Raises Unsupported.
+
+    given  hold before each step
+    known  hold before and after it
+    """
+
+    def __init__(
+        self,
+        proof: Proof,
+        given: Sequence[Invariant],
+        known: Sequence[Invariant],
+        settings: Settings,
+    ) -> None:
+        self._model = proof.model
+        system = self._system = System(proof.model)
+        before, after = self._before, self._after = system.state("s"), system.state("t")
+        self._solver = Incremental(settings, simple=True)
+        self._switches: dict[tuple[int, bool], tuple[Goal, Any]] = {}
+        kept = [same(a, b) for a, b in zip(before, after, strict=True)]
+        self._steps = [
+            (
+                step,
+                both(
+                    step.taken,
+                    *(
+                        keeps if new is old else same(new, value)
+                        for keeps, old, new, value in zip(
+                            kept, before, step.after, after, strict=True
+                        )
+                    ),
+                ),
+            )
+            for step in system.steps(before)
+        ]
+        self._first = z3.Bool("first")
+        self._add(system.typed(before), system.typed(after))
+        self._add(*(system.holds(each.parts, before) for each in (*known, *given)))
+        self._add(*(system.holds(each.parts, before) for each in proof.axioms))
+        self._add(*(system.holds(each.parts, after) for each in known))
+        self._add(implied(self._first, system.initial(after)[0]))
+        self._few = [z3.Bool(f"few{most}") for most in _FEW]
+        bits = list(_members(before))
+        for few, most in zip(self._few, _FEW, strict=True):
+            self._add(implied(few, z3.AtMost(*bits, most) if bits else True))
+        self._add(some([self._first, *(taken for _, taken in self._steps)]))
+
+    def ask(self, goal: Goal, assumed: Sequence[Invariant]) -> list[int] | None:
+        """The positions of those assumed that keep steps from breaking the goal; None if one does.
+
+        Raises NoAnswer, Unsupported.
+        """
+        switches = [self._switch(each, False) for each in assumed]
+        self._asked = [self._switch(goal, True), *switches]
+        status = self._solver.check(*self._asked)
+        if status == z3.sat:
+            return None
+        if status != z3.unsat:
+            raise NoAnswer
+        core = {id(each) for each in self._solver.core()}
+        return [number for number, each in enumerate(switches) if id(each) in core]
+
+    def before(self) -> State | None:
+        """The state before the step that was just found, or before one from smaller sets.
+
+        None if it is an initial state that was found.
+        """
+        self._found = Decoder(self._solver.model())
+        for few in self._few:
+            if self._solver.check(few, *self._asked) == z3.sat:
+                self._found = Decoder(self._solver.model())
+                break
+        decoder = self._found
+        return None if decoder.truth(self._first) else decoder.state(self._model, self._before)
+
+    def after(self) -> State:
+        """The state after the step that was just found, or the initial state."""
+        return self._found.state(self._model, self._after)
+
+    def _switch(self, each: Goal, broken: bool) -> Any:
+        """What is assumed for it to hold before the step, or to be broken by it."""
+        if (id(each), broken) not in self._switches:
+            switch = z3.Bool(f"switch{len(self._switches)}")
+            self._add(implied(switch, self._claim(each, broken)))
+            self._switches[id(each), broken] = each, switch
+        return self._switches[id(each), broken][1]
+
+    def _claim(self, each: Goal, broken: bool) -> Expr:
+        system = self._system
+        if isinstance(each, StepProperty):
+            fails = some(
+                both(taken, negated(system.step_holds(each, None, step, self._before)))
+                for step, taken in self._steps
+            )
+            return both(negated(self._first), fails)
+        holds = system.holds(each.parts, self._after if broken else self._before)
+        return negated(holds) if broken else holds
+
+    def _add(self, *truths: Expr) -> None:
+        self._solver.add(*(formula(each) for each in truths))
+
+
+def _members(values: Iterable[Sym]) -> Iterator[Any]:
+    """For each record that a set may have, whether it does."""
+    for each in values:
+        if isinstance(each, Entries):
+            yield from _members(each.table.values())
+        elif isinstance(each, Members) and isinstance(each.element, Union):
+            yield from each.table.values()
