@@ -395,8 +395,7 @@ def is_key(keys: Type, key: Sym, frame: Frame) -> Expr:
 
 def element_at(sequence: Slots | Indexed, index: Any, frame: Frame) -> Sym:
     """The element at a position from 1; undefined outside."""
-    outside = either(less(index, 1), less(sequence.length, index))
-    frame.reach.fail("undefined", outside)
+    frame.reach.fail("undefined", negated(both(at_most(1, index), at_most(index, sequence.length))))
     return pick(sequence, index)
 
 

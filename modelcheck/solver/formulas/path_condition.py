@@ -42,11 +42,14 @@ class PathCondition:
     path: list[Expr] = Factory(list)
     failed: dict[ErrorKind, Expr] = Factory(dict)
     bound: list[Any] = Factory(list)
+    _domains: tuple[Expr, ...] = ()
+    """Of the quantifiers around."""
 
     def fail(self, kind: ErrorKind, condition: Expr) -> None:
         """Here something is wrong, if the condition holds."""
-        # Mostly a field is read right after its form was asked for.
-        if condition is False or any(excludes(each, condition) for each in self.path[-3:]):
+        # Mostly a field is read right after its form was asked for, and a position in its domain.
+        near = (*self._domains, *self.path[-3:])
+        if condition is False or any(excludes(each, condition) for each in near):
             return
         here = both(*self.path, self.fine(), condition)
         if here is not False:
@@ -107,10 +110,12 @@ class PathCondition:
                 yield
             return
         self.bound += variables
+        self._domains += (domain,)
         try:
             with self.held_back() as inside, self.under(domain):
                 yield
         finally:
+            self._domains = self._domains[:-1]
             del self.bound[len(self.bound) - len(variables) :]
         if self.strict:
             for kind, condition in inside.items():
