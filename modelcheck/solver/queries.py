@@ -134,14 +134,27 @@ class _Way(NamedTuple):
 _MATCHING = {"auto_config": False, "mbqi": False}
 """Quantifiers get the terms of the question only, and none from guessed models."""
 
-_SHALLOW = {"auto_config": False, "qi.eager_threshold": 2.0, "qi.lazy_threshold": 2.0}
-"""Terms that came of quantifiers are not put into them again and again."""
 
+def _shallow(first: float, last: float, **more: Any) -> dict[str, Any]:
+    """Terms that came of quantifiers are put into them so often at first, and so often at most."""
+    return {**_MATCHING, "qi.eager_threshold": first, "qi.lazy_threshold": last, **more}
+
+
+_DEPTHS = (
+    _shallow(3.0, 8.0),
+    _shallow(3.0, 8.0, relevancy=0),
+    _shallow(5.0, 20.0),
+    _shallow(4.0, 8.0, mbqi=True),
+)
+
+# What answers at once or not at all is limited by the solver's own count of its work, `rlimit`.
 _WAYS = (
-    _Way(0.05, {}, at_most=0.15),  # these answer at once or not at all
-    _Way(0.05, _MATCHING, at_most=0.15),
+    *(_Way(0.1, {**each, "rlimit": 100_000}) for each in ({}, *_DEPTHS)),
+    _Way(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
+    _Way(0.2, {}, order=True, at_most=0.3),
+    *(_Way(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
     _Way(0.2, {}, order=True),
-    _Way(0.05, _SHALLOW),
+    _Way(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Way(0.15, {"random_seed": 17}, costly=True),
     _Way(0.15, {"random_seed": 17}, order=True, costly=True),
     _Way(0.15, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
