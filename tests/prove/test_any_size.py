@@ -14,8 +14,10 @@ import pytest
 from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Settings, ask
+from modelcheck.solver.order import ordered
+from modelcheck.solver.queries import Question, Settings, ask
 
+from .test_drawn_any_size import is_refuted
 from .tokens import opened
 
 FILE = """\
@@ -124,20 +126,24 @@ def text_of(line: str, true: bool) -> str:
     return FILE.format(variables=variables, action=action, claim=claim)
 
 
-def answers(proof: Proof, seconds: float) -> set[str]:
-    questions = Induction(proof, proof.arguments[0]).questions()
-    return {ask(each, Settings(seconds=seconds)).status for each in questions}
+def questions(proof: Proof) -> list[Question]:
+    return list(Induction(proof, proof.arguments[0]).questions())
+
+
+def answers(proof: Proof) -> set[str]:
+    return {ask(each, Settings()).status for each in questions(proof)}
 
 
 @pytest.mark.each
 @pytest.mark.parametrize("line", CLAIMS, ids=IDS)
 def test_what_is_true_is_proved(line: str) -> None:
-    assert answers(open_proof(opened(text_of(line, True)).resolved, "Any"), 20) <= {"unsat"}
+    assert answers(open_proof(opened(text_of(line, True)).resolved, "Any")) <= {"unsat"}
 
 
 @pytest.mark.parametrize("line", CLAIMS, ids=IDS)
 def test_what_is_nearly_true_is_not(line: str) -> None:
     file = opened(text_of(line, False)).resolved
-    assert answers(open_proof(file, "Any"), 0.3) - {"unsat"}
+    (asked,) = questions(open_proof(file, "Any"))
+    assert not is_refuted(asked.assertions) and not is_refuted(ordered(asked.assertions))
     instance = proof_instance(file, "Any", {"Node": 2, "MAX": 2, "LENGTH": 2})
-    assert "sat" in answers(instance, 20)
+    assert "sat" in answers(instance)

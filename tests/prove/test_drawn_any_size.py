@@ -5,6 +5,7 @@ Bounds are open, and an axiom sets them; so the encoding is that of a proof, and
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from random import Random
 from typing import Any
 
@@ -78,7 +79,7 @@ def drawn(text: str, chance: Random) -> str:
     return text
 
 
-def is_refuted(assertions: list[Any] | None) -> bool:
+def is_refuted(assertions: Sequence[Any] | None) -> bool:
     solver = z3.SimpleSolver()
     solver.set("rlimit", 100_000)
     solver.add(*assertions or ())
