@@ -38,7 +38,9 @@ FILES = sorted(
 )
 SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
 SETTINGS = Settings(seconds=20.0, suggest=False)
-SLOW = ("paxos", "raft_election", "stored_results", "tas_epoch")
+LONG = ("kafka_truncation", "log_recovery", "paxos_commit", "raft_log", "sealed_ledgers")
+"""These proofs take 5 to 10 seconds."""
+SLOW = ("paxos", "raft_election", "stored_results", "tas_epoch", "lock_lease", "consumer_group")
 """With a rule or a lemma less these take the solver long to be sure of anything."""
 
 
@@ -114,7 +116,7 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "path", [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW)) for p in SAFE], ids=shown
+    "path", [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW + LONG)) for p in SAFE], ids=shown
 )
 def test_broken_variants_are_not_proved(path: Path) -> None:
     file = loaded(path)
@@ -175,7 +177,7 @@ def judge_counterexample(each: Counterexample) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem not in SLOW]))
+@pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem not in SLOW + LONG]))
 def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
     path: Path, name: str
 ) -> None:

@@ -68,6 +68,15 @@ def test_a_file_says_what_it_is_and_a_failing_check_what_goes_wrong(file: str) -
     assert [each.name for each in load(file).checks if each.name in failing and not each.doc] == []
 
 
+@pytest.mark.parametrize(
+    "file", [file for file in FILES if file.startswith(("fencing/", "commit/", "consensus/"))]
+)
+def test_a_file_has_a_proof_for_any_size_or_its_header_says_why_not(file: str) -> None:
+    header = (PROTOCOLS / f"{file}.model").read_text("utf-8").partition("\nprotocol ")[0]
+    says_why_not = "There is no proof for any size: " in " ".join(header.replace("##", "").split())
+    assert any(proof.general for proof in load(file).proofs) != says_why_not
+
+
 def test_no_file_has_over_250_lines() -> None:
     lines = {path.name: path.read_text("utf-8").count("\n") for path in PROTOCOLS.rglob("*.model")}
     assert {name for name, count in lines.items() if count > 250} == set()
