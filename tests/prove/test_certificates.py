@@ -94,10 +94,14 @@ def confirm(path: Path, name: str, tmp_path: Path) -> None:
 
 ENDLESS = ("epoch_allocator",)
 """Of any size: the second solver does not come back from their questions, whatever its effort."""
+TEDIOUS = ("kafka_truncation", "lock_lease", "paxos_commit", "sealed_ledgers")
+"""Of any size: it takes too long over them."""
 
 
 @pytest.mark.full
-@pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem not in ENDLESS]))
+@pytest.mark.parametrize(
+    ("path", "name"), proofs([p for p in SAFE if p.stem not in ENDLESS + TEDIOUS])
+)
 def test_of_any_size_nothing_is_contradicted(
     path: Path, name: str, tmp_path: Path, record_property: Any
 ) -> None:

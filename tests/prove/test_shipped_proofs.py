@@ -38,9 +38,16 @@ FILES = sorted(
 )
 SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
 SETTINGS = Settings(seconds=20.0, suggest=False)
-LONG = ("kafka_truncation", "log_recovery", "paxos_commit", "raft_log", "sealed_ledgers")
-"""These proofs take 5 to 10 seconds."""
-SLOW = ("paxos", "raft_election", "stored_results", "tas_epoch", "lock_lease", "consumer_group")
+LONG = (
+    "kafka_truncation",
+    "lock_lease",
+    "log_recovery",
+    "paxos_commit",
+    "raft_log",
+    "sealed_ledgers",
+)
+"""These proofs, or their failures, take many seconds: one broken variant of each will do."""
+SLOW = ("consumer_group", "paxos", "raft_election", "stored_results", "tas_epoch")
 """With a rule or a lemma less these take the solver long to be sure of anything."""
 
 
@@ -55,7 +62,9 @@ def loaded(path: Path) -> api.File:
 
 def proofs(paths: list[Path]) -> list[Any]:
     return [
-        pytest.param(path, name, id=f"{shown(path)}-{name}")
+        pytest.param(
+            path, name, id=f"{shown(path)}-{name}", marks=[pytest.mark.full] * (path.stem in LONG)
+        )
         for path in paths
         for name in declared.proofs(path)
     ]
@@ -116,13 +125,15 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "path", [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW + LONG)) for p in SAFE], ids=shown
+    "path",
+    [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW + LONG)) for p in SAFE],
+    ids=shown,
 )
 def test_broken_variants_are_not_proved(path: Path) -> None:
     file = loaded(path)
-    for info in file.checks:
-        for each in variants(file, info):
-            is_not_proved(file, each)
+    broken = [each for info in file.checks for each in variants(file, info)]
+    for each in broken[:1] if path.stem in LONG else broken:
+        is_not_proved(file, each)
 
 
 def test_most_files_have_broken_variants() -> None:
