@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from itertools import count
+from itertools import count, islice
 
 from attrs import evolve
 
@@ -56,7 +56,8 @@ def judge_pdr(
     if lines is None:
         reason = "no lemmas were found that prove it; `by induction` shows what is missing"
         return Judged(argument, (), unknown=reason)
-    lemma = Invariant(_unused("Found", proof), tuple(lines), lemma=True)
+    earlier = [each for each in proof.arguments if each.method == "pdr"].index(argument)
+    lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)
     whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
     judged = judge(proof, whole, known, lambda sizes: None, settings, certificate, told)
     found = declaration(lemma, proof) if lines and judged.proved else None
@@ -86,7 +87,7 @@ def suggest_lemma(
     with suppress(Violated, NoAnswer, Unsupported):
         with suppress(NoAnswer, Unsupported):
             if lines := whole.lemmas():
-                return suggestion(lines, True)
+                return suggestion(lines, not argument.rankings)  # a rank is judged after its lemmas
         limited = settings.within(SUGGESTION_SECONDS / 2)
 
         def search(*lemmas: Invariant) -> Search:
@@ -99,6 +100,6 @@ def suggest_lemma(
     return None
 
 
-def _unused(stem: str, proof: Proof) -> str:
-    taken = {each.name for each in proof.model.properties}
-    return next(name for n in count(1) if (name := f"{stem}{n if n > 1 else ''}") not in taken)
+def _unused(stem: str, proof: Proof, skipped: int = 0) -> str:
+    names = (f"{stem}{number if number > 1 else ''}" for number in count(1))
+    return next(islice((each for each in names if each not in proof.names), skipped, None))

@@ -58,7 +58,7 @@ from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt, walk
 
 # How tightly a term holds together: one that does less than its place asks for stands in brackets.
-_OPEN, _IMPLIES, _OR, _AND, _NOT, _RELATION, _SUM, _ATOM = range(8)
+_OPEN, _IMPLIES, _OR, _AND, _NOT, _RELATION, _SUM, _PRODUCT, _ATOM = range(9)
 
 _WIDTH = 96
 
@@ -125,35 +125,44 @@ def _type_name(type_: Type) -> str | None:
 
 def declaration(lemma: Invariant, proof: Proof) -> str:
     """A lemma whose lines come from `term_of`, as the proof's file would have it."""
-    lines = [f"lemma {lemma.name}"]
+    lines, words = [f"lemma {lemma.name}"], _Words(proof)
     for part in lemma.parts:
         lines.append("  ")
-        for piece in re.split(r"(?<=:) | (?=implies |and |or )", text(part, proof)):
+        for piece in re.split(r"(?<=:) | (?=implies |and |or )", words.line(part, lemma)):
             if len(lines[-1]) + len(piece) >= _WIDTH and lines[-1].strip():
                 lines.append(" " * 6)
             lines[-1] += f" {piece}" if lines[-1].strip() else piece
+    if lacking := ", ".join(f"`{name}`" for name in sorted(words.declared - proof.names)):
+        lines[0] += f"  # needs names of a part or of another file: {lacking}"
     return "\n".join(lines)
-
-
-def text(term: Term, proof: Proof) -> str:
-    """A term of `term_of`, as the proof's file would have it."""
-    return _Words(term, proof).at_least(_OPEN, term)
 
 
 class _Words:
     """
-    items  the names that `is some(...)` has given, for the options that are looked into
+    items     the names that `is some(...)` has given, for the options that are looked into
+    declared  the names of types and forms that were written
     """
 
-    def __init__(self, whole: Term, proof: Proof) -> None:
-        parts = list(walk(whole, called=False))
-        self._taken = {*proof.names, *(each.name for each in parts if isinstance(each, Binder))}
-        self._opened = {each.option for each in parts if isinstance(each, Item)}
-        self._parameters = proof.fixed
+    def __init__(self, proof: Proof) -> None:
+        self._names, self._parameters = set(proof.names), proof.fixed
         self.items: dict[Term, str] = {}
+        self.declared: set[str] = set()
+
+    def line(self, term: Term, lemma: Invariant) -> str:
+        lasts = isinstance(term, And)  # what it binds is known in the lines after it
+        near = walk(lemma.parts if lasts else term, called=False)
+        self._taken = {*self._names, *(each.name for each in near if isinstance(each, Binder))}
+        self._opened = {each.option for each in walk(term, called=False) if isinstance(each, Item)}
+        words = self.at_least(_OPEN, term)
+        self._names.update(self.items.values())
+        self.items = {}
+        return words
 
     def at_least(self, strength: int, term: Term) -> str:
+        outer = dict(self.items)
         words, has = self._worded(term)
+        if not isinstance(term, And | IsPresent):
+            self.items = outer
         return words if has >= strength else f"({words})"
 
     def _worded(self, term: Term) -> tuple[str, int]:
@@ -161,7 +170,8 @@ class _Words:
             case Present(item):
                 return self._worded(item)
             case Arithmetic(operator, left, right) | Combine(operator, left, right):
-                return f"{self.at_least(_SUM, left)} {operator} {self.at_least(_ATOM, right)}", _SUM
+                own = _PRODUCT if operator in ("*", "div", "mod") else _SUM
+                return f"{self.at_least(own, left)} {operator} {self.at_least(own + 1, right)}", own
             case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
                 return self._relation(term, True), _RELATION
             case Not(Equal() | In() | IsForm() | IsPresent() as relation):
@@ -203,9 +213,11 @@ class _Words:
             case Lookup(whole, key) | At(whole, key):
                 return f"{self.at_least(_ATOM, whole)}[{self.at_least(_OPEN, key)}]"
             case Make(form, arguments, type=Union(_, forms)):
-                return self._applied(forms[form].name, *arguments)
+                return self._applied(self._declared(forms[form].name), *arguments)
             case Call(function, arguments):
                 return self._applied(function.name, *arguments)
+            case Size(Universe(of)):
+                return f"size({_type_name(of)})"
             case IsEmpty(operand) | Size(operand) | Majority(operand):
                 word = {IsEmpty: "empty", Size: "len", Majority: "majority"}[type(term)]
                 return self._applied(word, operand)
@@ -213,6 +225,10 @@ class _Words:
                 return f"{{{self.at_least(_OPEN, head)} | {self._binders(binders)}}}"
             case _:
                 raise AssertionError(f"no vocabulary has {term}")
+
+    def _declared(self, name: str) -> str:
+        self.declared.add(name)
+        return name
 
     def _applied(self, name: str, *arguments: Term) -> str:
         shown = ", ".join(self.at_least(_OPEN, each) for each in arguments)
@@ -230,9 +246,8 @@ class _Words:
             case IsPresent(option):
                 return f"{self.at_least(_SUM, option)} {'!=' if positive else '=='} none"
             case IsForm(Typed(type=Union(_, forms)) as subject, form):
-                return (
-                    f"{self.at_least(_SUM, subject)} is {'not ' * (not positive)}{forms[form].name}"
-                )
+                name = self._declared(forms[form].name)
+                return f"{self.at_least(_SUM, subject)} is {'not ' * (not positive)}{name}"
             case Equal(left, right):
                 operator = "==" if positive else "!="
             case In(left, right):
@@ -254,6 +269,6 @@ class _Words:
             case Interval(low, high) if _type_name(binder.type) is None:
                 domain = f"{self.at_least(_SUM, low)}..{self.at_least(_SUM, high)}"
             case _:
-                domain = str(_type_name(binder.type))
+                domain = self._declared(str(_type_name(binder.type)))
         where = "" if binder.where is None else f" where {self.at_least(_OR, binder.where)}"
         return f"{binder.name} in {domain}{where}"

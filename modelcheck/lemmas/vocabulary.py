@@ -69,6 +69,7 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
+from modelcheck.model.variables import Variable
 from modelcheck.model.visit import walk
 
 HEAVIEST = 2
@@ -208,7 +209,8 @@ class Vocabulary:
                     yield Operand(Read(variable, None, type=variable.type))
             yield from (Operand(Parameter(name, type=BOOL)) for name in self._truths)
             for let in self._lets:
-                for forms in product(*(list(_forms(type_)) for _, type_ in let.parameters)):
+                ways = product(*(list(_forms(type_)) for _, type_ in let.parameters))
+                for forms in islice(ways, _MOST_ARGUMENTS):
                     yield Operand(Call(let, tuple(each.term for each in forms), type=let.result))
         elif len(places) == 1:
             for binder in self.binders(places[0]):
@@ -226,7 +228,7 @@ class Vocabulary:
             return
         far = evolve(key, weight=key.weight + key.far, far=True)
         for variable in self.model.variables if own else ():
-            if variable.owner.key is not None and _is_key(key.type, variable.owner.key):
+            if self._is_member(key.type, variable):
                 yield evolve(far, term=Read(variable, key.term, type=variable.type))
         for let in self._lets if own else ():
             if len(let.parameters) == 1 and _is_key(key.type, let.parameters[0][1]):
@@ -236,6 +238,14 @@ class Vocabulary:
                 entry = Lookup(each.term, key.term, type=each.type.value)
                 guards = _guards((each, key))
                 yield Operand(entry, guards, each.uses | key.uses, each.weight + far.weight)
+
+    def _is_member(self, type_: Type, variable: Variable) -> bool:
+        """Whether `x.name` is the variable. A plain number is a member of each group of numbers."""
+        group = variable.owner.key
+        if group is None or not _is_key(type_, group):
+            return False
+        alike = (each.owner.key for each in self.model.variables if each.name == variable.name)
+        return _name(type_) == _name(group) or sum(isinstance(e, Int | Range) for e in alike) == 1
 
     # --- atoms ---
 

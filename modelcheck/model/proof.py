@@ -72,7 +72,7 @@ class Proof(Documented):
     checked   the sizes and values that each check of the file sets
     sampled   whether the variables that stand for parameters have only some of their values
     lets      that the model uses and a lemma could call
-    names     that a lemma cannot bind, since they have a meaning in the file
+    names     that have a meaning in the file: a lemma can use them, and cannot take them
     """
 
     name: str

@@ -108,10 +108,18 @@ class _Proving:
                 if isinstance(term, Parameter) and not isinstance(term.type, Bool)
             ),
             lets=self._lets(model),
-            names=frozenset(self.module.lower_names()),
+            names=self._names(),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
+
+    def _names(self) -> frozenset[str]:
+        module = self.module
+        declared = module.file.declarations if module.file else ()
+        claims = (
+            each.name.name for each in declared if isinstance(each, tree.Property | tree.Axiom)
+        )
+        return frozenset((*module.lower_names(), *module.upper_names(), *claims))
 
     def _lets(self, model: Model) -> tuple[Function, ...]:
         """For arguments of their declared types."""

@@ -1,0 +1,132 @@
+"""Lemma inference on small files with unusual features."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck.lemmas.text import declaration, term_of
+from modelcheck.lemmas.vocabulary import Vocabulary
+from modelcheck.model.model import Invariant
+
+from .files import loaded, small
+from .test_clauses import some_clauses
+from .test_found import PATIENT, is_found, line
+
+
+def alarm(when: str, state: str = "", more: str = "", general: str = "") -> str:
+    """A file whose goal holds because a condition never does."""
+    return f"""\
+protocol Alarm
+state
+  s
+    rung: bool = false
+    armed: bool = false
+    ticked: bool = false
+{state}
+action tick
+  s.ticked := true
+action ring
+  when {when}
+  s.rung := true
+invariant Quiet
+  not s.rung
+{more}
+proof Always
+{f"  for any {general}" if general else ""}
+  Quiet by pdr
+"""
+
+
+@pytest.mark.parametrize("keys", ["1..size(Node)", "0..(N + 1) * 2", "0..N - (N - 1) * 0"])
+def test_a_computed_bound_is_written_as_the_file_has_it(keys: str) -> None:
+    text = alarm(
+        f"exists k in {keys}: s.on[k]",
+        f"    on: map {keys} to bool = false",
+        "sort Node\nparam N: int",
+        "Node, N",
+    )
+    is_found(text)
+    assert f" in {keys}: " in (line(text).found or "")
+
+
+def test_the_name_is_none_that_the_file_has() -> None:
+    more = "lemma Found\n  s.ticked or not s.ticked\nreachable Suggested\n  s.ticked"
+    text = alarm("s.armed", more=more)
+    assert line(text).found == "lemma Found2\n  not s.armed"
+    met = line(text.replace("by pdr", "by induction")).counterexample
+    assert met is not None and met.suggestion is not None
+    assert met.suggestion.text == "lemma Suggested2\n  not s.armed"
+
+
+def test_each_line_has_a_name_of_its_own() -> None:
+    more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
+    text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
+    (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(settings=PATIENT)
+    assert [each.found for each in proved.concluded] == [
+        "lemma Found\n  not s.armed",
+        "lemma Found2\n  not s.late",
+    ]
+
+
+OPTIONS = """\
+    best: Pair? = none
+    other: Pair? = none
+    pairs: set of Pair = {}
+"""
+
+GROUPS = """\
+    chosen: 0..1 = 0
+  each Disk
+    up: bool = false
+  each Slot
+    up: bool = false
+"""
+
+
+@pytest.mark.parametrize(
+    ("state", "more"),
+    [
+        (OPTIONS, "type Pair(left: 0..1, right: 0..1)"),
+        (GROUPS, "type Disk = 0..1\ntype Slot = 0..1"),
+    ],
+    ids=["names that `is` binds", "two groups with one variable"],
+)
+def test_any_clauses_can_be_pasted(state: str, more: str) -> None:
+    text = alarm("s.armed", state, more)
+    proof = small(text, False)[0]
+    vocabulary = Vocabulary(proof)
+    lines = (term_of(each, vocabulary, proof.names) for each in some_clauses(vocabulary, 200))
+    loaded(f"{text}\n{declaration(Invariant('Pasted', tuple(lines)), proof)}\n")
+
+
+def test_a_lemma_says_which_of_its_names_the_file_lacks() -> None:
+    part = """\
+template Lamp(Owner: type)
+  type Light = Off | On | Broken
+  state
+    lamp
+      light: Light = Off
+      smokes: bool = false
+  action turn(o in Owner)
+    lamp.light  := On
+    lamp.smokes := lamp.light == Broken
+use Lamp(Owner = bool) as desk
+"""
+    found = line(alarm("desk.smokes", more=part)).found or ""
+    assert "desk.light != Broken" in found
+    assert found.startswith("lemma Found  # needs names of a part or of another file: `Broken`\n")
+
+
+def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
+    text = alarm("s.armed", more="liveness Armed\n  eventually s.armed")
+    text = text.replace("invariant", "lemma")
+    met = line(text.replace("Quiet by pdr", "Armed by rank s.ticked using Quiet")).counterexample
+    assert met is not None and met.suggestion is not None
+    assert not met.suggestion.proves
+
+
+def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
+    more = "type Key = " + " | ".join(f"K{number}" for number in range(12))
+    more += "\nlet same(a: Key, b: Key, c: Key) = a == b and b == c"
+    proof = small(alarm("same(s.key, K1, K1)", "    key: Key = K0", more), False)[0]
+    assert len(Vocabulary(proof).operands(())) < 100
