@@ -181,7 +181,8 @@ class Sample:
         by_last: list[list[tuple[Atom, Block, bool]]] = [[] for _ in range(INNER + 1)]
         for each in clause.literals:
             by_last[1 + max(each[1].positions, default=-1)].append(each)
-        return self._first(clause.shape, by_last, (), self.columns.all)
+        every = self.columns.all
+        return self._first(clause.shape, by_last, (), every) if every else None
 
     def nearest(self, shape: Shape, row: int, part: int) -> int | None:
         """A row that has the part, and much else of the row; None if none has the part."""
@@ -292,7 +293,8 @@ class Separator:
             return []
         usable = ~(row & shape.exists)  # among the premises, an `exists` is one more element
         known = [(row ^ each) & usable for rows in (shape.allowed, assumed) for each in rows]
-        differences = nsmallest(_NEAREST, known, key=int.bit_count)
+        some_literal = shape.within[HEAVIEST] & usable
+        differences = nsmallest(_NEAREST, known, key=int.bit_count) or [some_literal]
         found: list[int] = []
         work = iter(range(_MOST_WORK))
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.lemmas.separate import Rows, Sample, Separator
 from modelcheck.lemmas.text import declaration, term_of
 from modelcheck.lemmas.vocabulary import Vocabulary
 from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Standing
 
 from .files import loaded, small
 from .test_clauses import some_clauses
@@ -123,6 +125,21 @@ def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
     met = line(text.replace("Quiet by pdr", "Armed by rank s.ticked using Quiet")).counterexample
     assert met is not None and met.suggestion is not None
     assert not met.suggestion.proves
+
+
+def test_no_reachable_state_need_be_known(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.lemmas.instance.Instance.reachable", lambda *_: [])
+    assert line(alarm("s.armed and s.ticked")).standing is Standing.PROVED
+
+
+def test_a_clause_about_what_no_state_has_still_has_a_literal() -> None:
+    more = "type Note(loud: bool, late: bool)"
+    proof, instance, states = small(alarm("s.armed", "    notes: set of Note = {}", more))
+    vocabulary = Vocabulary(proof)
+    separator = Separator(vocabulary, [Sample(vocabulary, instance, states)], lambda: None)
+    unwanted = Rows(vocabulary, instance, (*states[0][:-1], ((0, False, False),)))
+    clauses = list(separator.clauses(unwanted, 2, 0))
+    assert clauses and all(each.literals for each in clauses)
 
 
 def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
