@@ -209,6 +209,9 @@ RANKS = {
 }
 
 ZERO = "fair action zero{}\n  box.x := 0\n  {}\n"
+FEW = "type Few = seq of bool up to 1\ntype Bits(of: set of 0..1)\n"
+MANY = "    flags: seq of bool up to MAX + 1 = [true]\n    seen: set of 0..MAX = {0}"
+BEYOND = "\n    box.seen += MAX + 1\n"
 STEPS_THAT_FAIL = {
     "range": box("fair action down\n  box.x -= 2\n", claim="always eventually box.x <= 0"),
     "two writes": box(ZERO.format("", "if box.on\n    box.x := MAX")),
@@ -230,6 +233,14 @@ STEPS_THAT_FAIL = {
     "range in a loop": box(ZERO.format("", "for n in Node\n    n.k += 2"), more=EACH),
     "two writes in a loop": box(
         ZERO.format("(m in Node)", "m.k := 0\n  for n in Node\n    n.k := 1"), more=EACH
+    ),
+    "a loop over few values that come from many": box(
+        ZERO.format("", f"for i in Bits(box.seen intersect {{0}}).of{BEYOND}") + FEW, more=MANY
+    ),
+    "a loop over a short part of an open sequence": box(
+        ZERO.format("", f"add(box.flags[1..1])\neffect add(few: Few)\n  for b in few{BEYOND}")
+        + FEW,
+        more=MANY,
     ),
 }
 

@@ -17,7 +17,7 @@ from modelcheck.model.model import (
     Model,
     StepProperty,
 )
-from modelcheck.model.statements import Bind, Guard
+from modelcheck.model.statements import Bind, Guard, Place
 from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Universe, Values
 from modelcheck.model.types import Range, Set
 from modelcheck.model.variables import Variable
@@ -63,6 +63,7 @@ class Transition:
     after    the state after it; anything where it is not taken
     result   when it returns something, and what
     variables  of a system that `binds`: the constants that the arguments are made of
+    looped   the places that a `for` writes for values of any number; `errors` lacks most of theirs
     """
 
     action: Action
@@ -72,6 +73,7 @@ class Transition:
     after: Sequence[Sym] = field(repr=False)
     result: tuple[Expr, Sym] | None = None
     variables: tuple[Any, ...] = ()
+    looped: tuple[Place, ...] = ()
 
     @property
     def taken(self) -> Expr:
@@ -279,7 +281,10 @@ class System:
         if action.counter is not None:
             after[action.counter] = plus(after[action.counter], 1)
         failed, variables = dict(reach.failed), tuple(reach.bound)
-        return Transition(action, arguments, enabled, failed, after, written.returned, variables)
+        looped = tuple(each.place for each in written.writes if each.variables)
+        return Transition(
+            action, arguments, enabled, failed, after, written.returned, variables, looped
+        )
 
 
 def _is_open(model: Model) -> bool:

@@ -14,18 +14,22 @@ from modelcheck.model.members import types_in
 from modelcheck.model.model import Action
 from modelcheck.model.proof import Proof
 from modelcheck.model.subtypes import covers
-from modelcheck.model.terms import Binder, Function, Make, Name, Replace, Values
-from modelcheck.model.types import INT, Bag, Seq, Set, Type
+from modelcheck.model.terms import Binder, Function, Make, Name, Replace
+from modelcheck.model.types import INT, Bag, Set, Type
 from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.symbols import is_small
+from modelcheck.solver.formulas.system import Transition
 
 _Write: TypeAlias = stmt.Assign | stmt.Change
 _Around: TypeAlias = tuple[Binder | stmt.Invoke, ...]
 """The loops and calls of effects that a write stands in, outermost first."""
 
 
-def doubt(proof: Proof, action: Action) -> str | None:
-    """What may keep an enabled step from being taken, unseen by the solver; a clause, or None."""
+def doubt(proof: Proof, action: Action, steps: Sequence[Transition]) -> str | None:
+    """What may keep an enabled step from being taken, unseen by the solver; a clause, or None.
+
+    steps  of the action. They say which loops are open: a small type may hold a part of an open set
+    """
     markers = stmt.CallOperation | stmt.ReturnOperation | stmt.AbandonOperation
     if any(isinstance(each, markers) for each in walk(action)):
         return "calls and returns are not encoded"
@@ -35,7 +39,7 @@ def doubt(proof: Proof, action: Action) -> str | None:
             return "it may exceed an `up to` that the solver does not check"
     writes = list(_writes(action.updates, ()))
     for write, around in writes:
-        in_open_loop = any(isinstance(each, Binder) and _is_open(each) for each in around)
+        in_open_loop = any(place is write.place for step in steps for place in step.looped)
         if in_open_loop and not (_fits(write) and _is_alone(write, around, writes)):
             return "an update in its `for` may fail, and the solver does not check that"
     return None
@@ -70,11 +74,6 @@ def _writes(body: Sequence[stmt.Statement], around: _Around) -> Iterator[tuple[_
                 yield from _writes(inner, (*around, *binders))
             case stmt.Invoke(effect):
                 yield from _writes(effect.body, (*around, each))
-
-
-def _is_open(binder: Binder) -> bool:
-    over = binder.domain.term.type if isinstance(binder.domain, Values) else None
-    return not is_small(binder.type) or (isinstance(over, Seq) and over.bound is None)
 
 
 def _fits(write: _Write) -> bool:

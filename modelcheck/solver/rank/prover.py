@@ -114,8 +114,9 @@ class Prover:
         assert action.fairness is not None
         fair = action.name
         sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
-        if doubted := next(filter(None, (doubt(self.proof, each) for each in sharing)), None):
-            return doubted
+        for each in sharing:
+            if doubted := doubt(self.proof, each, self._conditions[None].steps(each.name)):
+                return doubted
         in_vain = Condition("in vain", fair=fair, level=level)
         if action.fairness.strong and self._first_unmet([in_vain]) is None:
             return None
