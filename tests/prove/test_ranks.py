@@ -131,6 +131,15 @@ FAIRNESS = {
     "a limit": (box(DOWN.replace("  box.x -=", "  limit box.x < 2\n  box.x -=")), "violated"),
     "a bounded fault": (box(DOWN + UP.format(" at most 2")), "proved"),
     "a fault without a bound": (box(DOWN + UP.format("")), "violated"),
+    "a variable that is called like the count of a fault": (
+        box(
+            GATED + "action arm\n  faults.off := 1\nlemma On\n  box.on\n"
+            "fault off at most 1\n  when faults.off == 1\n  box.on := false\n",
+            "box.x using On",
+            more="  faults\n    off: 0..1 = 0",
+        ),
+        "violated",
+    ),
     "a bounded fault that disables": (
         box(GATED + "fault off at most 1\n  box.on := false\n"),
         "violated",

@@ -108,7 +108,7 @@ class System:
             else:
                 values.append(unknown_entries(key, variable.type, label))
         for action in self.model.counters:
-            values.append(unknown(COUNTER, f"{name}.faults.{action.name}"))
+            values.append(unknown(COUNTER, f"{name}.{action.name}:count"))  # no variable's name
         return values
 
     def typed(self, state: Sequence[Sym]) -> Expr:
