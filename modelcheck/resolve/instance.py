@@ -14,7 +14,7 @@ from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Nothing, Sort
 from modelcheck.model.values import show
 from modelcheck.parse import tree
-from modelcheck.resolve.axioms import judge_axioms
+from modelcheck.resolve.axioms import judge_axioms, judge_choices
 from modelcheck.resolve.checks import changed, shown_budgets
 from modelcheck.resolve.closing import SETTING, Closing
 from modelcheck.resolve.file import ResolvedFile
@@ -118,6 +118,7 @@ class _Instance:
         protocol.restrict(self.file.table.restrictions(self.declared))
         self.collector.refuse_if_any()
         judge_axioms(protocol.axioms, self.collector)
+        judge_choices(protocol.properties, self.collector)
         self.collector.refuse_if_any()
         settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
         if shown:

@@ -14,7 +14,7 @@ from modelcheck.model.terms import Function, Parameter
 from modelcheck.model.types import Bool
 from modelcheck.model.visit import walk
 from modelcheck.parse import tree
-from modelcheck.resolve.axioms import judge_axioms
+from modelcheck.resolve.axioms import judge_axioms, judge_choices
 from modelcheck.resolve.calls import function, parameter_types
 from modelcheck.resolve.closing import Closing
 from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, SortEntity
@@ -146,6 +146,7 @@ class _Proving:
         if not self.finite:
             return model
         reading = judge_axioms(protocol.axioms, self.collector)
+        judge_choices(protocol.properties, self.collector)
         self.collector.refuse_if_any()
         return evolve(model, init=(*model.init, *reading))
 

@@ -166,6 +166,12 @@ CLAIMS = {
         box(DOWN, claim="forall i in -1..MAX where i >= 0: eventually box.x <= i"),
         "proved",
     ),
+    "a choice without a value": (
+        box(DOWN, "0", "forall n in Node where n == (the m in GOOD: true): eventually box.x == 0")
+        .replace("sort Node", "sort Node\nparam GOOD: set of Node")
+        .replace("any Node", "any GOOD, Node"),
+        "unknown",
+    ),
     "a goal without a value": (
         box(DOWN, claim=f"eventually box.x == 0 or {NONE_LOGGED}", more=EACH),
         "undefined",
@@ -322,6 +328,14 @@ def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
     with pytest.raises(Refused) as refused:
         loaded(text)
     assert [each.id for each in refused.value.diagnostics] == [error]
+
+
+def test_an_instance_in_which_a_choice_has_no_value_is_refused() -> None:
+    text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
+    assert came(proved(text)) == "unknown"
+    with pytest.raises(Refused) as refused:
+        loaded(text + "check small\n  Node = 1, MAX = 1\n  expect holds\n")["small"]
+    assert [each.id for each in refused.value.diagnostics] == ["undefined-constant"]
 
 
 def test_json_and_reports_for_ci_say_what_fails() -> None:

@@ -11,6 +11,7 @@ from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.terms import Not, Term
+from modelcheck.model.visit import read_in
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
@@ -117,8 +118,8 @@ class Conditions:
 
     def _chosen(self) -> Iterator[Expr]:
         """That the names of the line's `forall` have values of their domains."""
-        frame = self.system.frame(self.state)
-        for binder in self.ranking.obligation.binders:
+        frame, binders = self.certain.frame(self.state), self.ranking.obligation.binders
+        for binder in binders:
             if not (options := alternatives(binder, frame)):
                 raise Unsupported("a `forall` with nothing to go through")
             value, bounds = unknown(binder.type, f"chosen.{binder.name}"), frame.space.bounds
@@ -126,6 +127,8 @@ class Conditions:
             frame.names[binder.name] = value
             yield accepted(binder, frame)
             bind_lets(binder, frame)
+        if frame.reach.failed and read_in(binders):  # other instances with an error are refused
+            raise Unsupported("a `forall` that may have no value for an open set or map")
         self.names = frame.names
 
     @cached_property
