@@ -39,7 +39,7 @@ from modelcheck.model import terms as core
 from modelcheck.model.model import Action, Obligation
 from modelcheck.model.obligations import Binding
 from modelcheck.model.terms import Term
-from modelcheck.model.types import Bag, Bool, Int, Map, Range, Set, Type
+from modelcheck.model.types import Bag, Bool, Int, Map, Nothing, Range, Set, Type
 from modelcheck.model.values import Value
 from modelcheck.source import Spanned
 
@@ -145,10 +145,10 @@ class Ranking(Spanned):
 
 
 def is_rank(type_: Type) -> bool:
-    """Whether values of the type may be a part of a rank."""
+    """Whether values of the type may be a part of a rank. A refused term has no values."""
     if isinstance(type_, Map):
         return is_rank(type_.value)
-    return isinstance(type_, Int | Range | Bool | Set | Bag)
+    return isinstance(type_, Int | Range | Bool | Set | Bag | Nothing)
 
 
 def _has_value(term: Term) -> Term:

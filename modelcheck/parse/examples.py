@@ -105,7 +105,8 @@ check forgetful like small
     "proof": """\
 proof Safety
   for any Node, MAX
-  OneHolder by induction using HolderIsKnown""",
+  OneHolder by induction using HolderIsKnown
+  Served by rank (queue.length, lock.free) while lock.wanted using OneEach""",
 }
 
 STATEMENT_EXAMPLES: Final[dict[str, str]] = {

@@ -9,7 +9,6 @@ from attrs import evolve
 from modelcheck.model import terms as core
 from modelcheck.model.model import Liveness
 from modelcheck.model.rank import Ranking, is_rank
-from modelcheck.model.types import Nothing
 from modelcheck.parse import tree
 from modelcheck.resolve.elaborating import bare
 from modelcheck.resolve.properties import PROPERTY
@@ -23,8 +22,7 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
     """One for each line of each liveness property that the goal names; none without a rank."""
     if goal.rank is None:
         return
-    terms, written = protocol.terms, bare(goal.rank)
-    items = written.items if isinstance(written, tree.TupleTerm) else (written,)
+    terms, items = protocol.terms, _items(goal.rank)
     found = {each.name: each for each in protocol.properties if isinstance(each, Liveness)}
     for name in (".".join(part.name for part in path) for path in goal.names):
         for line, obligation in enumerate(found[name].obligations if name in found else ()):
@@ -40,9 +38,16 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
             yield Ranking(name, line, obligation, parts, lasting, span=goal.rank.span)
 
 
+def _items(rank: tree.Term) -> list[tree.Term]:
+    """The parts of a tuple. One inside it orders as its own parts do."""
+    if isinstance(written := bare(rank), tree.TupleTerm):
+        return [each for item in written.items for each in _items(item)]
+    return [written]
+
+
 def _part(terms: Elaborator, item: tree.Term, scope: Scope) -> core.Term:
     part = evolve(terms.term(item, scope), span=item.span)
-    if not is_rank(part.type) and not isinstance(part.type, Nothing):
+    if not is_rank(part.type):
         terms.collector.error(
             "not-a-rank",
             f"{describe(part.type)} where a rank is wanted",

@@ -127,7 +127,7 @@ class Elaborator(Elaborating):
                     "tuple-outside-comparison",
                     "a tuple that is not compared",
                     term.span,
-                    notes=("tuples exist for lexicographic comparison only: `(a, b) >= (c, d)`",),
+                    notes=("a tuple is compared, `(a, b) >= (c, d)`, or follows `by rank`",),
                     help=(
                         "declare a record, `type Pair(a: A, b: B)`: `Pair(a, b)` compares alike",
                     ),
