@@ -17,10 +17,11 @@ from modelcheck.model.values import State
 from modelcheck.solver.formulas.algebra import Expr, both, formula, implied, negated, some
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Entries, Members, Sym, same
-from modelcheck.solver.formulas.system import System
+from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.queries import Incremental, Settings
 
 _FEW = (2, 4, 6, 9, 13)
+"""A state with few records in its sets is preferred: it has fewer elements to speak of."""
 
 
 class NoAnswer(Exception):
@@ -28,7 +29,7 @@ class NoAnswer(Exception):
 
 
 class Steps:
-    """The steps of a finite instance, and its initial states. Raises Unsupported.
+    """The steps of a finite instance, and its initial states. Raises Unsupported, NoAnswer.
 
     given  hold before each step
     known  hold before and after it
@@ -47,21 +48,13 @@ class Steps:
         self._solver = Incremental(settings, simple=True)
         self._switches: dict[tuple[int, bool], tuple[Goal, Any]] = {}
         kept = [same(a, b) for a, b in zip(before, after, strict=True)]
-        self._steps = [
-            (
-                step,
-                both(
-                    step.taken,
-                    *(
-                        keeps if new is old else same(new, value)
-                        for keeps, old, new, value in zip(
-                            kept, before, step.after, after, strict=True
-                        )
-                    ),
-                ),
-            )
-            for step in system.steps(before)
-        ]
+        self._steps: list[tuple[Transition, Expr]] = []
+        for step in system.steps(before):
+            if settings.late:
+                raise NoAnswer
+            values = zip(kept, before, step.after, after, strict=True)
+            leads = (keeps if new is old else same(new, to) for keeps, old, new, to in values)
+            self._steps.append((step, both(step.taken, *leads)))
         self._first = z3.Bool("first")
         self._add(system.typed(before), system.typed(after))
         self._add(*(system.holds(each.parts, before) for each in (*known, *given)))
