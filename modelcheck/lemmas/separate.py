@@ -11,7 +11,7 @@ must be hit (implicit hitting sets: Moreno-Centeno and Karp, 2013).
 from __future__ import annotations
 
 from bisect import insort
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from heapq import nsmallest
@@ -33,6 +33,7 @@ _NEAREST = 30
 """Of the allowed rows that are known, so many are hit first."""
 
 _MOST_WORK = 5000
+"""Atoms that are tried for one row and one length; then it is taken to have no clause."""
 
 _ALTERNATIVES = 4
 """Clauses of one length for one row."""
@@ -60,14 +61,17 @@ class Block:
 
 
 class Shape:
-    """
+    """All atoms about some kinds of elements, up to a weight.
+
     kinds    of its elements, ascending
     atoms    in the order of the bits of a row, each with its block
+    within   for each weight the atoms that are no heavier, as bits
+    exists   the atoms that are an `exists`, as bits
     allowed  rows that reachable states have, as far as they were met
     """
 
     def __init__(self, vocabulary: Vocabulary, kinds: tuple[int, ...], weight: int) -> None:
-        self.kinds, self.weight, self.blocks = kinds, weight, []
+        self.kinds, self.blocks = kinds, []
         for each, size in product(range(weight + 1), range(len(kinds) + 1)):
             for positions in combinations(range(len(kinds)), size):
                 places = tuple(enumerate(kinds[position] for position in positions))
@@ -76,13 +80,9 @@ class Shape:
                     self.blocks.append(Block(atoms, positions, names))
         self.atoms = [(atom, block) for block in self.blocks for atom in block.atoms]
         self.allowed: set[int] = set()
-        self.within = [
-            sum(1 << i for i, (atom, _) in enumerate(self.atoms) if atom.weight <= most)
-            for most in range(HEAVIEST + 1)
-        ]
-        self.exists = sum(
-            1 << i for i, (a, _) in enumerate(self.atoms) if isinstance(a.term, Exists)
-        )
+        atoms = [atom for atom, _ in self.atoms]
+        self.within = [_bits(e.weight <= most for e in atoms) for most in range(HEAVIEST + 1)]
+        self.exists = _bits(isinstance(each.term, Exists) for each in atoms)
 
 
 @frozen
@@ -337,6 +337,10 @@ class Separator:
             else:
                 break
         return found
+
+
+def _bits(truths: Iterable[bool]) -> int:
+    return sum(truth << number for number, truth in enumerate(truths))
 
 
 def _numbers(bits: int) -> Iterator[int]:
