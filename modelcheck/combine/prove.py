@@ -101,8 +101,9 @@ def prove(
             if early is not None:
                 early(so_far())
             for number, example, known in later:
-                first = concluded[number]
-                for each in _advice(proof, first, example, known, instances, settings, told):
+                # A later line may lack only what the first was to prove: it gets no suggestion.
+                first, how = concluded[number], evolve(settings, suggest=number == later[0][0])
+                for each in _advice(proof, first, example, known, instances, how, told):
                     concluded[number] = each
     except KeyboardInterrupt:
         raise Interrupted(so_far("it was interrupted")) from None
@@ -175,7 +176,7 @@ def _advice(
     among = scopes(proof, instances, also=[larger])
     for each in _in_larger(proof, each, among, settings, told):  # noqa: B020
         yield each
-    if each.standing is Standing.VIOLATED or settings.late:
+    if each.standing is Standing.VIOLATED or settings.late or not settings.suggest:
         return
     met = each.counterexample
     assert met is not None

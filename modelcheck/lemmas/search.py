@@ -30,7 +30,7 @@ from modelcheck.solver.counterexample import Example, example, scopes, sizable
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import INITIAL, Induction
 from modelcheck.solver.instances import sizes_for_axioms
-from modelcheck.solver.queries import Question, Settings, ask_all
+from modelcheck.solver.queries import Question, Settings, ask, ask_all
 from modelcheck.solver.steps import NoAnswer, Steps
 
 MOST_COST = 7
@@ -45,8 +45,8 @@ _COMPARED, _TAKEN = 40, 3
 _REMEMBERED = 30
 """Counterexamples to induction by which clauses are compared."""
 
-_QUICK = 4.0
-"""Seconds for a question about any size."""
+_QUICK = 3.0
+"""Seconds for a question about any size, before small instances are looked at."""
 
 Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
@@ -98,11 +98,13 @@ class Search:
         while (chosen := self._inductive()) is not None:
             found = tuple(evolve(self._lemmas[e], name=f"#{n}") for n, e in enumerate(chosen))
             argument = evolve(self._argument, lemmas=(*self._argument.lemmas, *found), k=1)
+            solvers = len(self._solvers)
             asked = self._unproved(argument)
             if asked is None:
                 return [each.parts[0] for each in found]
-            if any(map(self._solve_in, self._larger(argument, asked))):
+            if len(self._solvers) > solvers or any(self._solve_in(self._sized(n)) for n in (3, 4)):
                 continue
+            self._check_time()
             if not chosen:
                 break
             # The solver is lost, or all instances are too small: do without the likeliest cause.
@@ -165,16 +167,24 @@ class Search:
     # --- for any size ---
 
     def _unproved(self, argument: Argument) -> Question | None:
-        """The first question that is not soon answered as a proof needs it."""
+        """The first question that is not answered as a proof needs it.
+
+        An instance that is likely to have a counterexample to it is asked about from now on.
+        """
         self._told("looking for lemmas: trying them for any size")
         questions = Induction(self._proof, argument, self._known).questions()
         with closing(ask_all(questions, self._settings.each_within(_QUICK))) as answers:
-            found = next((asked for asked, answer in answers if answer.status != "unsat"), None)
-        self._check_time()
-        return found
+            for asked, answer in (each for each in answers if each[1].status != "unsat"):
+                false = answer.status == "sat"
+                if (false and self._solve_in(self._sized(3))) or self._has_example(argument, asked):
+                    return asked
+                if false or ask(asked, self._settings).status != "unsat":
+                    return asked
+        self._check_time()  # past the deadline, questions are left out
+        return None
 
-    def _larger(self, argument: Argument, asked: Question) -> Iterator[Mapping[str, int]]:
-        """Sizes with which there may be a counterexample to the question."""
+    def _has_example(self, argument: Argument, asked: Question) -> bool:
+        """Whether a new instance has a counterexample to the question; it is added then."""
 
         def with_lemmas(sizes: Mapping[str, int]) -> Proof | None:
             proof = self._instances(sizes)
@@ -183,12 +193,10 @@ class Search:
             properties = (*proof.model.properties, *Instance(sizes, proof).closed(argument.lemmas))
             return evolve(proof, model=evolve(proof.model, properties=properties))
 
-        yield self._sized(3)
         about, steps = (asked.about, asked.name, asked.line), 0 if asked.about == INITIAL else None
         quick = self._settings.within(_QUICK)
-        if found := example(self._proof, argument, self._known, about, with_lemmas, quick, steps):
-            yield dict(found.sizes)
-        yield self._sized(4)
+        found = example(self._proof, argument, self._known, about, with_lemmas, quick, steps)
+        return found is not None and self._solve_in(dict(found.sizes))
 
     # --- in the instances ---
 
