@@ -12,7 +12,7 @@ What is inductive in small instances is tried for any size. If it fails, a large
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing
 from itertools import chain, cycle, islice, product
 from typing import TypeAlias
