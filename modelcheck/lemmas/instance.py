@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import closing, suppress
+from itertools import islice, takewhile
 from random import Random
 from typing import Any
 
@@ -98,7 +99,7 @@ class Instance:
                 states, complete = _searched(model, not proof.sampled, settings)
                 if complete:
                     return states
-            states += _walked(model)
+            states += [] if settings.late else _walked(model, settings)
         return states
 
 
@@ -110,18 +111,20 @@ def _searched(model: Model, symmetry: bool, settings: Settings) -> tuple[list[St
         if any(run.is_seen(each.name) for each in model.properties):
             raise Violated
         levels = range(len(run.explored.levels))
-        codes = [code for depth in levels for code in run.codes(depth)]
-        return list(map(run.unpack, _some(codes, 3 * _MOST_STATES))), run.explored.complete
+        every = (code for depth in levels for code in run.codes(depth))  # a level has no limit
+        codes = list(_in_time(islice(every, 3 * _MOST_SEARCHED), settings))
+        some = _in_time(_some(codes, 3 * _MOST_STATES), settings)
+        return list(map(run.unpack, some)), run.explored.complete
 
 
-def _walked(model: Model) -> list[State]:
+def _walked(model: Model, settings: Settings) -> list[State]:
     """States of random runs."""
     walks = compile_walks(model, 0)
     if walks.tables is None:
         return []
     walker, last_new = Walker(walks, 0, _RUN_STEPS), 0
     seen: dict[bytes, None] = {}
-    for run in range(_RUNS):
+    for run in _in_time(range(_RUNS), settings):
         states, before = walker.states_of(run), len(seen)
         if any(walker.hits[: len(model.properties)]):
             raise Violated
@@ -130,7 +133,11 @@ def _walked(model: Model) -> list[State]:
         if not states or run > 2 * last_new + 30 or len(seen) > 5 * _MOST_STATES:
             break
     codes = [int.from_bytes(each, "little") for each in seen]
-    return list(map(walks.program.layout.unpack, _some(codes, _MOST_STATES)))
+    return list(map(walks.program.layout.unpack, _in_time(_some(codes, _MOST_STATES), settings)))
+
+
+def _in_time(numbers: Iterable[int], settings: Settings) -> Iterator[int]:
+    return takewhile(lambda _: not settings.late, numbers)
 
 
 def _some(codes: list[int], most: int) -> list[int]:

@@ -74,6 +74,7 @@ class Search:
         self._instances, self._settings, self._told = instances, settings, told
         self._goals: list[Goal] = [*argument.goals, *(e for e in argument.lemmas if e not in known)]
         self._vocabulary: Vocabulary = earlier._vocabulary if earlier else Vocabulary(proof)
+        self._vocabulary.check_time = self._check_time
         self._samples: list[Sample] = earlier._samples if earlier else []
         self._separator = Separator(self._vocabulary, self._samples, self._check_time)
         self._solvers: list[tuple[Instance, Steps]] = []

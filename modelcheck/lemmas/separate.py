@@ -143,6 +143,7 @@ class Rows:
             key = (id(block.atoms), *[chosen[position] for position in block.positions])
             bits = self._blocks.get(key)
             if bits is None:
+                self._vocabulary.check_time()
                 bits = self._blocks[key] = self._bits(block, Frame(self.state, block.bound(chosen)))
             row = row << len(block.atoms) | bits
         return row
@@ -215,6 +216,7 @@ class Sample:
                 return None
         if len(chosen) == len(shape.kinds):
             return there, chosen
+        self._vocabulary.check_time()
         for where, each in self._of_kind(shape.kinds[len(chosen)]):
             if there & where and (
                 found := self._first(shape, by_last, (*chosen, each), there & where)

@@ -10,7 +10,7 @@ of another variable, and for `exists` and `majority`. Heavier atoms are tried la
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations, islice, product
 from typing import TypeAlias
 
@@ -83,6 +83,9 @@ _MOST_ARGUMENTS = 40
 _MOST_BODIES = 200
 """Bodies of one weight, for each choice of elements and each kind that is bound."""
 
+_MOST_MEMBERS = 4096
+"""Of a range that a `forall` goes through."""
+
 Place: TypeAlias = tuple[int, int]
 """An element of a clause: its position there, and the number of its kind."""
 
@@ -139,11 +142,13 @@ def conjunction(parts: Sequence[Term]) -> Term:
 class Vocabulary:
     """The atoms of a proof's model, made when they are first asked for.
 
-    kinds  the numbers of the kinds of elements
+    kinds       the numbers of the kinds of elements
+    check_time  called during all long work with these atoms; it may raise
     """
 
     def __init__(self, proof: Proof) -> None:
         model = self.model = proof.model
+        self.check_time: Callable[[], None] = lambda: None
         self._lets = proof.lets
         terms = list(walk((model.actions, model.properties, model.init)))
         self._majorities = [each.of for each in terms if isinstance(each, Majority)]
@@ -193,8 +198,10 @@ class Vocabulary:
             uses, done = _bits(places), 0
             for _ in range(2):
                 pool = [*below, *found]
+                maps, new = ([e for e in s if isinstance(e.type, Map)] for s in (pool, pool[done:]))
                 for number, key in enumerate(pool):
-                    holders = pool if number >= done else pool[done:]
+                    self.check_time()
+                    holders = maps if number >= done else new
                     for each in self._lookups(key, holders, own=number >= done):
                         if each.uses == uses and each.weight <= 1:
                             found += _parts(each)
@@ -265,6 +272,8 @@ class Vocabulary:
             pool = [*(each for some in _proper(places) for each in self.operands(some)), *own]
             found = [atom for each in own for atom in self._about(each)]
             for left, right in combinations(pool, 2):
+                if right is pool[-1]:
+                    self.check_time()
                 if left.uses | right.uses == uses and left.weight + right.weight <= 1:
                     found += self._between(left, right)
             found += self._relations(pool, uses)
@@ -477,6 +486,8 @@ def _member_types(proof: Proof) -> list[Type]:
         match type_:
             case Sort():
                 found.append(type_)
+            case Range(low, high) if high - low >= _MOST_MEMBERS:
+                pass
             case Range() | Int() if key and None not in (type_.low, type_.high):
                 found.append(type_)
             case Union(_, forms):

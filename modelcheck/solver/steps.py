@@ -42,7 +42,7 @@ class Steps:
         known: Sequence[Invariant],
         settings: Settings,
     ) -> None:
-        self._model = proof.model
+        self._model, self._settings = proof.model, settings
         system = self._system = System(proof.model)
         before, after = self._before, self._after = system.state("s"), system.state("t")
         self._solver = Incremental(settings, simple=True)
@@ -102,6 +102,8 @@ class Steps:
     def _switch(self, each: Goal, broken: bool) -> Any:
         """What is assumed for it to hold before the step, or to be broken by it."""
         if (id(each), broken) not in self._switches:
+            if self._settings.late:  # to make a formula may take longer than to solve it
+                raise NoAnswer
             switch = z3.Bool(f"switch{len(self._switches)}")
             self._add(implied(switch, self._claim(each, broken)))
             self._switches[id(each), broken] = each, switch

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.lemmas.separate import Rows, Sample, Separator
+from modelcheck.lemmas.separate import Clause, Rows, Sample, Separator, Shape
 from modelcheck.lemmas.text import declaration, term_of
 from modelcheck.lemmas.vocabulary import Vocabulary
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Standing
+from modelcheck.solver.queries import Settings
+from modelcheck.solver.steps import NoAnswer, Steps
 
-from .files import loaded, small
+from .files import TICKETS, loaded, small
 from .test_clauses import some_clauses
 from .test_found import PATIENT, is_found, line
 
@@ -140,6 +142,33 @@ def test_a_clause_about_what_no_state_has_still_has_a_literal() -> None:
     unwanted = Rows(vocabulary, instance, (*states[0][:-1], ((0, False, False),)))
     clauses = list(separator.clauses(unwanted, 2, 0))
     assert clauses and all(each.literals for each in clauses)
+
+
+def test_a_huge_range_is_not_gone_through() -> None:
+    more = "let small(number: 0..1000000000) = number < 5"
+    proof = small(alarm("s.armed and small(1)", more=more), False)[0]
+    assert not Vocabulary(proof).kinds
+
+
+def test_all_long_work_ends_at_the_deadline() -> None:
+    proof, instance, states = small(TICKETS)
+    vocabulary = Vocabulary(proof)
+    shape = Shape(vocabulary, (0, 0), 0)
+
+    def late() -> None:
+        raise TimeoutError
+
+    vocabulary.check_time = late
+    for work in (
+        lambda: Shape(vocabulary, (1, 1), 0),
+        lambda: Rows(vocabulary, instance, states[0]).all(shape),
+        lambda: Sample(vocabulary, instance, states).allows(Clause(shape, 0, 0)),
+    ):
+        with pytest.raises(TimeoutError):
+            work()
+    assert instance.reachable((), Settings().within(0)) == []
+    with pytest.raises(NoAnswer):
+        Steps(instance.proof, (), (), Settings().within(0))
 
 
 def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
