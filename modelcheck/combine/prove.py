@@ -132,7 +132,8 @@ def _conclusions(
         yield evolve(result, standing=Standing.PROVED)
     elif example is None:
         yield (result := evolve(result, reason=judged.unknown))
-        yield from _in_larger(proof, result, scopes(proof, instances), settings, told)
+        among = scopes(proof, instances, also=judged.broken_in)
+        yield from _in_larger(proof, result, among, settings, told)
     else:
         met = _counterexample(proof, example)
         yield (result := _with_counterexample(result, met))

@@ -47,8 +47,9 @@ def judge_pdr(
     limited = settings if settings.deadline is not None else settings.within(PDR_SECONDS)
     try:
         lines = Search(proof, argument, known, instances, limited, told).lemmas()
-    except Violated:
-        return Judged(argument, (), unknown="a run of a small instance breaks a goal or a lemma")
+    except Violated as violated:
+        reason = "a run of a small instance breaks a goal or a lemma"
+        return Judged(argument, (), unknown=reason, broken_in=(violated.sizes,))
     except NoAnswer:
         return Judged(argument, (), unknown="no lemmas were found in time; `--seconds` gives more")
     except Unsupported as unsupported:

@@ -36,7 +36,11 @@ _SEARCHED_SIZE, _MOST_SEARCHED = 2, 100_000
 
 
 class Violated(Exception):
-    """A run breaks what was to be proved."""
+    """A run breaks what was to be proved, in the instance with these sizes."""
+
+    def __init__(self, sizes: Mapping[str, int]) -> None:
+        super().__init__()
+        self.sizes = sizes
 
 
 class Instance:
@@ -96,20 +100,22 @@ class Instance:
         states: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):
             if max(self.sizes.values(), default=0) <= _SEARCHED_SIZE:
-                states, complete = _searched(model, not proof.sampled, settings)
+                states, complete = _searched(model, self.sizes, not proof.sampled, settings)
                 if complete:
                     return states
-            states += [] if settings.late else _walked(model, settings)
+            states += [] if settings.late else _walked(model, self.sizes, settings)
         return states
 
 
-def _searched(model: Model, symmetry: bool, settings: Settings) -> tuple[list[State], bool]:
+def _searched(
+    model: Model, sizes: Mapping[str, int], symmetry: bool, settings: Settings
+) -> tuple[list[State], bool]:
     """The nearest states up to renaming, and whether the search has seen all."""
     limits = Limits(states=_MOST_SEARCHED, seconds=settings.left())
     how = SearchSettings(1, symmetry=symmetry, keep_going=True)
     with closing(Run(Check("lemmas", model, ()), limits, how)) as run:
         if any(run.is_seen(each.name) for each in model.properties):
-            raise Violated
+            raise Violated(sizes)
         levels = range(len(run.explored.levels))
         every = (code for depth in levels for code in run.codes(depth))  # a level has no limit
         codes = list(_in_time(islice(every, 3 * _MOST_SEARCHED), settings))
@@ -117,7 +123,7 @@ def _searched(model: Model, symmetry: bool, settings: Settings) -> tuple[list[St
         return list(map(run.unpack, some)), run.explored.complete
 
 
-def _walked(model: Model, settings: Settings) -> list[State]:
+def _walked(model: Model, sizes: Mapping[str, int], settings: Settings) -> list[State]:
     """States of random runs."""
     walks = compile_walks(model, 0)
     if walks.tables is None:
@@ -127,7 +133,7 @@ def _walked(model: Model, settings: Settings) -> list[State]:
     for run in _in_time(range(_RUNS), settings):
         states, before = walker.states_of(run), len(seen)
         if any(walker.hits[: len(model.properties)]):
-            raise Violated
+            raise Violated(sizes)
         seen.update(dict.fromkeys(states))
         last_new = run if len(seen) > before else last_new
         if not states or run > 2 * last_new + 30 or len(seen) > 5 * _MOST_STATES:

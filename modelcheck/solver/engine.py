@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import closing
 
 from attrs import evolve
@@ -28,8 +28,9 @@ _QUICK = 3.0
 class Judged:
     """What the solver has to say of an argument.
 
-    example  a counterexample in a finite instance; what it means is for the search to say
-    unknown  why nothing is known, if something was not answered
+    example    a counterexample in a finite instance; what it means is for the search to say
+    unknown    why nothing is known, if something was not answered
+    broken_in  the sizes of instances in which a run was seen to break a goal or a lemma
     """
 
     argument: Argument
@@ -37,6 +38,7 @@ class Judged:
     example: Example | None = None
     unknown: str | None = None
     found: str | None = None
+    broken_in: tuple[Mapping[str, int], ...] = ()
 
     @property
     def proved(self) -> bool:

@@ -176,3 +176,9 @@ def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
     more += "\nlet same(a: Key, b: Key, c: Key) = a == b and b == c"
     proof = small(alarm("same(s.key, K1, K1)", "    key: Key = K0", more), False)[0]
     assert len(Vocabulary(proof).operands(())) < 100
+
+
+@pytest.mark.slow
+def test_the_instance_in_which_a_run_breaks_the_goal_is_searched() -> None:
+    text = alarm("A >= 4 and B >= 3", more="param A, B: int", general="A, B")
+    assert line(text).standing is Standing.VIOLATED
