@@ -109,8 +109,8 @@ def _literal(term: _Literal, frame: Frame) -> Sym:
             )
         case BagOf(items):
             assert isinstance(term.type, Bag)
-            values = _values(items, frame)
-            return Counts(term.type.element, lambda v: counted(same(v, each) for each in values))
+            values, bounds = _values(items, frame), frame.space.bounds
+            return Counts(term.type.element, lambda v: counted(same(v, e, bounds) for e in values))
         case AsBag(members):
             return _as_bag(_members(frame.value(members)))
         case SeqOf(items):
