@@ -38,7 +38,7 @@ from modelcheck.model.terms import (
     Result,
     The,
 )
-from modelcheck.model.types import Bag, Map, Range, Seq, Set, Type, Union
+from modelcheck.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import walk
 
@@ -151,14 +151,24 @@ def _write_errors(write: Assign | Change) -> set[ErrorKind]:
         return {"range"}
     added = source if isinstance(target, Seq) else getattr(source, "element", None)
     kinds = _misfits(target.element, added)
-    return kinds if target.bound is None else kinds | {"capacity"}
+    return kinds | {"capacity"} if _is_bounded(target) else kinds
 
 
 def _misfits(target: Type, source: Type | None) -> set[ErrorKind]:
     if source is not None and covers(target, source):
         return set()
     return {
-        "range" if isinstance(each, Range) else "capacity"
+        "range" if isinstance(each, Range | Int) else "capacity"
         for each in types_in(target)
-        if isinstance(each, Range) or getattr(each, "bound", None) is not None
+        if _is_bounded(each)
     }
+
+
+def _is_bounded(type_: Type) -> bool:
+    """Also by a bound that a proof leaves open."""
+    match type_:
+        case Range() | Int():
+            return type_ != INT
+        case Seq() if type_.open_bound is not None:
+            return True
+    return isinstance(type_, Set | Bag | Seq) and type_.bound is not None
