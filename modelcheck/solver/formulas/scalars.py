@@ -38,9 +38,14 @@ def value_of(term: Term) -> Any:
             raise Unsupported("a bound of this form")
 
 
+def open_sort(name: str) -> Any:
+    """The solver's sort for a sort of any size. Sorts are told apart by their names."""
+    return z3.DeclareSort(f"sort {name}" if name in (NUMBER.name(), TRUTH.name()) else name)
+
+
 def size_of_sort(name: str) -> Any:
     """How many members a sort of any size has."""
-    return FiniteSets().size([z3.FreshConst(z3.DeclareSort(name))], True)
+    return FiniteSets().size([z3.FreshConst(open_sort(name))], True)
 
 
 def solver_sort(type_: Bool | Range | Int | Sort) -> Any:
@@ -51,7 +56,7 @@ def solver_sort(type_: Bool | Range | Int | Sort) -> Any:
         case Range() | Int():
             return NUMBER
         case Sort():
-            return NUMBER if type_.size is not None else z3.DeclareSort(type_.name)
+            return NUMBER if type_.size is not None else open_sort(type_.name)
         case _:
             assert_never(type_)
 
