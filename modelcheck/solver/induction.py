@@ -49,8 +49,8 @@ class Shared(System):
         """One that knows what this one knows now."""
         return evolve(self, space=self.space.copy(), lines=dict(self._lines))
 
-    def holds(self, parts: Sequence[Term], state: Sequence[Sym]) -> Expr:
-        return every(self._line(part, state) for part in parts)
+    def holds(self, parts: Sequence[Term], state: Sequence[Sym], assumed: bool = False) -> Expr:
+        return every(self._line(part, state, assumed) for part in parts)
 
     def leaves_alone(self, step: Transition, part: Term, before: Sequence[Sym]) -> bool:
         """Whether the step writes no variable that the line reads."""
@@ -62,11 +62,11 @@ class Shared(System):
             self._reads[id(part)] = part, sorted(reads)
         return self._reads[id(part)][1]
 
-    def _line(self, part: Term, state: Sequence[Sym]) -> Expr:
+    def _line(self, part: Term, state: Sequence[Sym], assumed: bool) -> Expr:
         values = [state[each] for each in self._positions(part)]
-        key = (id(part), *map(id, values))
+        key = (assumed, id(part), *map(id, values))
         if key not in self._lines:
-            self._lines[key] = System.holds(self, (part,), state), values
+            self._lines[key] = System.holds(self, (part,), state, assumed), values
         return self._lines[key][0]
 
 
@@ -121,7 +121,7 @@ class Induction:
         """Whether lines follow from what was proved before: then no step need be asked about."""
         if self.known:
             system, state, assertions = self.start()
-            assertions += [system.holds(known.parts, state) for known in self.known]
+            assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
             yield from self._questions_of_state(ANY, system, state, assertions)
 
     def _questions_of_state(
@@ -180,13 +180,13 @@ class Induction:
         system = Shared(self.proof.model, self.strict)
         state = system.state("s")
         assertions: list[Expr] = [system.typed(state)]
-        assertions += [system.holds(axiom.parts, state) for axiom in self.proof.axioms]
+        assertions += [system.holds(each.parts, state, assumed=True) for each in self.proof.axioms]
         return system, state, assertions
 
     def suppose(self, system: System, state: Sequence[Sym], assertions: list[Expr]) -> None:
         """Goals, lemmas and what was proved before hold in the state."""
         for each in (*self.known, *self.invariants):
-            assertions.append(system.holds(each.parts, state))
+            assertions.append(system.holds(each.parts, state, assumed=True))
 
     def supposed(self) -> tuple[Shared, list[list[Sym]], list[Expr]]:
         """k states in a row that keep all."""
@@ -208,7 +208,7 @@ class Induction:
         steps = [each for each in system.steps_of(action, state) if each.taken is not False]
         for step in steps:
             for known in self.known:
-                system.holds(known.parts, step.after)  # here once, and not in each copy
+                system.holds(known.parts, step.after, assumed=True)  # once, not in each copy
         return steps
 
     def _situation(
@@ -249,7 +249,7 @@ class Induction:
             fails = broken(system, each.parts, line, step.after)
         if fails is False:
             return False
-        after = every(system.holds(known.parts, step.after) for known in self.known)
+        after = every(system.holds(known.parts, step.after, assumed=True) for known in self.known)
         return both(taken, after, fails)
 
     def next_state(
@@ -281,5 +281,5 @@ def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
 
 def broken(system: System, parts: Sequence[Term], line: int, state: Sequence[Sym]) -> Expr:
     """That the line is false or has no value, those before it being true."""
-    earlier = system.holds(parts[:line], state)
+    earlier = system.holds(parts[:line], state, assumed=True)
     return both(earlier, negated(system.holds(parts[line : line + 1], state)))

@@ -103,7 +103,7 @@ def _members(sort: str, count: int) -> list[Any]:
 def _axioms(system: System, proof: Proof) -> tuple[list[Sym], list[Expr]]:
     """A state, and that it is within its types and satisfies the axioms."""
     state = system.state("s")
-    axioms = [system.holds(each.parts, state) for each in proof.axioms]
+    axioms = [system.holds(each.parts, state, assumed=True) for each in proof.axioms]
     return state, [system.typed(state), *axioms, *system.space.facts()]
 
 

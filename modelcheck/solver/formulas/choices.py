@@ -267,7 +267,8 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
         return frame.truth(body)
     parts, reach = [], frame.reach
     options = [each for each in alternatives(binders[0], frame) if each.condition is not False]
-    if is_unordered(binders[0]):
+    lacks_order = any(each.variables or not each.ordered for each in options)
+    if is_unordered(binders[0]) or (reach.assumed and lacks_order):
         return _quantify_members(options, binders, body, frame, universal)
     with reach.going_on():
         for option in options:
@@ -467,7 +468,7 @@ def _collect(term: Collect, frame: Frame) -> Members:
 def _heads(term: Collect, apart: Frame, record: Frame) -> Iterator[tuple[Expr, Sym]]:
     """(condition, head) of every choice. Failures go to `record` once all could be listed."""
     apart.reach.path, apart.reach.failed = list(record.reach.path), dict(record.reach.failed)
-    apart.reach.strict = record.reach.strict
+    apart.reach.strict, apart.reach.assumed = record.reach.strict, record.reach.assumed
     found = [(condition, apart.value(term.head)) for condition, _ in walk(term.binders, apart)]
     record.reach.failed = apart.reach.failed
     yield from found

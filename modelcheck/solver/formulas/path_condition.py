@@ -36,12 +36,14 @@ class PathCondition:
     bound   the variables of the quantifiers around
     strict  whether an element for which a quantifier's body has no value is a failure even if
             another one settles the quantifier; else it is none
+    assumed with `strict`: it is a failure only if no other one settles the quantifier
     """
 
     strict: bool
     path: list[Expr] = Factory(list)
     failed: dict[ErrorKind, Expr] = Factory(dict)
     bound: list[Any] = Factory(list)
+    assumed: bool = False
     _domains: tuple[Expr, ...] = ()
     """Of the quantifiers around."""
 

@@ -177,9 +177,14 @@ class System:
                 frame.reach.settle(value)
         return both(*values, frame.reach.fine())
 
-    def holds(self, parts: Sequence[Term], state: Sequence[Sym]) -> Expr:
-        """Whether the lines of an invariant hold in the state, every value being there."""
-        frame = frame_of(self.space, PathCondition(True), state)
+    def holds(self, parts: Sequence[Term], state: Sequence[Sym], assumed: bool = False) -> Expr:
+        """Whether the lines of an invariant hold in the state, every value being there.
+
+        A quantifier ends at the element that settles it, but the formulas do not know which comes
+        first among values of any number. So this asks for a value at all of them, which may be
+        more than holds. What is `assumed` must say no more: it asks for one that settles.
+        """
+        frame = frame_of(self.space, PathCondition(True, assumed=assumed), state)
         return self.lines(parts, frame)
 
     def step_holds(

@@ -79,7 +79,7 @@ class Conditions:
         self.helping = cache(self._helping)
         self.steps = cache(self._steps)
         self.start = [*self._allowed(self.state), *self._chosen()]
-        self.start += [self.system.holds(axiom.parts, self.state) for axiom in proof.axioms]
+        self.start += [self.system.holds(e.parts, self.state, assumed=True) for e in proof.axioms]
         self.owed = self._holds(ranking.owed, self.state)
 
     def question(self, condition: Condition, reliable: Reliable) -> Question | None:
@@ -113,7 +113,7 @@ class Conditions:
     # --- states ---
 
     def _allowed(self, state: State) -> list[Expr]:
-        invariants = (self.system.holds(each.parts, state) for each in self.assumed)
+        invariants = (self.system.holds(each.parts, state, assumed=True) for each in self.assumed)
         return [self.system.typed(state), *invariants]
 
     def _chosen(self) -> Iterator[Expr]:
