@@ -1,0 +1,147 @@
+"""Files whose goal a search finds broken, and that the solver once proved."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck.diagnostics import Refused
+from modelcheck.model.proof import Proof
+from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import Settings, ask
+
+from .test_drawn_any_size import is_refuted
+from .tokens import opened
+
+FILE = """\
+protocol Wrong
+
+param N: int
+{body}
+proof Any
+  for any {open}
+  Goal by induction
+"""
+
+BROKEN = {
+    "an axiom has no value behind the number that settles it": """
+axiom Some
+  exists i in 1..N: [true][i]
+state
+  v
+    x: 0..N = 0
+action up
+  v.x += 1
+invariant Goal
+  v.x <= 1
+""",
+    "a line has no value behind the element that settles it": """
+state
+  v
+    log: seq of 0..1 up to N = [0]
+    bad: bool = false
+action fill
+  v.log := [0, 1]
+action spoil
+  when 1 in v.log
+  v.bad := true
+invariant Goal
+  exists x in v.log: [true][x + 1]
+  not v.bad
+""",
+    "a sort is called like one of the solver": """
+sort Int
+state
+  v
+    seen: set of 0..N = {}
+action see(i in 0..N)
+  v.seen += i
+invariant Goal
+  size(v.seen) <= size(Int)
+""",
+    "equal maps in a bag differ outside their keys": """
+type Key = 0..N
+type Table(of: map Key to bool)
+state
+  v
+    tables: bag of Table up to 2 = {}
+action fill
+  v.tables := {Table(each k in Key: true), Table(each k in Key: k != N + 1)}
+invariant Goal
+  forall t in v.tables: v.tables[t] <= 1
+""",
+    "an argument exceeds an open capacity": """
+type Log = seq of bool up to N
+let is_log(log: Log) = len(log) >= 0
+state
+  v
+    log: Log = []
+action append
+  v.log += true
+invariant Goal
+  is_log(v.log ++ [true])
+""",
+}
+
+COUNTER = """
+param M: int
+state
+  v
+    x: 0..N = 0
+    log: seq of bool up to N = []
+    proof kept: {variable}
+action up(i in 1..len(v.log))
+  v.x += 1
+  v.log += true
+  {update}
+invariant Goal
+  v.x <= M + 1
+"""
+
+
+def induction(proof: Proof) -> Induction:
+    return Induction(proof, proof.arguments[0])
+
+
+@pytest.mark.parametrize("body", BROKEN.values(), ids=BROKEN)
+def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
+    sizes = {"N": 2, "Int": 1} if "sort Int" in body else {"N": 2}
+    file = opened(FILE.format(body=body, open=", ".join(sizes))).resolved
+    finite = induction(proof_instance(file, "Any", sizes)).questions()
+    assert any(ask(each, Settings()).status == "sat" for each in finite)
+    questions = induction(open_proof(file, "Any")).questions()
+    assert not all(is_refuted(each.assertions) for each in questions)
+
+
+@pytest.mark.parametrize(
+    ("variable", "update", "may_fail"),
+    [
+        ("0..M = 0", "v.kept := v.x", True),
+        ("0..N = 0", "v.kept := v.x + 1", True),
+        ("0..N = 0", "v.kept := v.x", False),
+        ("0..M = 0", "v.kept := 0", False),
+        ("0..M = 0", "v.kept := 1", True),
+        ("0..M = 0", "v.kept := min(v.x, M)", True),
+        ("0..N = 0", "v.kept := max(v.kept, i)", False),
+        ("0..M = 0", "v.kept := max(v.kept, i)", True),
+        ("0..M = 0", "v.kept := min(v.kept, i)", False),
+        ("2..N = 2", "v.kept := min(v.kept, i)", True),
+        ("0..N = 0", "v.kept := len(v.log)", False),
+        ("1..N = 1", "v.kept := len(v.log)", True),
+        ("set of 0..M = {}", "v.kept += v.x", True),
+        ("set of 0..N = {}", "v.kept += v.x", False),
+        ("seq of bool up to M = []", "v.kept += true", True),
+        ("seq of bool up to M = []", "v.kept := v.log", True),
+        ("seq of bool up to N = []", "v.kept := v.log", False),
+    ],
+)
+def test_an_open_bound_of_a_proof_variable_holds_no_step_back(
+    variable: str, update: str, may_fail: bool
+) -> None:
+    text = FILE.format(body=COUNTER.format(variable=variable, update=update), open="N, M")
+    try:
+        open_proof(opened(text).resolved, "Any")
+    except Refused as refused:
+        assert may_fail and {each.id for each in refused.diagnostics} == {"proof-ghost"}
+    else:
+        assert not may_fail
