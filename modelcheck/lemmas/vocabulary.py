@@ -300,8 +300,14 @@ class Vocabulary:
                     yield from _equal(operand, Operand(_number(value)))
             case Set(element) | Bag(element) | Seq(element):
                 yield from _both_ways(IsEmpty(term), of)
-                if isinstance(operand.type, Set) and element in self._majorities:
+                if isinstance(operand.type, Set) and self._has_majority(element):
                     yield from _both_ways(Majority(term, element), of)
+
+    def _has_majority(self, type_: Type) -> bool:
+        """Whether the file speaks of one; a range without a name has none."""
+        return type_ in self._majorities and bool(
+            _name(type_) or not isinstance(type_, Int | Range)
+        )
 
     def _between(self, left: Operand, right: Operand) -> Iterator[Atom]:
         of = (left, right)
@@ -360,7 +366,7 @@ class Vocabulary:
         for body, linked in bodies:
             if linked:
                 yield _whole(Exists(binders, body), weight)
-        if len(binders) == 1 and type_ in self._majorities:
+        if len(binders) == 1 and self._has_majority(type_):
             for body, _ in bodies:
                 those = (evolve(first, where=body),)
                 members = Collect(Name(first.name, type=type_), those, type=Set(type_))

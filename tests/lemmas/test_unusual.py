@@ -9,6 +9,7 @@ from modelcheck.lemmas.text import declaration, term_of
 from modelcheck.lemmas.vocabulary import Vocabulary
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Standing
+from modelcheck.model.terms import Majority
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer, Steps
 
@@ -78,6 +79,11 @@ OPTIONS = """\
     pairs: set of Pair = {}
 """
 
+SETS = """\
+    seats: set of Seat = {}
+    numbers: set of 0..1 = {}
+"""
+
 GROUPS = """\
     chosen: 0..1 = 0
   each Disk
@@ -92,8 +98,9 @@ GROUPS = """\
     [
         (OPTIONS, "type Pair(left: 0..1, right: 0..1)"),
         (GROUPS, "type Disk = 0..1\ntype Slot = 0..1"),
+        (SETS, "type Seat = 0..1\naction sit\n  s.ticked := majority(s.seats)"),
     ],
-    ids=["names that `is` binds", "two groups with one variable"],
+    ids=["names that `is` binds", "two groups with one variable", "no majority of plain numbers"],
 )
 def test_any_clauses_can_be_pasted(state: str, more: str) -> None:
     text = alarm("s.armed", state, more)
@@ -101,6 +108,11 @@ def test_any_clauses_can_be_pasted(state: str, more: str) -> None:
     vocabulary = Vocabulary(proof)
     lines = (term_of(each, vocabulary, proof.names) for each in some_clauses(vocabulary, 200))
     loaded(f"{text}\n{declaration(Invariant('Pasted', tuple(lines)), proof)}\n")
+
+
+def test_a_named_range_has_a_majority() -> None:
+    vocabulary = Vocabulary(small(alarm("majority(s.seats)", SETS, "type Seat = 0..1"), False)[0])
+    assert sum(isinstance(each.term, Majority) for each in vocabulary.atoms((), 0)) == 1
 
 
 def test_a_lemma_says_which_of_its_names_the_file_lacks() -> None:
