@@ -101,13 +101,11 @@ class Question:
 class Answer:
     """
     status  "unsat": nothing satisfies the assertions
-    sizes   of "sat": how many members the solver's example gives each sort of any size
     """
 
     status: Literal["unsat", "sat", "unknown"]
     seconds: float
     reason: str | None = None
-    sizes: tuple[tuple[str, int], ...] = ()
 
 
 def question(about: str, name: str, line: int, assertions: Sequence[Expr]) -> Question:
@@ -254,13 +252,9 @@ def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> An
             too_weak.append(way._replace(costly=len(kept) == len(copies)))
             continue
         if status == z3.sat:
-            return Answer("sat", seconds, sizes=_sizes(solver.model()))
+            return Answer("sat", seconds)
         reason = why_unknown(solver)
     return Answer("unknown", time.monotonic() - started, words(reason))
-
-
-def _sizes(solution: z3.ModelRef) -> tuple[tuple[str, int], ...]:
-    return tuple((sort.name(), len(solution.get_universe(sort) or ())) for sort in solution.sorts())
 
 
 def why_unknown(solver: z3.Solver) -> str:
