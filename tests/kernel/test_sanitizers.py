@@ -68,7 +68,7 @@ def test_the_kernel_is_clean(sanitizer: str, everything: bool) -> None:
         (
             "tsan",
             "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);",
-            "job->padding[0]++;",
+            "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS); job->padding[0]++;",
             "data race",
         ),
     ],
