@@ -11,7 +11,7 @@ import argparse
 import re
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from pathlib import Path
 
 from modelcheck import api
@@ -48,17 +48,12 @@ def proved(text: str, settings: Settings) -> Proved:
     return result
 
 
-def by_pdr(text: str) -> str:
-    """Without any lemma. The model of a proof has none that it does not use, nor their `let`s."""
-    return _USING.sub("by pdr", text)
-
-
-def without(text: str, lemma: str) -> str:
-    """With that lemma after no `using`."""
+def without(text: str, gone: Container[str], method: str = "induction") -> str:
+    """With these lemmas after no `using`. The proof's model lacks them then, and their `let`s."""
 
     def rest(using: re.Match[str]) -> str:
-        names = [each for each in lemmas(using[0]) if each != lemma]
-        return "by induction" + (f" using {', '.join(names)}" if names else "")
+        names = [each for each in lemmas(using[0]) if each not in gone]
+        return f"by {method}" + (f" using {', '.join(names)}" if names else "")
 
     return _USING.sub(rest, text)
 
@@ -89,20 +84,21 @@ def main(arguments: Sequence[str] | None = None) -> None:
         "files", nargs="*", metavar="FILE", help="as `commit/two_phase`; default all"
     )
     parser.add_argument("--limit", type=float, default=60, help="seconds for a case; default 60")
+    parser.add_argument("--keep", nargs="+", default=[], metavar="LEMMA", help="leave these in")
     options = parser.parse_args(arguments)
     every = sorted(f"{each.parent.name}/{each.stem}" for each in PROTOCOLS.glob("*/*.model"))
     good = total = 0
     print("| file | proof | lemmas | result | s |\n|---|---|---|---|--:|")
     for path in options.files or every:
         for name, text in proofs(path):
-            names = lemmas(text)
+            names = [each for each in lemmas(text) if each not in options.keep]
             for gone in [names] if options.what == "found" else [[each] for each in names]:
                 began, settings = time.monotonic(), Settings().within(options.limit)
                 if options.what == "found":
-                    standing = proved(by_pdr(text), settings).standing
+                    standing = proved(without(text, gone, "pdr"), settings).standing
                     result, mended = standing.value, standing is Standing.PROVED
                 else:
-                    count = suggestions(without(text, gone[0]), settings)
+                    count = suggestions(without(text, gone), settings)
                     result, mended = f"{count} suggested" if count else "no proof", bool(count)
                     if count == 0:
                         result, gone = "not needed", []
@@ -110,7 +106,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
                 shown = gone[0] if len(gone) == 1 else len(gone)
                 seconds = time.monotonic() - began
                 print(f"| {path} | {name} | {shown} | {result} | {seconds:.1f} |", flush=True)
-    print(f"\n{good} of {total} lemmas need not be written")
+    print(f"\n{good} of {total} lemmas that were taken out were made up for")
 
 
 if __name__ == "__main__":

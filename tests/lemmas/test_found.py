@@ -142,7 +142,8 @@ def test_protocols_of_the_literature_need_no_lemmas(name: str) -> None:
 @pytest.mark.parametrize("path", ["commit/two_phase", "eomp/seq_dedup"])
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:
     for _, text in shipped.proofs(path):
-        assert shipped.proved(shipped.by_pdr(text), PATIENT).standing is Standing.PROVED
+        bare = shipped.without(text, shipped.lemmas(text), "pdr")
+        assert shipped.proved(bare, PATIENT).standing is Standing.PROVED
 
 
 @pytest.mark.slow
@@ -150,4 +151,4 @@ def test_shipped_proofs_need_no_lemmas(path: str) -> None:
 def test_one_suggestion_makes_up_for_a_lemma(lemma: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.lemmas.SUGGESTION_SECONDS", 1e6)
     ((_, text),) = shipped.proofs("commit/two_phase")
-    assert shipped.suggestions(shipped.without(text, lemma), PATIENT) == 1
+    assert shipped.suggestions(shipped.without(text, [lemma]), PATIENT) == 1
