@@ -139,7 +139,15 @@ def test_protocols_of_the_literature_need_no_lemmas(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("path", ["commit/two_phase", "eomp/seq_dedup"])
+@pytest.mark.parametrize(
+    "path",
+    [
+        "commit/two_phase",
+        "eomp/seq_dedup",
+        pytest.param("fencing/fenced_leader", marks=pytest.mark.full),
+        pytest.param("fencing/tas_epoch", marks=pytest.mark.full),
+    ],
+)
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:
     for _, text in shipped.proofs(path):
         bare = shipped.without(text, shipped.lemmas(text), "pdr")
