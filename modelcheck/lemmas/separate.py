@@ -28,6 +28,7 @@ from modelcheck.model.terms import Exists
 from modelcheck.model.values import State
 
 MOST_LITERALS = 4
+"""What the literals of a clause may cost, beyond the weight of its shape."""
 
 _NEAREST = 30
 """Of the allowed rows that are known, so many are hit first."""
