@@ -28,6 +28,15 @@ from modelcheck.solver.order import ordered
 TIME_UP = "the time was up"
 
 
+def _shared(context: z3.Context) -> z3.Context:
+    """The context, whose terms any thread may let go of. Python frees them in whichever it is."""
+    z3.Z3_enable_concurrent_dec_ref(context.ref())
+    return context
+
+
+_shared(z3.main_ctx())
+
+
 @frozen
 class Settings:
     """
@@ -168,7 +177,7 @@ class Incremental:
     """
 
     def __init__(self, settings: Settings, simple: bool = False) -> None:
-        self._context = z3.Context()
+        self._context = _shared(z3.Context())
         make = z3.SimpleSolver if simple else z3.Solver
         self._solver = make(ctx=self._context)
         self._solver.set("random_seed", settings.seed)
@@ -230,7 +239,7 @@ def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> An
             break
         if any(way.order >= each.order and way.costly <= each.costly for each in too_weak):
             continue
-        context = z3.Context()
+        context = _shared(z3.Context())
         with _COPYING:
             copies = [assertion.translate(context) for assertion in asked.assertions]
         kept = [each for each in copies if way.costly or not is_costly(each)]
@@ -287,11 +296,12 @@ def ask_all(
     if settings.threads <= 1:
         yield from ((each, ask(each, settings)) for each in questions)
         return
-    apart, dropped = z3.Context(), Event()
+    dropped = Event()
     ahead: deque[tuple[Question, Future[Answer]]] = deque()
     with ThreadPoolExecutor(settings.threads) as pool:
         try:
             for each in questions:
+                apart = _shared(z3.Context())  # only the thread that asks works in it
                 with _COPYING:
                     copies = tuple(assertion.translate(apart) for assertion in each.assertions)
                 ahead.append(
