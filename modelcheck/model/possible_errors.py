@@ -19,7 +19,7 @@ from modelcheck.model.statements import (
     Place,
     ReturnOperation,
 )
-from modelcheck.model.subtypes import covers
+from modelcheck.model.subtypes import covers, has_capacity
 from modelcheck.model.terms import (
     Arithmetic,
     At,
@@ -166,9 +166,4 @@ def _misfits(target: Type, source: Type | None) -> set[ErrorKind]:
 
 def _is_bounded(type_: Type) -> bool:
     """Also by a bound that a proof leaves open."""
-    match type_:
-        case Range() | Int():
-            return type_ != INT
-        case Seq() if type_.open_bound is not None:
-            return True
-    return isinstance(type_, Set | Bag | Seq) and type_.bound is not None
+    return type_ != INT if isinstance(type_, Range | Int) else has_capacity(type_)

@@ -20,7 +20,6 @@ from modelcheck.model.outcome import Found
 from modelcheck.model.rank import Ranking, Unmet
 from modelcheck.model.terms import Function, Parameter, Term
 from modelcheck.model.trace import Trace
-from modelcheck.model.types import Type
 from modelcheck.model.values import State
 from modelcheck.source import Documented, Spanned
 
@@ -67,7 +66,6 @@ class Proof(Documented):
     truths    those that are true or false
     settings  the rest, as written: ("MAX", "3")
     fixed     the variables of `model` that stand for parameters, by position
-    open_capacities  the sets and bags whose `up to` it leaves open: the model has them without
     numbers   the parameters that are open and numbers
     checked   the sizes and values that each check of the file sets
     sampled   whether the variables that stand for parameters have only some of their values
@@ -84,7 +82,6 @@ class Proof(Documented):
     fixed: tuple[int, ...] = ()
     sorts: tuple[str, ...] = ()
     truths: tuple[str, ...] = ()
-    open_capacities: tuple[Type, ...] = field(default=(), repr=False)
     numbers: tuple[Parameter, ...] = ()
     checked: tuple[tuple[tuple[str, int], ...], ...] = ()
     sampled: bool = False

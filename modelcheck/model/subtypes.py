@@ -74,14 +74,19 @@ def covers(target: Type, source: Type) -> bool:
             )
         case Option(item), Option(other_item):
             return covers(item, other_item)
-        case Seq(), Seq() if target.open_bound not in (None, source.open_bound):
-            return False
         case (Set(a, m), Set(b, n)) | (Bag(a, m), Bag(b, n)) | (Seq(a, m), Seq(b, n)):
-            return covers(a, b) and _holds_as_many(m, n)
+            assert isinstance(target, Set | Bag | Seq) and isinstance(source, Set | Bag | Seq)
+            fits = target.open_bound in (None, source.open_bound) and _holds_as_many(m, n)
+            return fits and covers(a, b)
         case Map(_, value), Map(_, other_value):
             return covers(value, other_value)
         case _:
             return target == source
+
+
+def has_capacity(type_: Type) -> bool:
+    """Whether it is a collection with an `up to`, known or left open by a proof."""
+    return isinstance(type_, Set | Bag | Seq) and (type_.bound, type_.open_bound) != (None, None)
 
 
 def always_fits(type_: Type) -> bool:
@@ -97,10 +102,8 @@ def always_fits(type_: Type) -> bool:
             return all(always_fits(f.type) for form in type_.forms for f in form.fields)
         case Option():
             return always_fits(type_.item)
-        case Seq() if type_.open_bound is not None:
-            return False
         case Set() | Bag() | Seq():
-            return type_.bound is None and always_fits(type_.element)
+            return not has_capacity(type_) and always_fits(type_.element)
         case Map():
             return always_fits(type_.value)
         case _:

@@ -124,26 +124,28 @@ class Option:
 
 @frozen(cache_hash=True)
 class Set:
-    """Finite sets; `bound` limits the number of elements where it is given."""
+    """Finite sets; `bound` limits the number of elements where it is given.
+
+    open_bound  in a proof: a term over what it generalises, for a capacity that depends on it
+    """
 
     element: Type
     bound: int | None = None
+    open_bound: Bound | None = field(default=None, kw_only=True)
 
 
 @frozen(cache_hash=True)
 class Bag:
-    """Multisets, `bound` occurrences in total; None only for the type of a term."""
+    """Multisets, `bound` occurrences in total; None for the type of a term, and in a proof."""
 
     element: Type
     bound: int | None = None
+    open_bound: Bound | None = field(default=None, kw_only=True)
 
 
 @frozen(cache_hash=True)
 class Seq:
-    """Sequences of at most `bound` elements; None for the type of a term, and in a proof.
-
-    open_bound  in a proof: a term over what it generalises, for a capacity that depends on it
-    """
+    """Sequences of at most `bound` elements; None for the type of a term, and in a proof."""
 
     element: Type
     bound: int | None = None

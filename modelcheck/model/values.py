@@ -76,7 +76,7 @@ def is_finite(type_: Type) -> bool:
         case Option():
             return is_finite(type_.item)
         case Set():
-            return is_finite(type_.element)
+            return is_finite(type_.element) and type_.open_bound is None
         case Bag() | Seq():
             return is_finite(type_.element) and type_.bound is not None
         case Map():

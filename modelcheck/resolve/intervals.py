@@ -114,7 +114,7 @@ def narrowed(declared: Type, given: Type) -> Type:
             return Option(_narrowed_part(item, known))
         case Map(key, value), Map(_, known):
             return Map(key, _narrowed_part(value, known))
-        case Seq(), Seq() if declared.open_bound is not None:
+        case Set() | Bag() | Seq(), Set() | Bag() | Seq() if declared.open_bound is not None:
             return evolve(declared, element=_narrowed_part(declared.element, given.element))
         case Set() | Bag() | Seq(), Set() | Bag() | Seq():
             element = _narrowed_part(declared.element, given.element)

@@ -101,7 +101,6 @@ class _Proving:
             tuple(each.position for each in self.closing.fixed),
             tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
             tuple(n for n in general if self._is_truth(n)),
-            tuple(self.closing.terms.types.open_capacities),
             tuple(
                 term
                 for term in dict.fromkeys(self.closing.values.values())

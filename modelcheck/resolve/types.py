@@ -90,8 +90,6 @@ class TypeTable:
     _sizes: dict[int, int] = Factory(dict)
     _without_up_to: dict[int, Type] = Factory(dict)
     """By identity: one whose bound a proof leaves open is equal to it."""
-    open_capacities: list[Type] = Factory(list)
-    """The types whose `up to` has no value yet."""
     capacities: dict[Inferred, int] | None = None
     """The sizes of what the file leaves to the run; the missing are added. None: no run."""
     uses: Uses = UNWANTED
@@ -122,10 +120,8 @@ class TypeTable:
         made = kind(self.of(ref.element, module), self.bound(ref.bound, module))
         if ref.bound is None and not is_set:
             self._without_up_to[id(made)] = made
-        elif ref.bound is not None and made.bound is None:
-            if self.general and kind is Seq:
-                return Seq(made.element, open_bound=self.bound_term(ref.bound, module))
-            self.open_capacities.append(made)
+        elif ref.bound is not None and made.bound is None and self.general:
+            return kind(made.element, open_bound=self.bound_term(ref.bound, module))
         return made
 
     def sized(self, type_: Type, owner: str, name: str) -> Type:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 import pytest
 
 from modelcheck.diagnostics import Refused
 from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Settings, ask
 
@@ -81,6 +84,38 @@ action append
 invariant Goal
   is_log(v.log ++ [true])
 """,
+    "a type has fewer sets than its elements allow": """
+type Few = set of 0..2 up to N
+state
+  v
+    on: bool = false
+action flip
+  v.on := not v.on
+invariant Goal
+  exists s in Few: size(s) == 3
+""",
+    **{
+        f"a goal exceeds `{type_}` in {place}": f"""
+type Few = {type_}
+type Box(of: Few)
+let is_few(some: Few) = some == some
+state
+  v
+    on: bool = false
+action flip
+  v.on := not v.on
+invariant Goal
+  {goal.format(many)}
+"""
+        for type_, many in (
+            ("set of 0..N up to 2", "{i | i in 0..N}"),
+            ("set of 0..N up to N", "{i | i in 0..N}"),
+            ("set of 0..2 up to N", "{0, 1, 2}"),
+            ("bag of 0..N up to 2", "{0, 0, N}"),
+            ("bag of 0..2 up to N", "{0, 0, 1}"),
+        )
+        for place, goal in (("an argument", "is_few({})"), ("a field", "Box({0}) == Box({0})"))
+    },
 }
 
 COUNTER = """
@@ -110,7 +145,28 @@ def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
     finite = induction(proof_instance(file, "Any", sizes)).questions()
     assert any(ask(each, Settings()).status == "sat" for each in finite)
     questions = induction(open_proof(file, "Any")).questions()
-    assert not all(is_refuted(each.assertions) for each in questions)
+    with suppress(Unsupported):  # the verdict is `unknown` then
+        assert not all(is_refuted(each.assertions) for each in questions)
+
+
+@pytest.mark.parametrize("capacity", ["2", "N + 2"])
+def test_a_goal_that_keeps_a_capacity_is_proved(capacity: str) -> None:
+    body = f"""
+sort Node
+axiom Natural
+  N >= 0
+let has(few: set of Node up to {capacity}, n: Node) = n in few
+state
+  v
+    few: set of Node up to {capacity} = {{}}
+action add(n in Node)
+  v.few += n
+invariant Goal
+  forall a in Node, b in Node: has({{a, b}}, a)
+  forall a in v.few: has(v.few, a)
+"""
+    proof = open_proof(opened(FILE.format(body=body, open="N, Node")).resolved, "Any")
+    assert all(is_refuted(each.assertions) for each in induction(proof).questions())
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
+from attrs import evolve
+
 from modelcheck.model.subtypes import covers
 from modelcheck.model.types import (
     Bag,
@@ -22,6 +24,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import Value, is_finite, misfit
 from modelcheck.solver.formulas.algebra import Expr, both, choose, exists, less, negated, total
+from modelcheck.solver.formulas.choices import size_of
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
     Counts,
@@ -60,8 +63,10 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
         case Set(element, bound):
             assert isinstance(sym, Members) and isinstance(source, Set)
             _judge_members(element, bound, sym, source.element, frame)
+            _judge_size(type_, sym, source, frame)
         case Bag(element, bound):
             assert isinstance(sym, Counts) and isinstance(source, Bag)
+            _judge_size(type_, sym, source, frame)
             if not is_small(sym.element):
                 count_of = sym.count
                 members = Members(sym.element, lambda v: less(0, count_of(v)))
@@ -99,6 +104,19 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                 reach.fail("range", outside)
         case _:
             assert_never(type_)
+
+
+def is_counted(type_: Set | Bag) -> bool:
+    """Whether steps keep its capacity. Elsewhere they may exceed it, which saves counting."""
+    return type_.open_bound is None and is_small(type_.element)
+
+
+def _judge_size(type_: Set | Bag, sym: Sym, source: Set | Bag, frame: Frame) -> None:
+    """What a step may exceed, a claim may not."""
+    keeps = covers(evolve(type_, element=source.element), source)
+    if not (frame.in_step or is_counted(type_) or keeps):
+        room = frame.space.bounds.has_room(type_, size_of(sym, frame))
+        frame.reach.fail("capacity", negated(room))
 
 
 def _judge_open(element: Type, value: Value, there: Expr, frame: Frame) -> None:

@@ -36,6 +36,7 @@ from modelcheck.solver.formulas.algebra import (
     at_most,
     both,
     choose,
+    counted,
     equal,
     every,
     exists,
@@ -375,8 +376,15 @@ def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choic
     return numbers
 
 
-def size_of(members: Members, frame: Frame) -> Expr:
-    """How many members a set over many values has."""
+def size_of(members: Sym, frame: Frame) -> Expr:
+    """How many elements a collection has."""
+    if isinstance(members, Slots | Indexed):
+        return members.length
+    if isinstance(members, Counts):
+        return total(members.table.values())
+    assert isinstance(members, Members)
+    if is_small(members.element):
+        return counted(members.table.values())
     options = _of_collection(members, frame)
     if members.items is not None:
         return total(choose(each.condition, 1, 0) for each in _first_only(options, frame))

@@ -47,7 +47,6 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     plus,
     some,
-    total,
 )
 from modelcheck.solver.formulas.choices import extremes, must_be_exact, size_of
 from modelcheck.solver.formulas.frame import Frame
@@ -179,7 +178,7 @@ def _question(term: _Question, frame: Frame) -> Sym:
             element = term.type.element if isinstance(term.type, Set) else NOTHING
             return combine(term.operator, _members(left), _members(right), element)
         case Size():
-            return _size(frame.value(term.collection), frame)
+            return size_of(frame.value(term.collection), frame)
         case IsEmpty():
             return is_empty(frame.value(term.collection), frame)
         case Extreme():
@@ -264,20 +263,6 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
         "intersect": lambda v: both(left.has(v), right.has(v)),
     }
     return Members(element, joined[operator], items)
-
-
-def _size(collection: Sym, frame: Frame) -> Expr:
-    match collection:
-        case Members() if not is_small(collection.element):
-            return size_of(collection, frame)
-        case Members():
-            return counted(collection.table.values())
-        case Counts():
-            return total(collection.table.values())
-        case Slots() | Indexed():
-            return collection.length
-        case _:
-            raise TypeError("not a collection")
 
 
 def is_empty(collection: Sym, frame: Frame) -> Expr:

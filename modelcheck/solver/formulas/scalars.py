@@ -9,7 +9,7 @@ import z3
 
 from modelcheck.classes import define
 from modelcheck.model.terms import Arithmetic, Number, Parameter, Size, Term, Universe
-from modelcheck.model.types import Bool, Int, Range, Seq, Sort, Type
+from modelcheck.model.types import Bag, Bool, Int, Range, Seq, Set, Sort, Type
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, at_most, both, less
 from modelcheck.solver.formulas.finite_sets import FiniteSets
 
@@ -86,8 +86,8 @@ class Bounds:
             case _:
                 return True
 
-    def has_room(self, type_: Seq, length: Expr) -> Expr:
-        """Whether so many elements fit into a sequence of the type."""
+    def has_room(self, type_: Set | Bag | Seq, length: Expr) -> Expr:
+        """Whether so many elements fit into a collection of the type."""
         if type_.open_bound is not None and self.number is not None:
             return at_most(length, self.number(type_.open_bound))
         return type_.bound is None or at_most(length, type_.bound)

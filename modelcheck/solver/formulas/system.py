@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 import z3
-from attrs import Factory, field
+from attrs import Factory, evolve, field
 
 from modelcheck.classes import define, frozen
 from modelcheck.model.model import (
@@ -128,7 +128,7 @@ class System:
 
     def initial(self, state: Sequence[Sym]) -> tuple[Expr, dict[ErrorKind, Expr]]:
         """Whether it is an initial state, and when `init` has no value for it."""
-        frame = self.frame(state)
+        frame = evolve(self.frame(state), in_step=True)
         parts = [
             self._first(variable, first, state[variable.position], frame)
             for variable, first in zip(self.model.variables, self.model.initial, strict=True)
@@ -226,7 +226,7 @@ class System:
 
     def steps_of(self, action: Action, state: Sequence[Sym]) -> Iterator[Transition]:
         """Those of one action."""
-        frame = self.frame(state)
+        frame = evolve(self.frame(state), in_step=True)
         if action.at_most is not None:
             assert action.counter is not None
             frame.reach.settle(state[action.counter] < action.at_most)  # type: ignore[operator]

@@ -12,12 +12,11 @@ from typing import TypeAlias
 from modelcheck.model import statements as stmt
 from modelcheck.model.members import types_in
 from modelcheck.model.model import Action
-from modelcheck.model.proof import Proof
-from modelcheck.model.subtypes import covers
+from modelcheck.model.subtypes import covers, has_capacity
 from modelcheck.model.terms import Binder, Function, Make, Name, Replace
 from modelcheck.model.types import INT, Bag, Set, Type
 from modelcheck.model.visit import walk
-from modelcheck.solver.formulas.symbols import is_small
+from modelcheck.solver.formulas.bounds import is_counted
 from modelcheck.solver.formulas.system import Transition
 
 _Write: TypeAlias = stmt.Assign | stmt.Change
@@ -25,7 +24,7 @@ _Around: TypeAlias = tuple[Binder | stmt.Invoke, ...]
 """The loops and calls of effects that a write stands in, outermost first."""
 
 
-def doubt(proof: Proof, action: Action, steps: Sequence[Transition]) -> str | None:
+def doubt(action: Action, steps: Sequence[Transition]) -> str | None:
     """What may keep an enabled step from being taken, unseen by the solver; a clause, or None.
 
     steps  of the action. They say which loops are open: a small type may hold a part of an open set
@@ -34,8 +33,7 @@ def doubt(proof: Proof, action: Action, steps: Sequence[Transition]) -> str | No
     if any(isinstance(each, markers) for each in walk(action)):
         return "calls and returns are not encoded"
     for each in (inner for type_ in _filled(action) for inner in types_in(type_)):
-        unseen = isinstance(each, Set | Bag) and each.bound is not None
-        if each in proof.open_capacities or (unseen and not _has_few_elements(each)):
+        if isinstance(each, Set | Bag) and has_capacity(each) and not is_counted(each):
             return "it may exceed an `up to` that the solver does not check"
     writes = list(_writes(action.updates, ()))
     for write, around in writes:
@@ -59,10 +57,6 @@ def _filled(action: Action) -> Iterator[Type]:
                 yield from (type_ for _, type_ in parameters)
 
 
-def _has_few_elements(type_: Type) -> bool:
-    return isinstance(type_, Set | Bag) and is_small(type_.element)
-
-
 def _writes(body: Sequence[stmt.Statement], around: _Around) -> Iterator[tuple[_Write, _Around]]:
     for each in body:
         match each:
@@ -84,7 +78,7 @@ def _fits(write: _Write) -> bool:
     if isinstance(write, stmt.Assign):
         return covers(place, value)
     if isinstance(place, Set | Bag) and isinstance(value, Set | Bag):
-        fits = place.bound is None and covers(place.element, value.element)
+        fits = not has_capacity(place) and covers(place.element, value.element)
         return fits or write.operator == "-="
     return place == INT
 

@@ -115,7 +115,7 @@ class Prover:
         fair = action.name
         sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
         for each in sharing:
-            if doubted := doubt(self.proof, each, self._conditions[None].steps(each.name)):
+            if doubted := doubt(each, self._conditions[None].steps(each.name)):
                 return doubted
         in_vain = Condition("in vain", fair=fair, level=level)
         if action.fairness.strong and self._first_unmet([in_vain]) is None:
