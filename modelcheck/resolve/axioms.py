@@ -3,27 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import prod
 
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model.model import Liveness, Property
+from modelcheck.model.possible_errors import errors_of
 from modelcheck.model.proof import Axiom
 from modelcheck.model.terms import Count, Term, Truth
 from modelcheck.model.types import INT
-from modelcheck.model.values import cardinality, is_finite
 from modelcheck.model.visit import dependence
 from modelcheck.resolve.state import evaluate
-
-_SEARCHABLE = 1 << 16
-"""A temporal `forall` with more choices is for proofs: they are not gone through."""
 
 
 def judge_choices(properties: Sequence[Property], collector: Collector) -> None:
     """Report a temporal `forall` without a value: a search has no state at which to report it."""
     for line in (o for each in properties if isinstance(each, Liveness) for o in each.obligations):
         assert line.span is not None
-        sizes = (cardinality(each.type) for each in line.binders if is_finite(each.type))
-        if line.binders and dependence(line.binders) is None and prod(sizes) <= _SEARCHABLE:
+        if errors_of(line.binders) and dependence(line.binders) is None:
             evaluate(Count(line.binders, Truth(False), type=INT), collector, line.span)
 
 

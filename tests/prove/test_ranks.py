@@ -332,11 +332,12 @@ def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
     assert [each.id for each in refused.value.diagnostics] == [error]
 
 
-def test_an_instance_in_which_a_choice_has_no_value_is_refused() -> None:
+@pytest.mark.parametrize("most", [1, 70_000])
+def test_an_instance_in_which_a_choice_has_no_value_is_refused(most: int) -> None:
     text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
     assert came(proved(text)) == "unknown"
     with pytest.raises(Refused) as refused:
-        loaded(text + "check small\n  Node = 1, MAX = 1\n  expect holds\n")["small"]
+        loaded(text + f"check one\n  Node = 1, MAX = {most}\n  expect holds\n")["one"]
     assert [each.id for each in refused.value.diagnostics] == ["undefined-constant"]
 
 
