@@ -36,10 +36,13 @@ def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcom
         found = next((each for each in met if each.verdict in VIOLATED), None)
         if found is None:
             return _settled(outcome, real, grown)
-        if found.failure is None or INTERRUPTION in outcome.limits:
+        small = _too_small(found, sizes)
+        if (found.failure is None and not small) or INTERRUPTION in outcome.limits:
             return _settled(outcome, real, grown, doubtful={each.kind for each in guessed})
-        if small := _too_small(found, sizes):
+        if small:
             grown = [f"`{small[0].owner}.{small[0].name}` was still growing{_by(found)}"]
+            if found.failure is None:
+                grown = [f"a `{found.kind}` error has no trace to tell what lacks room"]
             so_far = _settled(outcome, real, grown, doubtful={each.kind for each in guessed})
             if so_far.verdict == "violated" and not all(e.after(sizes[e]) for e in small):
                 return so_far
@@ -49,8 +52,12 @@ def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcom
 
 
 def _too_small(found: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
-    """Those that have the bound which the error names; if some have its name too, these."""
-    assert found.failure is not None
+    """Those that have the bound which the error names; if some have its name too, these.
+
+    An error without a trace names nothing: then all of its kind that can grow.
+    """
+    if found.failure is None:
+        return [each for each in sizes if each.kind == found.kind and each.after(sizes[each])]
     reason = found.failure.reason
     alike = [each for each, size in sizes.items() if each.is_named(size, reason)]
     return [each for each in alike if each.name in re.findall(r"\w+", reason)] or alike

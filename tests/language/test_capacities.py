@@ -9,6 +9,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
+from modelcheck.native.search import engine
 
 from .written import comes_out, load, refusal
 
@@ -62,6 +63,20 @@ def test_a_written_bound_is_a_claim_and_hides_nothing(small: str, kind: str) -> 
     outcome = api.check(load(fills(10, f"holds, {kind}", more, small))["c"])
     assert outcome[kind].steps == 1 and outcome["Few"].verdict.value != "holds"
     assert not outcome.as_expected
+
+
+@pytest.mark.parametrize("most", [0, 3, 4, 8])
+def test_what_lacks_room_beyond_the_longest_trace_gets_it(
+    most: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(engine, "MOST_STEPS", most)
+    assert api.check(load(fills(9, "holds, distinct 10"))["c"]).as_expected
+
+
+def test_an_error_without_a_trace_is_not_grown_away(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(engine, "MOST_STEPS", 0)
+    outcome = api.check(load(fills(1, "holds", "action over\n  s.small += 1"))["c"])
+    assert outcome.as_expected is None and "has no trace" in outcome.warnings[-1]
 
 
 @pytest.mark.parametrize("value", [3, 4, 1023, 1024, -5000])

@@ -353,9 +353,6 @@ class Run:
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
-        if steps > MOST_STEPS:
-            failure = Failure(kind, too_long(steps))
-            return Found(kind, kind, Verdict.FAILS, steps, failure=failure)
         way = self.way_or_reason(self.error_goal(kind, steps))
         if isinstance(way, str):
             return Found(kind, kind, Verdict.FAILS, steps, reason=way)
