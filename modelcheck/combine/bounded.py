@@ -21,7 +21,15 @@ from modelcheck.model.model import (
     Model,
     Property,
 )
-from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.model.outcome import (
+    BEYOND_BOUNDED,
+    KINDS,
+    Found,
+    FoundKind,
+    Outcome,
+    Stats,
+    Verdict,
+)
 from modelcheck.model.values import State
 from modelcheck.referee.safety import Safety
 from modelcheck.referee.search import Exploration
@@ -95,7 +103,7 @@ def _asked(check: Check) -> list[tuple[str, FoundKind]]:
 def _open(name: str, kind: FoundKind, found: Bounded) -> str | None:
     """Why nothing is known of a property; None if nothing was asked."""
     if kind in ("always possible", "liveness", "refines"):
-        return "a bounded search says nothing of it"
+        return BEYOND_BOUNDED
     if name in found.unsolved:
         steps, reason = found.unsolved[name]
         return f"of runs of {steps} steps nothing is known: {reason}"

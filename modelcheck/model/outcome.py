@@ -45,6 +45,9 @@ class Verdict(Enum):
 
 VIOLATED = frozenset({Verdict.FAILS, Verdict.BLOCKS, Verdict.LIVELOCKS})
 
+BEYOND_BOUNDED = "a bounded search says nothing of it"
+"""Why liveness and its like are undecided, whatever the bound."""
+
 
 FoundKind: TypeAlias = Literal[
     "invariant",

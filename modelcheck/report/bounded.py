@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.outcome import Outcome
+from modelcheck.model.outcome import BEYOND_BOUNDED, Outcome, Verdict
 from modelcheck.report import json_output
 from modelcheck.report.sampled import left_open, met
 from modelcheck.report.summary import also, few, remarks, unexpected
@@ -19,8 +19,12 @@ _HANG = " " * 4
 
 
 def verdict(outcome: Outcome, bound: int) -> str:
-    """`violated`, or `bounded 6`: never that something holds."""
-    return "violated" if outcome.verdict == "violated" else f"bounded {bound}"
+    """`violated`; `bounded 6` if all runs of six steps were looked at; else `unfinished`."""
+    if outcome.verdict == "violated":
+        return "violated"
+    whole = f"bounded {bound}"
+    reasons = {each.reason for each in outcome.found if each.verdict is Verdict.UNDECIDED}
+    return whole if reasons <= {whole, BEYOND_BOUNDED} else "unfinished"
 
 
 def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
@@ -48,9 +52,8 @@ def told(outcome: Outcome, bound: int) -> str:
 def record(outcome: Outcome, bound: int) -> dict[str, Any]:
     """The check in the JSON document; docs/json.md says what is not as in others."""
     entry = json_output.check(outcome)
-    violated = verdict(outcome, bound) == "violated"
     # Nobody counted these.
-    entry |= {"verdict": "violated" if violated else "bounded", "distinct": None, "depth": None}
+    entry |= {"verdict": verdict(outcome, bound).split()[0], "distinct": None, "depth": None}
     entry |= {"generated": None, "bound": bound}
     entry.pop("stats", None)
     return entry

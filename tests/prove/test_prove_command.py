@@ -198,6 +198,12 @@ def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
 
 
 @pytest.mark.usefixtures("checks")
+def test_a_bounded_search_claims_no_depth_that_it_did_not_reach() -> None:
+    result = prove("--bounded", "2", "tokens.model", "fine", "--seconds", "0")
+    assert (result.return_value, result.output.split()[0]) == (3, "unfinished")
+
+
+@pytest.mark.usefixtures("checks")
 def test_the_document_of_a_bounded_search_counts_nothing() -> None:
     shown = prove("--bounded", "1", "tokens.model", "--format", "json").output
     fine, _ = json.loads(shown)["files"][0]["checks"]
