@@ -291,7 +291,7 @@ def record(options: Options, out: Console, arguments: tuple[str, ...], **how: An
 
 @program.command()
 @click.argument("traces", nargs=-1, required=True, metavar="TRACE...")
-@shared("--color")
+@shared("--total-seconds", "-j", "--color")
 def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     """Replay recorded counterexamples as regression tests.
 

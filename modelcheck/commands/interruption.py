@@ -1,4 +1,4 @@
-"""Ctrl-C and SIGTERM: what was found by then is told, and no success is claimed.
+"""Ctrl-C, SIGTERM and `--total-seconds`: what was found by then is told; no success is claimed.
 
 Whoever searches looks at `interruption.came` now and then, ends its work and tells what it has.
 What does not look for half a second, such as a compiler, is interrupted by an exception; and so is
@@ -7,14 +7,23 @@ everything when a second signal comes.
 
 from __future__ import annotations
 
+import math
 import signal
 import sys
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
 _PATIENCE_SECONDS = 0.5
+
+_TIME_UP = -1
+"""In the place of a signal's number."""
+
+
+class TimeUp(Exception):
+    """The time of the whole command is over."""
 
 
 class Interruption:
@@ -22,20 +31,24 @@ class Interruption:
 
     def __init__(self) -> None:
         self._first: int | None = None
+        self._deadline = math.inf
         self._held = False
         self._other_reason: Callable[[], bool] = bool
 
     @property
     def came(self) -> bool:
         """Whether the work is to end. Who asks is trusted to see to it."""
-        if self._first is None:
+        if self._first is None and time.monotonic() < self._deadline:
             return self._other_reason()
+        self._first = self._first or _TIME_UP
         _wake_after(0.0)
         return True
 
     @property
     def name(self) -> str:
-        """What happened to the process, in a word."""
+        """What happened to the process, in a few words."""
+        if self._first == _TIME_UP:
+            return "stopped by --total-seconds"
         return "terminated" if self._first == signal.SIGTERM else "interrupted"
 
     @property
@@ -47,6 +60,11 @@ class Interruption:
         """Raises KeyboardInterrupt if the work is to end."""
         if self.came:
             raise KeyboardInterrupt
+
+    def left(self, seconds: float | None) -> float | None:
+        """So many seconds, or the command's last; None is no limit. The solver hears no alarm."""
+        least = min(self._deadline - time.monotonic(), math.inf if seconds is None else seconds)
+        return None if least == math.inf else max(least, 0.0)
 
     @contextmanager
     def listening(self) -> Iterator[None]:
@@ -83,6 +101,24 @@ class Interruption:
                 signal.signal(number, handler)
 
     @contextmanager
+    def within(self, seconds: float | None) -> Iterator[None]:
+        """After so many seconds the work ends as at a signal. Then this raises TimeUp."""
+        if seconds is not None:
+            self._deadline = time.monotonic() + seconds
+            if hasattr(signal, "SIGALRM") and signal.getsignal(signal.SIGALRM) == self._wake:
+                _wake_after(min(seconds + _PATIENCE_SECONDS, 1e8))
+        try:
+            yield
+            self.leave()
+        except KeyboardInterrupt:
+            if self._first != _TIME_UP:
+                raise
+            name, self._first = self.name, None
+            raise TimeUp(name) from None
+        finally:
+            self._deadline = math.inf
+
+    @contextmanager
     def also(self, reason: Callable[[], bool]) -> Iterator[None]:
         """While this lasts, the work ends too once `reason` says so."""
         before, self._other_reason = self._other_reason, reason
@@ -106,6 +142,8 @@ class Interruption:
             raise KeyboardInterrupt
 
     def _wake(self, _: int, __: FrameType | None) -> None:
+        if self._first is None and time.monotonic() >= self._deadline:
+            self._first = _TIME_UP
         if self._first is not None and not self._held:
             raise KeyboardInterrupt
 

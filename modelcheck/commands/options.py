@@ -13,7 +13,8 @@ from typing import Any, ClassVar, TypeAlias
 
 import click
 
-from modelcheck.commands.terminal import Printer
+from modelcheck.commands.interruption import TimeUp, interruption
+from modelcheck.commands.terminal import NOT_DECIDED, Printer, complain
 
 Command: TypeAlias = Callable[..., object]
 
@@ -92,8 +93,11 @@ _SHARED = (
     ),
     click.option(
         "--seconds", type=Seconds(min=0), metavar="T",
-        help="Stop after T seconds, and report what is known. The limit is for each check; "
-        "with `prove` it is for the whole command.",
+        help="Stop each check or proof after T seconds, and report what is known.",
+    ),
+    click.option(
+        "--total-seconds", type=Seconds(min=0), metavar="T",
+        help="Stop the whole command after T seconds, and report what is known.",
     ),
     click.option(
         "--memory", type=Bytes(), metavar="SIZE",
@@ -195,9 +199,10 @@ def _refuse_same_files(given: dict[str, Any]) -> None:
 def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
     """Give a command the shared options of these names, or all but one.
 
-    It is called with `Options` and a `Console` first. An option of its own goes into `Options` if
-    that has a field of its name.
+    `--seconds` brings `--total-seconds`. The command is called with `Options` and a `Console`
+    first. An option of its own goes into `Options` if that has a field of its name.
     """
+    names += ("--total-seconds",) * ("--seconds" in names)
 
     def add(command: Command) -> Command:
         @wraps(command)
@@ -221,9 +226,14 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             _refuse_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
             printer = Printer(color if format_ == "text" else "never")
-            with closing(Console(printer, format_, files)) as out:
-                if out.empty_reports():
-                    command(options, out, **given)
+            out = Console(printer, format_, files)
+            try:
+                with interruption.within(given.pop("total_seconds", None)), closing(out):
+                    if out.empty_reports():
+                        command(options, out, **given)
+            except TimeUp as stopped:
+                complain(str(stopped))
+                out.codes.append(NOT_DECIDED)
             return out.code
 
         for option in reversed(_SHARED):

@@ -6,8 +6,6 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
-from attrs import field
-
 from modelcheck import api, shipped
 from modelcheck.classes import frozen
 from modelcheck.commands.console import Console
@@ -52,12 +50,12 @@ class Proving:
     options: Options
     out: Console
     given: dict[str, Any]
-    settings: Settings = field(init=False)
 
-    @settings.default
     def _settings(self) -> Settings:
+        """For a proof or a search that begins now."""
         threads = self.options.threads or api.processors()
-        return Settings(threads=threads, **self.given).within(self.options.limits.seconds)
+        seconds = interruption.left(self.options.limits.seconds)
+        return Settings(threads=threads, **self.given).within(seconds)
 
     def prove(self, arguments: Sequence[str]) -> None:
         """Carry out the proofs that are asked for."""
@@ -87,7 +85,7 @@ class Proving:
         try:
             with asking(name) as advance:
                 replaced = self.options.settings
-                (proved,) = api.prove(file, name, self.settings, advance, replaced, show_early)
+                (proved,) = api.prove(file, name, self._settings(), advance, replaced, show_early)
         except Interrupted as interrupted:
             self._show(file, interrupted.proved, early)
             raise
@@ -122,6 +120,7 @@ class Proving:
             if not file.checks:
                 self.out.tell([no_checks(file.path, library=file.protocol is None)])
             for name in names or file:
+                interruption.leave()
                 if check := instance(self.options, self.out, file, name):
                     with self.out.guarded(f"bounded search of {name} of {file.path}"):
                         self._search_one(file, check, bound)
@@ -129,7 +128,7 @@ class Proving:
     def _search_one(self, file: api.File, check: Check, bound: int) -> None:
         with asking(check.name) as advance:
             outcome = api.bounded(
-                check, bound, self.settings, lambda done, _: advance(f"{done} of {bound} steps")
+                check, bound, self._settings(), lambda done, _: advance(f"{done} of {bound} steps")
             )
         self.out.count(outcome)
         self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))

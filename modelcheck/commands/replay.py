@@ -8,7 +8,7 @@ was recorded for.
 from __future__ import annotations
 
 import os
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from itertools import islice
 from pathlib import Path
 from typing import Any
@@ -17,12 +17,15 @@ from attrs import field
 
 from modelcheck import api, shipped
 from modelcheck.classes import define
+from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import AS_EXPECTED, NOT_AS_EXPECTED, terminal_width
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.model import Action, Check, Model
+from modelcheck.model.outcome import Outcome
 from modelcheck.model.values import State
 from modelcheck.referee.safety import Safety
 from modelcheck.referee.semantics import Instance, Semantics
@@ -66,6 +69,7 @@ class Replay:
         """Replay the record at a path, or all below a directory."""
         with self.out.guarded(f"finding {argument}"):
             for path in _records(Path(argument)):
+                interruption.leave()
                 with self.out.guarded(f"replay of {path.as_posix()}"):
                     self._replay_one(path)
 
@@ -87,7 +91,7 @@ class Replay:
         try:
             check = self._check(recorded, path)
             for run in recorded.runs:
-                follow(check, run)
+                follow(check, run, self._search)
         except Departure as departure:
             self.gone += 1
             self.out.codes.append(NOT_AS_EXPECTED)
@@ -115,7 +119,13 @@ class Replay:
         if recorded.check not in list(file):
             raise Departure(0, "the file has no such check any more")
         check = file[recorded.check]
-        return api.check(check, surprises=True).check if check.model.inferred else check
+        return self._search(check).check if check.model.inferred else check
+
+    def _search(self, check: Check) -> Outcome:
+        """What an interruption leaves undecided has not changed."""
+        outcome = search(self.options, check, check.name, surprises=True)
+        interruption.leave()
+        return outcome
 
 
 def _specification(name: str, record: Path) -> str:
@@ -148,7 +158,7 @@ def _not_recorded(path: Path, reason: str) -> Diagnostic:
 # --- following a run -----------------------------------------------------------------
 
 
-def follow(check: Check, run: Run) -> None:
+def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
     """Take a recorded run again, and judge its end. Raises Departure."""
     semantics = Semantics(check.model)
     if run.trace:
@@ -164,7 +174,7 @@ def follow(check: Check, run: Run) -> None:
         if shows is False:
             verb = "reach" if run.is_witness else "violate"
             raise Departure(0, f"its last step does not {verb} `{run.name}` any more")
-    found = next((each for each in api.check(check).found if each.name == run.name), None)
+    found = next((each for each in search(check).found if each.name == run.name), None)
     if found is None:
         raise Departure(0, f"the check does not judge `{run.name}` any more")
     if found.verdict.value != run.verdict:

@@ -232,6 +232,46 @@ def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
     assert "never is taken in no state visited: a limit stopped the search (an interr" in out
 
 
+# --- the time of the whole command --------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "check short.model long.model",
+        "trace short.model one",
+        "matrix long.model",
+        "record short.model",
+        "simulate short.model one --runs 1000000000000",
+        "why-not long.model all never",
+        "prove commit/two_phase",
+        "prove --bounded 50 short.model",
+        f"replay {Path(__file__).parents[2] / 'counterexamples'}",
+    ],
+    ids=lambda each: " ".join(each.split()[: 1 + ("--bounded" in each)]),
+)
+def test_without_time_no_command_claims_success(here: Path, command: str) -> None:
+    process = started(here, "-m", "modelcheck", *command.split(), "--total-seconds", "0")
+    _, err = process.communicate(timeout=120)
+    assert (process.returncode, err.strip()) == (3, "stopped by --total-seconds")
+
+
+def test_what_is_done_in_time_is_not_disturbed(here: Path) -> None:
+    process = started(here, "-m", "modelcheck", "short.model", "--total-seconds", "inf")
+    assert (process.communicate(timeout=120)[1], process.returncode) == ("", 0)
+
+
+def test_the_time_ends_what_asks_nobody_and_a_surprise_still_counts(here: Path) -> None:
+    script = (
+        "import time; from modelcheck import cli; from modelcheck.commands.console import Console\n"
+        "Console.empty_reports = lambda out: (out.codes.append(1), time.sleep(1000))\n"
+        "cli.main(['short.model', '--total-seconds', '1'])"
+    )
+    process = started(here, "-c", script)
+    _, err = process.communicate(timeout=120)
+    assert (process.returncode, err.strip()) == (1, "stopped by --total-seconds")
+
+
 # --- what is told while a search goes on --------------------------------------------------------
 
 

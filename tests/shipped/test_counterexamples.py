@@ -7,6 +7,7 @@ from xml.etree.ElementTree import fromstring
 import pytest
 from click.testing import CliRunner
 
+from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.commands.record import INDEX, worth_keeping
 from modelcheck.commands.replay import follow
@@ -37,7 +38,7 @@ def test_a_recorded_run_can_be_taken_and_shows_what_it_was_recorded_for(file: st
     for path in sorted((KEPT / file).glob("*.json")):
         recorded = read(path.read_text("utf-8"))
         for run in recorded.runs:
-            follow(load(file)[recorded.check], run)
+            follow(load(file)[recorded.check], run, api.check)
 
 
 def test_the_index_lists_what_is_there() -> None:
