@@ -95,12 +95,35 @@ invariant Goal
   exists s in Few: size(s) == 3
 """,
     **{
-        f"a goal exceeds `{type_}` in {place}": f"""
-type Few = {type_}
-type Box(of: Few)
-let is_few(some: Few) = some == some
+        f"a set that is too large is {what}": f"""
+type Few = set of 0..2 up to N
+let are_few(all: set of Few) = all == all
 state
   v
+    on: bool = false
+action flip
+  v.on := not v.on
+invariant Goal
+  {goal}
+"""
+        for what, goal in (
+            ("an element", "are_few({{0, 1, 2}})"),
+            ("a key", "(each k in Few: true)[{0, 1, 2}]"),
+            ("no value of the type", "{0, 1, 2} in Few"),
+        )
+    },
+    **{
+        f"a goal exceeds `{type_}` in {place}": f"""
+type Few = {type_}
+type Many = {type_.partition(" up")[0]} up to 9
+type Key = 0..N
+type Box(of: Few)
+let is_few(some: Few) = some == some
+let are_few(all: map Key to Few) = all == all
+let is_log(log: seq of Few up to N + 1) = log == log
+state
+  v
+    log: seq of Many up to N = []
     on: bool = false
 action flip
   v.on := not v.on
@@ -114,7 +137,12 @@ invariant Goal
             ("bag of 0..N up to 2", "{0, 0, N}"),
             ("bag of 0..2 up to N", "{0, 0, 1}"),
         )
-        for place, goal in (("an argument", "is_few({})"), ("a field", "Box({0}) == Box({0})"))
+        for place, goal in (
+            ("an argument", "is_few({})"),
+            ("a field", "Box({0}) == Box({0})"),
+            ("a map", "are_few(each k in Key: {})"),
+            ("a sequence", "is_log(v.log ++ [{}])"),
+        )
     },
 }
 
@@ -147,6 +175,27 @@ def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
     questions = induction(open_proof(file, "Any")).questions()
     with suppress(Unsupported):  # the verdict is `unknown` then
         assert not all(is_refuted(each.assertions) for each in questions)
+
+
+@pytest.mark.parametrize("kind", ["set", "bag"])
+def test_an_open_capacity_over_few_values_is_exact(kind: str) -> None:
+    body = f"""
+type Few = {kind} of 0..2 up to N
+axiom Natural
+  N >= 0
+state
+  v
+    few: Few = {{}}
+action put(some in Few)
+  v.few := some
+action add(i in 0..2)
+  v.few += i
+invariant Goal
+  size(v.few) <= N
+  forall some in Few: size(some) <= N
+"""
+    proof = open_proof(opened(FILE.format(body=body, open="N")).resolved, "Any")
+    assert all(is_refuted(each.assertions) for each in induction(proof).questions())
 
 
 @pytest.mark.parametrize("capacity", ["2", "N + 2"])

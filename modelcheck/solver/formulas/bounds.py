@@ -22,8 +22,8 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
-from modelcheck.model.values import Value, is_finite, misfit
-from modelcheck.solver.formulas.algebra import Expr, both, choose, exists, less, negated, total
+from modelcheck.model.values import is_finite, misfit
+from modelcheck.solver.formulas.algebra import Expr, both, exists, less, negated
 from modelcheck.solver.formulas.choices import size_of
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
@@ -34,12 +34,13 @@ from modelcheck.solver.formulas.symbols import (
     Slots,
     Sym,
     Tagged,
+    Unsupported,
     is_small,
     lift,
     position_in,
     shapes,
 )
-from modelcheck.solver.formulas.unknowns import typed
+from modelcheck.solver.formulas.unknowns import has_unseen_capacity, typed
 
 
 def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
@@ -60,27 +61,16 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
         case Option(item):
             assert isinstance(sym, Tagged) and isinstance(source, Option)
             _judge_forms([[], [item]], [[], [source.item]], sym, frame)
-        case Set(element, bound):
+        case Set(element):
             assert isinstance(sym, Members) and isinstance(source, Set)
-            _judge_members(element, bound, sym, source.element, frame)
+            _judge_members(element, sym, source.element, frame)
             _judge_size(type_, sym, source, frame)
-        case Bag(element, bound):
+        case Bag(element):
             assert isinstance(sym, Counts) and isinstance(source, Bag)
+            count_of = sym.count
+            members = Members(sym.element, lambda v: less(0, count_of(v)))
+            _judge_members(element, members, source.element, frame)
             _judge_size(type_, sym, source, frame)
-            if not is_small(sym.element):
-                count_of = sym.count
-                members = Members(sym.element, lambda v: less(0, count_of(v)))
-                _judge_members(element, None, members, source.element, frame)
-                if not is_small(element):
-                    return
-                sym = Counts(element, count_of)
-            for value, count in sym.table.items():
-                wrong = misfit(element, value)
-                if wrong is not None:
-                    reach.fail(wrong[0], less(0, count))
-                _judge_open(element, value, less(0, count), frame)
-            if bound is not None:
-                reach.fail("capacity", less(bound, total(sym.table.values())))
         case Seq(element):
             assert isinstance(sym, Slots | Indexed) and isinstance(source, Seq)
             if isinstance(sym, Slots):
@@ -89,8 +79,8 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                         judge(element, each, source.element, frame)
             elif not covers(element, source.element):
                 position, inside = position_in(sym)
-                fits = typed(element, sym.at(position), frame.space.bounds)
-                reach.fail("range", exists([position], both(inside, negated(fits))))
+                wrong = negated(fits(element, sym.at(position), frame))
+                reach.fail("range", exists([position], both(inside, wrong)))
             reach.fail("capacity", negated(frame.space.bounds.has_room(type_, sym.length)))
         case Map(key, item):
             assert isinstance(sym, Entries) and isinstance(source, Map)
@@ -99,31 +89,30 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                     judge(item, each, source.value, frame)
                 return
             for shape in shapes(key, "k", frame.space.bounds):
-                entry = typed(item, sym.at(shape.value), frame.space.bounds)
+                entry = fits(item, sym.at(shape.value), frame)
                 outside = exists(shape.variables, both(shape.typed, negated(entry)))
                 reach.fail("range", outside)
         case _:
             assert_never(type_)
 
 
-def is_counted(type_: Set | Bag) -> bool:
-    """Whether steps keep its capacity. Elsewhere they may exceed it, which saves counting."""
-    return type_.open_bound is None and is_small(type_.element)
+def fits(type_: Type, sym: Sym, frame: Frame) -> Expr:
+    """Whether the value is one of the type. A step may exceed a capacity that is not counted."""
+    if not frame.in_step and has_unseen_capacity(type_):
+        raise Unsupported("the capacity of a set or a bag inside another collection")
+    return typed(type_, sym, frame.space.bounds)
 
 
-def _judge_size(type_: Set | Bag, sym: Sym, source: Set | Bag, frame: Frame) -> None:
-    """What a step may exceed, a claim may not."""
-    keeps = covers(evolve(type_, element=source.element), source)
-    if not (frame.in_step or is_counted(type_) or keeps):
+def _judge_size(type_: Set | Bag, sym: Members | Counts, source: Set | Bag, frame: Frame) -> None:
+    """Over many values only claims are held to a capacity: counting is costly."""
+    if covers(evolve(type_, element=source.element), source):
+        return
+    if is_small(type_.element) and not is_small(sym.element):
+        few = type_.element
+        sym = Members(few, sym.has) if isinstance(sym, Members) else Counts(few, sym.count)
+    if is_small(sym.element) or not frame.in_step:
         room = frame.space.bounds.has_room(type_, size_of(sym, frame))
         frame.reach.fail("capacity", negated(room))
-
-
-def _judge_open(element: Type, value: Value, there: Expr, frame: Frame) -> None:
-    """Of a known element: the bounds that a proof leaves open, which `misfit` does not see."""
-    if not is_finite(element):
-        fits = typed(element, lift(element, value), frame.space.bounds)
-        frame.reach.fail("range", both(there, negated(fits)))
 
 
 def _judge_forms(
@@ -138,25 +127,16 @@ def _judge_forms(
                 judge(type_, value, source, frame)
 
 
-def _judge_members(
-    element: Type, bound: int | None, sym: Members, source: Type, frame: Frame
-) -> None:
+def _judge_members(element: Type, sym: Members, source: Type, frame: Frame) -> None:
     reach = frame.reach
     if is_small(sym.element):
         for value, bit in sym.table.items():
             wrong = misfit(element, value)
             if wrong is not None:
                 reach.fail(wrong[0], bit)
-            _judge_open(element, value, bit, frame)
-        if bound is not None:
-            number = total(choose(bit, 1, 0) for bit in sym.table.values())
-            reach.fail("capacity", less(bound, number))
-        return
-    if covers(element, source) and not is_small(element):
-        return
-    for shape in shapes(sym.element, "x"):
-        fits = typed(element, shape.value, frame.space.bounds)
-        outside = both(sym.has(shape.value), negated(fits))
-        reach.fail("range", exists(shape.variables, outside))
-    if bound is not None and is_small(element):
-        _judge_members(element, bound, Members(element, sym.has), element, frame)
+            if not is_finite(element):  # `misfit` does not see the bounds that a proof leaves open
+                reach.fail("range", both(bit, negated(fits(element, lift(element, value), frame))))
+    elif is_small(element) or not covers(element, source):
+        for shape in shapes(sym.element, "x"):
+            outside = both(sym.has(shape.value), negated(fits(element, shape.value, frame)))
+            reach.fail("range", exists(shape.variables, outside))

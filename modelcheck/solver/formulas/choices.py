@@ -71,7 +71,7 @@ from modelcheck.solver.formulas.symbols import (
     shapes,
     universe,
 )
-from modelcheck.solver.formulas.unknowns import anything
+from modelcheck.solver.formulas.unknowns import anything, has_unseen_capacity
 
 MOST_SUBSETS = 1 << 8
 """Subsets of more values are not gone through one by one."""
@@ -127,7 +127,8 @@ def _of_type(of: Type, frame: Frame) -> list[Alternative]:
 
 def must_be_exact(of: Type) -> None:
     """Raises Unsupported if the formulas may know more values of the type than it has."""
-    if dependence(of) is not None and any(isinstance(each, Set | Bag) for each in types_in(of)):
+    large = any(isinstance(e, Set | Bag) and not is_small(e.element) for e in types_in(of))
+    if large and (dependence(of) is not None or has_unseen_capacity(of)):
         raise Unsupported("all values of a type with a set or a bag in it, of any size")
 
 

@@ -48,6 +48,7 @@ from modelcheck.solver.formulas.algebra import (
     plus,
     some,
 )
+from modelcheck.solver.formulas.bounds import fits
 from modelcheck.solver.formulas.choices import extremes, must_be_exact, size_of
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.scalars import Bounds
@@ -375,7 +376,7 @@ def is_key(keys: Type, key: Sym, frame: Frame) -> Expr:
     """Whether a value is one of the keys."""
     if is_small(keys):
         return some(is_value(keys, key, each) for each in universe(keys))
-    return typed(keys, key, frame.space.bounds)
+    return fits(keys, key, frame)
 
 
 def element_at(sequence: Slots | Indexed, index: Any, frame: Frame) -> Sym:

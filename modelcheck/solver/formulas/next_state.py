@@ -418,7 +418,7 @@ def _judge_added(type_: Type, write: Write, frame: Frame) -> None:
     if write.operator == "+=" and isinstance(type_, Set | Bag) and is_small(type_.element):
         assert isinstance(write.value, Members | Counts)
         if write.variables or not is_small(write.value.element):
-            judge(evolve(type_, bound=None), write.value, write.source, frame)
+            judge(evolve(type_, bound=None, open_bound=None), write.value, write.source, frame)
 
 
 def _source(write: Write) -> Type:

@@ -15,6 +15,7 @@ from weakref import WeakKeyDictionary
 import z3
 
 from modelcheck.model.members import types_in
+from modelcheck.model.subtypes import has_capacity
 from modelcheck.model.types import (
     Bag,
     Bool,
@@ -39,6 +40,7 @@ from modelcheck.solver.formulas.algebra import (
     at_most,
     both,
     choose,
+    counted,
     equal,
     every,
     exists,
@@ -254,19 +256,20 @@ def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
             assert isinstance(sym, Members)
             if is_small(element):
                 bits = list(sym.table.values())
-                bound = None if bound is None or bound >= len(bits) else bound
                 outside = (negated(bit) for v, bit in sym.table.items() if misfit(element, v))
-                return both(*outside, _within(bound, [choose(bit, 1, 0) for bit in bits]))
+                ample = not has_capacity(type_) or (bound is not None and bound >= len(bits))
+                return both(*outside, ample or bounds.has_room(type_, counted(bits)))
             return every(
                 for_all(s.variables, implied(sym.has(s.value), s.typed))
                 for s in shapes(element, "x", bounds)
             )
-        case Bag(element, bound):
+        case Bag(element):
             assert isinstance(sym, Counts)
             if is_small(element):
                 counts = list(sym.table.values())
                 outside = (equal(n, 0) for v, n in sym.table.items() if misfit(element, v))
-                return both(*outside, *(n >= 0 for n in counts), _within(bound, counts))
+                room = bounds.has_room(type_, total(counts))
+                return both(*outside, *(n >= 0 for n in counts), room)
             return every(
                 for_all(
                     s.variables,
@@ -292,6 +295,12 @@ def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
             return True
         case _:
             assert_never(type_)
+
+
+def has_unseen_capacity(type_: Type) -> bool:
+    """Whether `typed` overlooks an `up to`: that of a set or a bag over many values."""
+    inner = (each for each in types_in(type_) if isinstance(each, Set | Bag))
+    return any(has_capacity(each) and not is_small(each.element) for each in inner)
 
 
 def either_typed(count: Expr, typed_: Expr) -> Expr:
@@ -320,7 +329,3 @@ def _is_some_form(sym: Tagged) -> Expr:
     if isinstance(sym.tag, int) or len(sym.forms) == 2:
         return True
     return both(sym.tag >= 0, less(sym.tag, len(sym.forms)))
-
-
-def _within(bound: int | None, counts: list[Expr]) -> Expr:
-    return True if bound is None else at_most(total(counts), bound)

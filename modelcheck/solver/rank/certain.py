@@ -10,14 +10,13 @@ from collections.abc import Iterator, Sequence
 from typing import TypeAlias
 
 from modelcheck.model import statements as stmt
-from modelcheck.model.members import types_in
 from modelcheck.model.model import Action
 from modelcheck.model.subtypes import covers, has_capacity
 from modelcheck.model.terms import Binder, Function, Make, Name, Replace
 from modelcheck.model.types import INT, Bag, Set, Type
 from modelcheck.model.visit import walk
-from modelcheck.solver.formulas.bounds import is_counted
 from modelcheck.solver.formulas.system import Transition
+from modelcheck.solver.formulas.unknowns import has_unseen_capacity
 
 _Write: TypeAlias = stmt.Assign | stmt.Change
 _Around: TypeAlias = tuple[Binder | stmt.Invoke, ...]
@@ -32,9 +31,8 @@ def doubt(action: Action, steps: Sequence[Transition]) -> str | None:
     markers = stmt.CallOperation | stmt.ReturnOperation | stmt.AbandonOperation
     if any(isinstance(each, markers) for each in walk(action)):
         return "calls and returns are not encoded"
-    for each in (inner for type_ in _filled(action) for inner in types_in(type_)):
-        if isinstance(each, Set | Bag) and has_capacity(each) and not is_counted(each):
-            return "it may exceed an `up to` that the solver does not check"
+    if any(map(has_unseen_capacity, _filled(action))):
+        return "it may exceed an `up to` that the solver does not check"
     writes = list(_writes(action.updates, ()))
     for write, around in writes:
         in_open_loop = any(place is write.place for step in steps for place in step.looped)
