@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import inf, prod
 
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model.model import Liveness, Property
@@ -10,15 +11,20 @@ from modelcheck.model.possible_errors import errors_of
 from modelcheck.model.proof import Axiom
 from modelcheck.model.terms import Count, Term, Truth
 from modelcheck.model.types import INT
+from modelcheck.model.values import cardinality, is_finite
 from modelcheck.model.visit import dependence
 from modelcheck.resolve.state import evaluate
 
 
-def judge_choices(properties: Sequence[Property], collector: Collector) -> None:
-    """Report a temporal `forall` without a value: a search has no state at which to report it."""
+def judge_choices(properties: Sequence[Property], collector: Collector, most: float = inf) -> None:
+    """Report a temporal `forall` without a value: a search has no state at which to report it.
+
+    most  one with more choices is not gone through
+    """
     for line in (o for each in properties if isinstance(each, Liveness) for o in each.obligations):
         assert line.span is not None
-        if errors_of(line.binders) and dependence(line.binders) is None:
+        sizes = (cardinality(each.type) for each in line.binders if is_finite(each.type))
+        if errors_of(line.binders) and dependence(line.binders) is None and prod(sizes) <= most:
             evaluate(Count(line.binders, Truth(False), type=INT), collector, line.span)
 
 

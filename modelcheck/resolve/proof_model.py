@@ -22,6 +22,9 @@ from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
 from modelcheck.resolve.rank import rankings
 
+_MOST_CHOICES = 1 << 16
+"""Of a temporal `forall` in an instance. The solver needs no list of them, however many."""
+
 
 def elaborate_proof(
     module: Module,
@@ -145,7 +148,7 @@ class _Proving:
         if not self.finite:
             return model
         reading = judge_axioms(protocol.axioms, self.collector)
-        judge_choices(protocol.properties, self.collector)
+        judge_choices(protocol.properties, self.collector, _MOST_CHOICES)
         self.collector.refuse_if_any()
         return evolve(model, init=(*model.init, *reading))
 

@@ -20,6 +20,7 @@ from modelcheck.parse.formatter import format_text
 from modelcheck.referee.replay import replay
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
+from modelcheck.resolve.proof import proof_instance
 from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
 
@@ -330,6 +331,11 @@ def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
     with pytest.raises(Refused) as refused:
         loaded(text)
     assert [each.id for each in refused.value.diagnostics] == [error]
+
+
+def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
+    file = loaded(box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0"))
+    assert proof_instance(file.resolved, "Any", {"Node": 1, "MAX": 70_000})
 
 
 @pytest.mark.parametrize("most", [1, 70_000])
