@@ -22,9 +22,13 @@ def verdict(outcome: Outcome, bound: int) -> str:
     """`violated`; `bounded 6` if all runs of six steps were looked at; else `unfinished`."""
     if outcome.verdict == "violated":
         return "violated"
-    whole = f"bounded {bound}"
-    reasons = {each.reason for each in outcome.found if each.verdict is Verdict.UNDECIDED}
-    return whole if reasons <= {whole, BEYOND_BOUNDED} else "unfinished"
+    return "unfinished" if _short_of(outcome, bound) else f"bounded {bound}"
+
+
+def _short_of(outcome: Outcome, bound: int) -> str | None:
+    """Why some runs within the bound were not looked at, or how far all were; a clause."""
+    reasons = (each.reason for each in outcome.found if each.verdict is Verdict.UNDECIDED)
+    return next((e for e in reasons if e not in (f"bounded {bound}", BEYOND_BOUNDED)), None)
 
 
 def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
@@ -45,7 +49,7 @@ def told(outcome: Outcome, bound: int) -> str:
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(f"stopped by {', '.join(outcome.limits)}")
-    parts.append(f"no further than {plural(bound, 'step')}")
+    parts.append(_short_of(outcome, bound) or f"no further than {plural(bound, 'step')}")
     return "; ".join(parts)
 
 

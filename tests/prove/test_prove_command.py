@@ -201,6 +201,7 @@ def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
 def test_a_bounded_search_claims_no_depth_that_it_did_not_reach() -> None:
     result = prove("--bounded", "2", "tokens.model", "fine", "--seconds", "0")
     assert (result.return_value, result.output.split()[0]) == (3, "unfinished")
+    assert "the time was up" in result.output and "2 steps" not in result.output
 
 
 @pytest.mark.usefixtures("checks")
