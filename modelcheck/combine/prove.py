@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from ctypes import ArgumentError
 from itertools import pairwise
 from typing import Any
 
@@ -105,7 +106,9 @@ def prove(
                 first, how = concluded[number], evolve(settings, suggest=number == later[0][0])
                 for each in _advice(proof, first, example, known, instances, how, told):
                     concluded[number] = each
-    except KeyboardInterrupt:
+    except (KeyboardInterrupt, ArgumentError) as error:
+        if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
+            raise
         raise Interrupted(so_far("it was interrupted")) from None
     finally:
         if certificate is not None:

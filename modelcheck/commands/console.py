@@ -181,6 +181,8 @@ class Console:
         except (OutputClosed, OutputLost):
             raise
         except Exception as error:
+            if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
+                raise KeyboardInterrupt from None
             self.codes.append(report_bug(stage, error))
 
 

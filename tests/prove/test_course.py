@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import json
 from collections.abc import Iterator
 from itertools import count
@@ -87,6 +88,19 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     kept, stopped = json.loads(prove("tokens.model", "--format", "json")[1])["files"][0]["proofs"]
     assert (kept["verdict"], stopped["verdict"]) == ("proved", "not inductive")
     assert stopped["stopped"] == "it was interrupted"
+
+
+@pytest.mark.parametrize("place", ["combine.prove.suggest_lemma", "commands.prove.api.prove"])
+def test_an_interruption_of_a_native_call_is_no_bug(
+    place: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    class Argument:
+        _as_parameter_ = property(interrupt)
+
+    call = ctypes.CFUNCTYPE(None, ctypes.c_int)(print)
+    monkeypatch.setattr(f"modelcheck.{place}", lambda *_: call(Argument()))
+    code, shown = prove("tokens.model")
+    assert code == 130 and ("it was interrupted" in shown) == place.startswith("combine")
 
 
 def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
