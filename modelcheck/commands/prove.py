@@ -6,6 +6,8 @@ import shlex
 from collections.abc import Sequence
 from typing import Any
 
+from attrs import evolve
+
 from modelcheck import api, shipped
 from modelcheck.classes import frozen
 from modelcheck.commands.console import Console
@@ -54,8 +56,10 @@ class Proving:
     def _settings(self) -> Settings:
         """For a proof or a search that begins now."""
         threads = self.options.threads or api.processors()
-        seconds = interruption.left(self.options.limits.seconds)
-        return Settings(threads=threads, **self.given).within(seconds)
+        settings, seconds = Settings(threads=threads, **self.given), self.options.limits.seconds
+        if seconds is not None:
+            settings = evolve(settings, pdr_seconds=seconds)
+        return settings.within(interruption.left(seconds))
 
     def prove(self, arguments: Sequence[str]) -> None:
         """Carry out the proofs that are asked for."""

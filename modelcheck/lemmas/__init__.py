@@ -23,9 +23,6 @@ from modelcheck.solver.steps import NoAnswer
 
 __all__ = ["judge_pdr", "suggest_lemma"]
 
-PDR_SECONDS = 120.0
-"""For the lemmas of one line, unless the settings have a deadline."""
-
 SUGGESTION_SECONDS = 30.0
 """For lemmas that mend a proof, and half as much again for one that only rules a state out."""
 
@@ -44,7 +41,7 @@ def judge_pdr(
     known  invariants that arguments before have proved
     told   called with what is being done, in a few words
     """
-    limited = settings if settings.deadline is not None else settings.within(PDR_SECONDS)
+    limited = settings.within(settings.pdr_seconds)
     try:
         lines = Search(proof, argument, known, instances, limited, told).lemmas()
     except Violated as violated:

@@ -46,6 +46,7 @@ class Settings:
     deadline     for all the work, on the clock of `time.monotonic`; `within` sets it
     suggest      whether to go on after a counterexample to induction: to search larger instances,
                  and to look for a lemma
+    pdr_seconds  to find the lemmas of one line `by pdr`
     """
 
     seconds: float | None = 20.0
@@ -54,6 +55,7 @@ class Settings:
     certificate: Path | None = None
     deadline: float | None = None
     suggest: bool = True
+    pdr_seconds: float = 120.0
 
     def within(self, seconds: float | None) -> Settings:
         """With a deadline so many seconds from now, unless there is an earlier one."""
