@@ -285,7 +285,7 @@ FLIPS = [
     Flip(Bounds, "of", _always(True), "rest"),
     Flip(unknowns, "_typed_forms", _always(()), "values"),
     Flip(unknowns, "_is_some_form", _always(True), "values"),
-    Flip(unknowns, "_within", _always(True), "values"),
+    Flip(unknowns, "has_capacity", _always(False), "values"),
     Flip(unknowns, "typed_entries", _always(True), "values"),
     # What fits
     Flip(bounds, "covers", _always(True), "rest"),
@@ -293,7 +293,7 @@ FLIPS = [
     Flip(bounds, "judge", _nothing, "rest"),
     Flip(bounds, "_judge_forms", _nothing, "values"),
     Flip(bounds, "_judge_members", _nothing, "sets"),
-    Flip(bounds, "_judge_members", _operand(1, lambda bound: None), "sets", "of any size"),
+    Flip(bounds, "_judge_size", _nothing, "sets"),
     # Where an evaluation is
     Flip(PathCondition, "fail", _nothing, "rest"),
     Flip(PathCondition, "fail", _no_path, "rest", "wherever it is"),
@@ -342,7 +342,7 @@ FLIPS = [
         )
     ),
     Flip(containers, "combine", _arms_swapped, "sets", "swapped"),
-    Flip(containers, "_size", _result(_plus_one), "subsets"),
+    Flip(choices, "size_of", _result(_plus_one), "subsets"),
     Flip(containers, "is_empty", _negated, "sets"),
     Flip(containers, "_extreme", _attribute(0, "which", _instead(_OTHER)), "sets"),
     Flip(containers, "entry", _operand(2, lambda key: 0 if type(key) is int else key), "subsets"),
