@@ -37,6 +37,7 @@ from modelcheck.solver.formulas.symbols import (
     Unsupported,
     is_small,
     lift,
+    members_by,
     position_in,
     shapes,
 )
@@ -67,9 +68,7 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             _judge_size(type_, sym, source, frame)
         case Bag(element):
             assert isinstance(sym, Counts) and isinstance(source, Bag)
-            count_of = sym.count
-            members = Members(sym.element, lambda v: less(0, count_of(v)))
-            _judge_members(element, members, source.element, frame)
+            _judge_members(element, _as_set(sym), source.element, frame)
             _judge_size(type_, sym, source, frame)
         case Seq(element):
             assert isinstance(sym, Slots | Indexed) and isinstance(source, Seq)
@@ -101,6 +100,13 @@ def fits(type_: Type, sym: Sym, frame: Frame) -> Expr:
     if not frame.in_step and has_unseen_capacity(type_):
         raise Unsupported("the capacity of a set or a bag inside another collection")
     return typed(type_, sym, frame.space.bounds)
+
+
+def _as_set(bag: Counts) -> Members:
+    """A table is kept: it may have values outside its type."""
+    if is_small(bag.element):
+        return members_by(bag.element, {value: less(0, n) for value, n in bag.table.items()})
+    return Members(bag.element, lambda value: less(0, bag.count(value)))
 
 
 def _judge_size(type_: Set | Bag, sym: Members | Counts, source: Set | Bag, frame: Frame) -> None:
