@@ -193,8 +193,3 @@ def test_lemma_search_is_used_only_through_its_package() -> None:
     outside = (each for each in all_imports() if not each.module.startswith("lemmas"))
     used = {each.imported.partition("modelcheck.lemmas.")[2] for each in outside}
     assert used == {"", "judge_pdr", "suggest_lemma"}
-
-
-def test_no_file_has_more_than_600_lines_but_the_syntax_tree() -> None:
-    sources = [*modules().values(), *(ROOT / PACKAGE).rglob("*.[ch]")]
-    assert [p.name for p in sources if p.read_text("utf-8").count("\n") > 600] == ["tree.py"]

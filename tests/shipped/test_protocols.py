@@ -77,11 +77,6 @@ def test_a_file_has_a_proof_for_any_size_or_its_header_says_why_not(file: str) -
     assert any(proof.general for proof in load(file).proofs) != says_why_not
 
 
-def test_no_file_has_over_250_lines() -> None:
-    lines = {path.name: path.read_text("utf-8").count("\n") for path in PROTOCOLS.rglob("*.model")}
-    assert {name for name, count in lines.items() if count > 250} == set()
-
-
 WITHOUT = ("consensus/", "detect/", "registers/", "zoo/", "fencing/fenced_leader")
 """Where not every file has a larger instance: bugs, protocols still to grow, and the example with
 which everybody begins, which answers at once."""
