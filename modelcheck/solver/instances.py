@@ -21,7 +21,7 @@ from modelcheck.model.types import Set
 from modelcheck.model.values import State, Value, cardinality
 from modelcheck.solver.formulas.algebra import Expr, choose, formula, negated, total
 from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.scalars import BOUNDS, open_sort, size_of_sort, value_of
+from modelcheck.solver.formulas.scalars import open_sort, size_of_sort, value_of
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
@@ -71,7 +71,7 @@ def nearest_sizes(
     """
     solver = Incremental(settings.each_within(_SECONDS))
     numbers = {each.name: value_of(each) for each in proof.numbers}
-    inside = (typed(each.type, numbers[each.name], BOUNDS) for each in proof.numbers)
+    inside = (typed(each.type, numbers[each.name]) for each in proof.numbers)
     solver.add(*map(formula, (*assertions, *inside)))
     sizes = dict(wanted)
     for name in proof.sorts:

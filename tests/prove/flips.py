@@ -20,6 +20,7 @@ from modelcheck.solver.formulas import (
     choices,
     containers,
     next_state,
+    scalars,
     space,
     symbols,
     system,
@@ -28,7 +29,6 @@ from modelcheck.solver.formulas import (
     updates,
 )
 from modelcheck.solver.formulas.path_condition import PathCondition
-from modelcheck.solver.formulas.scalars import Bounds
 from modelcheck.solver.formulas.symbols import ABSENT, Slots, Tagged
 from tests.flipping import Flip, Make, how_noticed
 
@@ -282,7 +282,7 @@ FLIPS = [
     Flip(symbols, "_merge_slots", _result(_without_last), "sequences", "without the last"),
     Flip(symbols, "wider", _identity(0), "mixed"),
     Flip(symbols, "shapes", _result(_without_last), "quantifiers"),
-    Flip(Bounds, "of", _always(True), "rest"),
+    Flip(scalars, "in_bounds", _always(True), "rest"),
     Flip(unknowns, "_typed_forms", _always(()), "values"),
     Flip(unknowns, "_is_some_form", _always(True), "values"),
     Flip(unknowns, "has_capacity", _always(False), "values"),

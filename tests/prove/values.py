@@ -26,7 +26,7 @@ from modelcheck.model.values import misfit, values_of
 from modelcheck.solver.formulas.algebra import formula
 from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.symbols import NO_BOUNDS, lift, merge, same
+from modelcheck.solver.formulas.symbols import lift, merge, same
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.formulas.unknowns import typed, unknown
 from tests.compile.small import model
@@ -87,7 +87,7 @@ def _agree(right: object, ours: object, what: str) -> None:
 def _all_values(type_: Type) -> None:
     """An unknown value of the type is one of its values, and any of them."""
     any_, solver = unknown(type_, "any"), z3.Solver()
-    solver.add(formula(typed(type_, any_, NO_BOUNDS)))
+    solver.add(formula(typed(type_, any_)))
     values = list(values_of(type_))
     for value in values:
         _agree(z3.sat, solver.check(formula(same(any_, lift(type_, value)))), f"{value} is one")

@@ -26,6 +26,7 @@ from modelcheck.model.values import is_finite, misfit
 from modelcheck.solver.formulas.algebra import Expr, both, exists, less, negated
 from modelcheck.solver.formulas.choices import size_of
 from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.scalars import in_bounds, within_capacity
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
@@ -53,7 +54,7 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
         case Bool() | Sort() | Nothing():
             return
         case Range() | Int():
-            reach.fail("range", negated(frame.space.bounds.of(type_, sym)))
+            reach.fail("range", negated(in_bounds(type_, sym)))
         case Union(_, forms):
             assert isinstance(sym, Tagged) and isinstance(source, Union)
             types = [[f.type for f in form.fields] for form in forms]
@@ -80,14 +81,14 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
                 position, inside = position_in(sym)
                 wrong = negated(fits(element, sym.at(position), frame))
                 reach.fail("range", exists([position], both(inside, wrong)))
-            reach.fail("capacity", negated(frame.space.bounds.has_room(type_, sym.length)))
+            reach.fail("capacity", negated(within_capacity(type_, sym.length)))
         case Map(key, item):
             assert isinstance(sym, Entries) and isinstance(source, Map)
             if is_small(key):
                 for each in sym.table.values():
                     judge(item, each, source.value, frame)
                 return
-            for shape in shapes(key, "k", frame.space.bounds):
+            for shape in shapes(key, "k"):
                 entry = fits(item, sym.at(shape.value), frame)
                 outside = exists(shape.variables, both(shape.typed, negated(entry)))
                 reach.fail("range", outside)
@@ -99,7 +100,7 @@ def fits(type_: Type, sym: Sym, frame: Frame) -> Expr:
     """Whether the value is one of the type. A step may exceed a capacity that is not counted."""
     if not frame.in_step and has_unseen_capacity(type_):
         raise Unsupported("the capacity of a set or a bag inside another collection")
-    return typed(type_, sym, frame.space.bounds)
+    return typed(type_, sym)
 
 
 def _as_set(bag: Counts) -> Members:
@@ -117,7 +118,7 @@ def _judge_size(type_: Set | Bag, sym: Members | Counts, source: Set | Bag, fram
         few = type_.element
         sym = Members(few, sym.has) if isinstance(sym, Members) else Counts(few, sym.count)
     if is_small(sym.element) or not frame.in_step:
-        room = frame.space.bounds.has_room(type_, size_of(sym, frame))
+        room = within_capacity(type_, size_of(sym, frame))
         frame.reach.fail("capacity", negated(room))
 
 

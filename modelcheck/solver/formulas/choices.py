@@ -135,7 +135,7 @@ def must_be_exact(of: Type) -> None:
 def _of_shapes(of: Type, has: Callable[[Sym], Expr], frame: Frame) -> list[Alternative]:
     return [
         Alternative(s.value, both(s.typed, has(s.value)), s.variables, whole=whole_of(of))
-        for s in shapes(of, "x", frame.space.bounds)
+        for s in shapes(of, "x")
     ]
 
 
@@ -186,10 +186,7 @@ def _first_only(options: list[Alternative], frame: Frame) -> list[Alternative]:
     """Each value where it first occurs."""
     found: list[Alternative] = []
     for each in options:
-        earlier = some(
-            both(e.condition, same(each.value, e.value, frame.space.bounds))
-            for e in options[: len(found)]
-        )
+        earlier = some(both(e.condition, same(each.value, e.value)) for e in options[: len(found)])
         found.append(each._replace(condition=both(each.condition, negated(earlier))))
     return found
 
@@ -467,9 +464,7 @@ def _is_one(weight: Expr) -> bool:
 def _collect(term: Collect, frame: Frame) -> Members:
     element = term.type.element if isinstance(term.type, Set) else NOTHING
     try:
-        return members_of(
-            element, list(_heads(term, frame.apart(), record=frame)), frame.space.bounds
-        )
+        return members_of(element, list(_heads(term, frame.apart(), record=frame)))
     except Unsupported:
         return _collect_any(term, element, frame)
 
@@ -489,9 +484,7 @@ def _collect_any(term: Collect, element: Type, frame: Frame) -> Members:
 
     def has(value: Sym) -> Expr:
         frame_ = kept.apart()
-        return _somewhere(
-            term.binders, frame_, lambda: same(frame_.value(term.head), value, frame.space.bounds)
-        )
+        return _somewhere(term.binders, frame_, lambda: same(frame_.value(term.head), value))
 
     # What has no value is asked for once, where the comprehension stands.
     _somewhere(term.binders, frame, lambda: (frame.value(term.head), True)[1])
@@ -546,7 +539,7 @@ def _conjuncts(body: Any) -> list[Any]:
 
 
 def _the(term: The, frame: Frame) -> Sym:
-    binder, reach, bounds = term.binder, frame.reach, frame.space.bounds
+    binder, reach = term.binder, frame.reach
     found: list[tuple[Expr, Sym]] = []
     for option in alternatives(binder, frame):
         if option.condition is False:
@@ -561,11 +554,11 @@ def _the(term: The, frame: Frame) -> Sym:
                 every_fit = both(option.condition, fits, frame.truth(term.body))
         value, fits, *_ = _one_of(option._replace(condition=every_fit), 0, binder.type, frame)
         if option.variables:
-            another = both(every_fit, negated(same(option.value, value, bounds)))
+            another = both(every_fit, negated(same(option.value, value)))
             reach.fail("undefined", exists(option.variables, another))
         if isinstance(binder.domain, Values):
             # A sequence may hold a value twice: it counts once.
-            fits = both(fits, negated(some(both(c, same(value, v, bounds)) for c, v in found)))
+            fits = both(fits, negated(some(both(c, same(value, v)) for c, v in found)))
         found.append((fits, value))
     number = total(choose(c, 1, 0) for c, _ in found)
     frame.reach.fail("undefined", negated(equal(number, 1)))

@@ -51,7 +51,6 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.bounds import fits
 from modelcheck.solver.formulas.choices import extremes, must_be_exact, size_of
 from modelcheck.solver.formulas.frame import Frame
-from modelcheck.solver.formulas.scalars import Bounds
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
@@ -104,13 +103,11 @@ def _literal(term: _Literal, frame: Frame) -> Sym:
         case SetOf(items):
             assert isinstance(term.type, Set)
             values = _values(items, frame)
-            return members_of(
-                term.type.element, [(True, each) for each in values], frame.space.bounds
-            )
+            return members_of(term.type.element, [(True, each) for each in values])
         case BagOf(items):
             assert isinstance(term.type, Bag)
-            values, bounds = _values(items, frame), frame.space.bounds
-            return Counts(term.type.element, lambda v: counted(same(v, e, bounds) for e in values))
+            values = _values(items, frame)
+            return Counts(term.type.element, lambda v: counted(same(v, e) for e in values))
         case AsBag(members):
             return _as_bag(_members(frame.value(members)))
         case SeqOf(items):
@@ -136,8 +133,7 @@ def whole(of: Type, frame: Frame) -> Members:
     if is_small(of):
         return members_by(of, dict.fromkeys(universe(of), True))
     must_be_exact(of)
-    bounds = frame.space.bounds
-    return Members(of, lambda value: typed(of, value, bounds))
+    return Members(of, lambda value: typed(of, value))
 
 
 def _map(term: MapOf, frame: Frame) -> Sym:
@@ -149,7 +145,7 @@ def _map(term: MapOf, frame: Frame) -> Sym:
             frame.names[term.name] = lift(key, value)
             table[value] = frame.value(term.body)
         return entries_of(key, table)
-    for shape in shapes(key, "k", frame.space.bounds):
+    for shape in shapes(key, "k"):
         frame.names[term.name] = shape.value
         with frame.reach.quantified(shape.variables, shape.typed):
             frame.value(term.body)
@@ -169,7 +165,7 @@ def _question(term: _Question, frame: Frame) -> Sym:
     match term:
         case In():
             element = frame.value(term.element)
-            return contains(frame.value(term.collection), element, frame.space.bounds)
+            return contains(frame.value(term.collection), element)
         case Subset():
             return is_subset(
                 _members(frame.value(term.left)), _members(frame.value(term.right)), frame
@@ -196,7 +192,7 @@ def _members(value: Sym) -> Members:
     return value
 
 
-def contains(collection: Sym, element: Sym, bounds: Bounds | None = None) -> Expr:
+def contains(collection: Sym, element: Sym) -> Expr:
     """Whether the element is in a set, bag or sequence."""
     match collection:
         case Members():
@@ -205,12 +201,12 @@ def contains(collection: Sym, element: Sym, bounds: Bounds | None = None) -> Exp
             return less(0, collection.count(element))
         case Slots():
             return some(
-                both(less(i, collection.length), same(each, element, bounds))
+                both(less(i, collection.length), same(each, element))
                 for i, each in enumerate(collection.slots)
             )
         case Indexed():
             i, inside = position_in(collection)
-            return exists([i], both(inside, same(collection.at(i), element, bounds)))
+            return exists([i], both(inside, same(collection.at(i), element)))
         case _:
             raise TypeError("not a collection")
 
@@ -226,7 +222,7 @@ def is_subset(left: Members, right: Members, frame: Frame) -> Expr:
         )
     return every(
         for_all(s.variables, implied(left.has(s.value), right.has(s.value)))
-        for s in shapes(left.element, "x", frame.space.bounds)
+        for s in shapes(left.element, "x")
     )
 
 
@@ -276,14 +272,14 @@ def is_empty(collection: Sym, frame: Frame) -> Expr:
                 return every(negated(bit) for bit in collection.table.values())
             return every(
                 for_all(s.variables, negated(collection.has(s.value)))
-                for s in shapes(collection.element, "x", frame.space.bounds)
+                for s in shapes(collection.element, "x")
             )
         case Counts():
             if is_small(collection.element):
                 return every(equal(n, 0) for n in collection.table.values())
             return every(
                 for_all(s.variables, equal(collection.count(s.value), 0))
-                for s in shapes(collection.element, "x", frame.space.bounds)
+                for s in shapes(collection.element, "x")
             )
         case Slots() | Indexed():
             return equal(collection.length, 0)

@@ -197,7 +197,7 @@ def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
     value, type_, apart = outer.value, outer.place.type, frame.apart()
     for at, step in list(zip(inner.place.path, inner.path, strict=True))[len(outer.path) :]:
         value, type_ = _enter(value, type_, at, step, apart)
-    return both(apart.reach.fine(), same(value, inner.value, frame.space.bounds))
+    return both(apart.reach.fine(), same(value, inner.value))
 
 
 # --- writing -----------------------------------------------------------------------

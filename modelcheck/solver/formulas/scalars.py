@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any, assert_never
 
 import z3
 
-from modelcheck.classes import define
 from modelcheck.model.terms import Arithmetic, Number, Parameter, Size, Term, Universe
 from modelcheck.model.types import Bag, Bool, Int, Range, Seq, Set, Sort, Type
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, at_most, both, less
@@ -61,37 +59,24 @@ def solver_sort(type_: Bool | Range | Int | Sort) -> Any:
             assert_never(type_)
 
 
-@define(eq=False)
-class Bounds:
-    """Which scalars are within their type.
-
-    number  the value of a bound, which in a proof may depend on what it generalises; None if such
-            bounds do not matter
-    """
-
-    number: Callable[[Any], Expr] | None
-
-    def of(self, type_: Type, value: Any) -> Expr:
-        """Whether the scalar is a value of the type."""
-        match type_:
-            case Range(low, high):
-                return both(at_most(low, value), at_most(value, high))
-            case Int(low, high) if self.number is not None:
-                return both(
-                    True if low is None else at_most(self.number(low), value),
-                    True if high is None else at_most(value, self.number(high)),
-                )
-            case Sort() if type_.size is not None:
-                return both(at_most(0, value), less(value, type_.size))
-            case _:
-                return True
-
-    def has_room(self, type_: Set | Bag | Seq, length: Expr) -> Expr:
-        """Whether so many elements fit into a collection of the type."""
-        if type_.open_bound is not None and self.number is not None:
-            return at_most(length, self.number(type_.open_bound))
-        return type_.bound is None or at_most(length, type_.bound)
+def in_bounds(type_: Type, value: Any) -> Expr:
+    """The condition that a scalar is a value of the type. The bounds may be open parameters."""
+    match type_:
+        case Range(low, high):
+            return both(at_most(low, value), at_most(value, high))
+        case Int(low, high):
+            return both(
+                True if low is None else at_most(value_of(low), value),
+                True if high is None else at_most(value, value_of(high)),
+            )
+        case Sort() if type_.size is not None:
+            return both(at_most(0, value), less(value, type_.size))
+        case _:
+            return True
 
 
-BOUNDS = Bounds(value_of)
-NO_BOUNDS = Bounds(None)
+def within_capacity(type_: Set | Bag | Seq, length: Expr) -> Expr:
+    """The condition that `length` elements fit into a collection of the type."""
+    if type_.open_bound is not None:
+        return at_most(length, value_of(type_.open_bound))
+    return type_.bound is None or at_most(length, type_.bound)

@@ -1,4 +1,4 @@
-"""What the formulas of one proof or search share: bounds, finite sets."""
+"""What the formulas of one proof or search share: the facts about finite sets."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.finite_sets import FiniteSets, Whole
-from modelcheck.solver.formulas.scalars import BOUNDS, Bounds, value_of
+from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.symbols import (
     Members,
     Unsupported,
@@ -35,12 +35,10 @@ _MOST_MAJORITIES = 40
 class Space:
     """
     is_open  whether the state has something of any size
-    bounds   whether a scalar is within its type
     sets     those of any size whose size, majority or greatest member was asked for
     """
 
     is_open: bool = False
-    bounds: Bounds = BOUNDS
     sets: FiniteSets = Factory(FiniteSets)
 
     def copy(self) -> Space:
@@ -58,7 +56,7 @@ class Space:
         if is_small(of):
             values = universe(of)
             return _more_than_half([members.table.get(v, False) for v in values])
-        shape, *_ = shapes(of, "m", self.bounds)
+        shape, *_ = shapes(of, "m")
         whole = whole_of(of)
         if whole is None:
             raise Unsupported("a majority of a union of any size")

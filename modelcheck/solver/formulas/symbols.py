@@ -63,8 +63,8 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     some,
 )
-from modelcheck.solver.formulas.scalars import NO_BOUNDS, Bounds, solver_sort
 from modelcheck.solver.formulas.scalars import Unsupported as Unsupported
+from modelcheck.solver.formulas.scalars import in_bounds, solver_sort
 
 MOST_IN_TABLE = 1024
 """Above, a set over so many values is a function."""
@@ -223,14 +223,12 @@ def present(item: Sym) -> Tagged:
     return tagged(1, 2, (item,))
 
 
-def members_of(
-    element: Type, items: Sequence[tuple[Expr, Sym]], bounds: Bounds | None = None
-) -> Members:
+def members_of(element: Type, items: Sequence[tuple[Expr, Sym]]) -> Members:
     """The set of the values whose conditions hold."""
     listed = tuple(item for item in items if item[0] is not False)
 
     def has(value: Sym) -> Expr:
-        return some(both(condition, same(value, each, bounds)) for condition, each in listed)
+        return some(both(condition, same(value, each)) for condition, each in listed)
 
     return Members(element, has, listed)
 
@@ -303,15 +301,16 @@ def scalar(sym: Sym) -> Any:
 # --- equality, choice --------------------------------------------------------------
 
 
-def same(left: Sym, right: Sym, bounds: Bounds | None = None) -> Expr:
-    """Whether two values are equal.
+def same(left: Sym, right: Sym) -> Expr:
+    """The condition that two values are equal.
 
-    bounds  without them maps over an open range must agree outside it too: that will do to define
-            a state, not to compare two values
+    Maps are compared at their keys only. Outside its keys a computed map has arbitrary entries,
+    which need not fit its type. Comparing those would make the equation that defines an initial
+    or a next state unsatisfiable, and every goal would follow.
     """
     match left, right:
         case Tagged(), Tagged():
-            return both(equal(left.tag, right.tag), *_same_fields(left, right, bounds))
+            return both(equal(left.tag, right.tag), *_same_fields(left, right))
         case Members(), Members():
             return _same_tables(left, right, left.has, right.has, False)
         case Counts(), Counts():
@@ -319,19 +318,17 @@ def same(left: Sym, right: Sym, bounds: Bounds | None = None) -> Expr:
         case Entries(), Entries():
             if is_small(left.key):
                 pairs = ((entry, right.table[k]) for k, entry in left.table.items())
-                return every(same(a, b, bounds) for a, b in pairs)
+                return every(same(a, b) for a, b in pairs)
             return every(
-                for_all(
-                    shape.variables, implied(shape.typed, same(left.at(v), right.at(v), bounds))
-                )
-                for shape in shapes(left.key, "k", bounds)
+                for_all(shape.variables, implied(shape.typed, same(left.at(v), right.at(v))))
+                for shape in shapes(left.key, "k")
                 for v in [shape.value]
             )
         case Slots(), Slots():
             return both(
                 equal(left.length, right.length),
                 *(
-                    either_outside(i, left.length, same(a, b, bounds))
+                    either_outside(i, left.length, same(a, b))
                     for i, (a, b) in enumerate(zip(left.slots, right.slots, strict=False))
                 ),
                 _no_longer(left, len(right.slots)),
@@ -339,12 +336,12 @@ def same(left: Sym, right: Sym, bounds: Bounds | None = None) -> Expr:
             )
         case Slots(), Indexed():
             slots = tuple(right.at(i + 1) for i in range(len(left.slots)))
-            return same(left, Slots(right.element, right.length, slots), bounds)
+            return same(left, Slots(right.element, right.length, slots))
         case Indexed(), Slots():
-            return same(right, left, bounds)
+            return same(right, left)
         case Indexed(), Indexed():
             i, inside = position_in(left)
-            elements = for_all([i], implied(inside, same(left.at(i), right.at(i), bounds)))
+            elements = for_all([i], implied(inside, same(left.at(i), right.at(i))))
             return both(equal(left.length, right.length), elements)
         case _:
             return equal(scalar(left), scalar(right))
@@ -365,10 +362,10 @@ def element_or(sequence: Slots | Indexed, position: Expr, other: Sym) -> Sym:
     return other
 
 
-def _same_fields(left: Tagged, right: Tagged, bounds: Bounds | None) -> Iterator[Expr]:
+def _same_fields(left: Tagged, right: Tagged) -> Iterator[Expr]:
     for form, (a, b) in enumerate(zip(left.forms, right.forms, strict=True)):
         if a and b:
-            fields = every(same(x, y, bounds) for x, y in zip(a, b, strict=True))
+            fields = every(same(x, y) for x, y in zip(a, b, strict=True))
             yield implied(left.is_form(form), fields)
 
 
@@ -500,13 +497,13 @@ class Shape(NamedTuple):
     typed: Expr
 
 
-def shapes(type_: Type, name: str, bounds: Bounds | None = None) -> list[Shape]:
+def shapes(type_: Type, name: str) -> list[Shape]:
     """The shapes of a type, with new variables."""
     if has_collection(type_) and dependence(type_) is None:
         raise Unsupported("a collection inside an element, among so many values")
     return [
         Shape(forms, tuple(scalars), value, typed)
-        for forms, scalars, value, typed in _shapes(type_, name, bounds or NO_BOUNDS)
+        for forms, scalars, value, typed in _shapes(type_, name)
     ]
 
 
@@ -516,7 +513,7 @@ def has_collection(type_: Type) -> bool:
 
 
 @singledispatch
-def with_handle(type_: Type, name: str, bounds: Bounds) -> tuple[Any, Sym, Expr]:
+def with_handle(type_: Type, name: str) -> tuple[Any, Sym, Expr]:
     """A new variable for any collection of the type, the collection, and that it is of the type.
 
     Sound, as the variable's sort may have one member for each such collection. It is an unknown
@@ -525,23 +522,19 @@ def with_handle(type_: Type, name: str, bounds: Bounds) -> tuple[Any, Sym, Expr]
     raise TypeError("not a collection")
 
 
-def _shapes(
-    type_: Type, name: str, bounds: Bounds
-) -> Iterator[tuple[tuple[int, ...], list[Any], Sym, Expr]]:
+def _shapes(type_: Type, name: str) -> Iterator[tuple[tuple[int, ...], list[Any], Sym, Expr]]:
     match type_:
         case Bool() | Range() | Int() | Sort():
             variable = z3.FreshConst(solver_sort(type_), name)
-            yield (), [variable], variable, bounds.of(type_, variable)
+            yield (), [variable], variable, in_bounds(type_, variable)
         case Union(_, forms):
             for number, form in enumerate(forms):
-                yield from _form_shapes(
-                    number, len(forms), [f.type for f in form.fields], name, bounds
-                )
+                yield from _form_shapes(number, len(forms), [f.type for f in form.fields], name)
         case Option(item):
             yield (0,), [], ABSENT, True
-            yield from _form_shapes(1, 2, [item], name, bounds)
+            yield from _form_shapes(1, 2, [item], name)
         case Set() | Bag() | Seq() | Map():
-            handle, value, typed = with_handle(type_, name, bounds)
+            handle, value, typed = with_handle(type_, name)
             yield (), [handle], value, typed
         case Nothing():
             return
@@ -550,9 +543,9 @@ def _shapes(
 
 
 def _form_shapes(
-    number: int, count: int, types: list[Type], name: str, bounds: Bounds
+    number: int, count: int, types: list[Type], name: str
 ) -> Iterator[tuple[tuple[int, ...], list[Any], Sym, Expr]]:
-    for chosen in product(*(list(_shapes(t, name, bounds)) for t in types)):
+    for chosen in product(*(list(_shapes(t, name)) for t in types)):
         forms = (number, *(f for each in chosen for f in each[0]))
         scalars = [s for each in chosen for s in each[1]]
         value = tagged(number, count, tuple(each[2] for each in chosen))

@@ -113,17 +113,17 @@ class System:
 
     def typed(self, state: Sequence[Sym]) -> Expr:
         """Whether every variable is within its type."""
-        bounds, parts = self.space.bounds, []
+        parts = []
         for variable in self.model.variables:
             value, key = state[variable.position], variable.owner.key
             if key is None:
-                parts.append(typed(variable.type, value, bounds))
+                parts.append(typed(variable.type, value))
             else:
                 assert isinstance(value, Entries)
-                parts.append(typed_entries(key, variable.type, value, bounds))
+                parts.append(typed_entries(key, variable.type, value))
         for action in self.model.counters:
             assert action.counter is not None and action.at_most is not None
-            parts.append(typed(Range(0, action.at_most), state[action.counter], bounds))
+            parts.append(typed(Range(0, action.at_most), state[action.counter]))
         return every(parts)
 
     def initial(self, state: Sequence[Sym]) -> tuple[Expr, dict[ErrorKind, Expr]]:
@@ -152,7 +152,7 @@ class System:
             for_all(
                 s.variables, implied(s.typed, _begins(variable, first, value.at(s.value), frame))
             )
-            for s in shapes(key, "k", self.space.bounds)
+            for s in shapes(key, "k")
         )
 
     # --- terms ---
@@ -316,7 +316,7 @@ def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
         return [Alternative(chosen, every(bits))]
     inside = (
         for_all(s.variables, implied(chosen.has(s.value), both(s.typed, whole.has(s.value))))
-        for s in shapes(element, "x", frame.space.bounds)
+        for s in shapes(element, "x")
     )
     return [Alternative(chosen, every(inside))]
 
@@ -332,7 +332,7 @@ def in_domain(domain: Domain, variable: Variable, value: Sym, frame: Frame) -> E
     """Whether a variable's value is one of a domain's."""
     match domain:
         case Values(Universe(of)):
-            return typed(of, value, frame.space.bounds)
+            return typed(of, value)
         case Values(term):
             return contains(frame.value(term), value)
         case Interval(low, high):

@@ -292,7 +292,7 @@ def _connective(term: Not | And | Or | Implies | If, frame: Frame) -> Sym:
 def _relation(term: _Relation, frame: Frame) -> Sym:
     match term:
         case Equal(left, right):
-            return same(frame.value(left), frame.value(right), frame.space.bounds)
+            return same(frame.value(left), frame.value(right))
         case Compare():
             lefts = [scalar(frame.value(each)) for each in term.left]
             rights = [scalar(frame.value(each)) for each in term.right]

@@ -51,7 +51,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
     total,
 )
-from modelcheck.solver.formulas.scalars import BOUNDS, Bounds, solver_sort
+from modelcheck.solver.formulas.scalars import in_bounds, solver_sort, within_capacity
 from modelcheck.solver.formulas.symbols import (
     Collection,
     Counts,
@@ -150,13 +150,13 @@ _HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()
 @with_handle.register(Bag)
 @with_handle.register(Seq)
 @with_handle.register(Map)
-def _with_handle(type_: Set | Bag | Seq | Map, name: str, bounds: Bounds) -> tuple[Any, Sym, Expr]:
+def _with_handle(type_: Set | Bag | Seq | Map, name: str) -> tuple[Any, Sym, Expr]:
     label = f"{type(type_).__name__.lower()} {sha256(repr(type_).encode()).hexdigest()[:12]}"
     handle = z3.FreshConst(z3.DeclareSort(label), name)
     value = unknown(type_, f"of {label}", (handle,))
     assert isinstance(value, Collection)
     _HANDLES[value] = type_, handle
-    return handle, value, typed(type_, value, bounds)
+    return handle, value, typed(type_, value)
 
 
 def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
@@ -201,8 +201,7 @@ def _predicate(
             # A collection that was computed has no handle: look for an element equal to it.
             options = shapes(element, "x")
             return some(
-                exists(s.variables, both(ask(s.value), same(s.value, value, BOUNDS)))
-                for s in options
+                exists(s.variables, both(ask(s.value), same(s.value, value))) for s in options
             )
         for condition, forms, scalars in parts:
             label = name + "".join(f"/{f}" for f in forms)
@@ -239,58 +238,58 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tup
     return result
 
 
-def typed(type_: Type, sym: Sym, bounds: Bounds) -> Expr:
+def typed(type_: Type, sym: Sym) -> Expr:
     """Whether every part of the value is within its type; capacities over tables included."""
     match type_:
         case Bool() | Range() | Int() | Sort():
-            return bounds.of(type_, sym)
+            return in_bounds(type_, sym)
         case Union(_, forms):
             assert isinstance(sym, Tagged)
             inside = _is_some_form(sym)
             types = [[f.type for f in form.fields] for form in forms]
-            return both(inside, *_typed_forms(types, sym, bounds))
+            return both(inside, *_typed_forms(types, sym))
         case Option(item):
             assert isinstance(sym, Tagged)
-            return every(_typed_forms([[], [item]], sym, bounds))
+            return every(_typed_forms([[], [item]], sym))
         case Set(element, bound):
             assert isinstance(sym, Members)
             if is_small(element):
                 bits = list(sym.table.values())
                 outside = (negated(bit) for v, bit in sym.table.items() if misfit(element, v))
                 ample = not has_capacity(type_) or (bound is not None and bound >= len(bits))
-                return both(*outside, ample or bounds.has_room(type_, counted(bits)))
+                return both(*outside, ample or within_capacity(type_, counted(bits)))
             return every(
                 for_all(s.variables, implied(sym.has(s.value), s.typed))
-                for s in shapes(element, "x", bounds)
+                for s in shapes(element, "x")
             )
         case Bag(element):
             assert isinstance(sym, Counts)
             if is_small(element):
                 counts = list(sym.table.values())
                 outside = (equal(n, 0) for v, n in sym.table.items() if misfit(element, v))
-                room = bounds.has_room(type_, total(counts))
+                room = within_capacity(type_, total(counts))
                 return both(*outside, *(n >= 0 for n in counts), room)
             return every(
                 for_all(
                     s.variables,
                     both(sym.count(s.value) >= 0, either_typed(sym.count(s.value), s.typed)),
                 )
-                for s in shapes(element, "x", bounds)
+                for s in shapes(element, "x")
             )
         case Map(key, item):
             assert isinstance(sym, Entries)
-            return typed_entries(key, item, sym, bounds)
+            return typed_entries(key, item, sym)
         case Seq(element):
             assert isinstance(sym, Slots | Indexed)
             if isinstance(sym, Indexed):
                 i, inside = position_in(sym)
-                elements = for_all([i], implied(inside, typed(element, sym.at(i), bounds)))
+                elements = for_all([i], implied(inside, typed(element, sym.at(i))))
             else:
                 elements = every(
-                    either_outside(i, sym.length, typed(element, each, bounds))
+                    either_outside(i, sym.length, typed(element, each))
                     for i, each in enumerate(sym.slots)
                 )
-            return both(at_most(0, sym.length), bounds.has_room(type_, sym.length), elements)
+            return both(at_most(0, sym.length), within_capacity(type_, sym.length), elements)
         case Nothing():
             return True
         case _:
@@ -308,20 +307,20 @@ def either_typed(count: Expr, typed_: Expr) -> Expr:
     return implied(negated(equal(count, 0)), typed_)
 
 
-def typed_entries(key: Type, item: Type, sym: Entries, bounds: Bounds) -> Expr:
+def typed_entries(key: Type, item: Type, sym: Entries) -> Expr:
     """Whether every entry is within the item's type."""
     if is_small(key):
-        return every(typed(item, each, bounds) for each in sym.table.values())
+        return every(typed(item, each) for each in sym.table.values())
     return every(
-        for_all(s.variables, implied(s.typed, typed(item, sym.at(s.value), bounds)))
-        for s in shapes(key, "k", bounds)
+        for_all(s.variables, implied(s.typed, typed(item, sym.at(s.value))))
+        for s in shapes(key, "k")
     )
 
 
-def _typed_forms(types: list[list[Type]], sym: Tagged, bounds: Bounds) -> Iterator[Expr]:
+def _typed_forms(types: list[list[Type]], sym: Tagged) -> Iterator[Expr]:
     for number, (form, fields) in enumerate(zip(types, sym.forms, strict=True)):
         if fields:
-            parts = every(typed(t, f, bounds) for t, f in zip(form, fields, strict=True))
+            parts = every(typed(t, f) for t, f in zip(form, fields, strict=True))
             yield implied(sym.is_form(number), parts)
 
 

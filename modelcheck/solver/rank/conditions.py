@@ -122,8 +122,8 @@ class Conditions:
         for binder in binders:
             if not (options := alternatives(binder, frame)):
                 raise Unsupported("a `forall` with nothing to go through")
-            value, bounds = unknown(binder.type, f"chosen.{binder.name}"), frame.space.bounds
-            yield some(both(each.condition, same(value, each.value, bounds)) for each in options)
+            value = unknown(binder.type, f"chosen.{binder.name}")
+            yield some(both(each.condition, same(value, each.value)) for each in options)
             frame.names[binder.name] = value
             yield accepted(binder, frame)
             bind_lets(binder, frame)
@@ -233,7 +233,7 @@ class Conditions:
 
     def _alike(self, one: _Fair, other: _Fair) -> Expr:
         pairs = zip(one.instance, other.instance, strict=True)
-        return every(same(a, b, self.system.space.bounds) for a, b in pairs)
+        return every(same(a, b) for a, b in pairs)
 
     def _due(self, reliable: Sequence[tuple[str, int]]) -> Expr:
         return some(
