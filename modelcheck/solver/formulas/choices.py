@@ -102,11 +102,11 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
     """
     match binder.domain:
         case Values(Universe(of)):
-            return _of_type(of, frame)
+            return _of_type(of)
         case Values(term):
             collection = frame.value(term)
-            found = _of_collection(collection, frame)
-            return _first_only(found, frame) if once and _may_repeat(collection) else found
+            found = _of_collection(collection)
+            return _first_only(found) if once and _may_repeat(collection) else found
         case Interval(low, high):
             first, last = frame.value(low), frame.value(high)
             return _of_interval(scalar(first), scalar(last), low.type, high.type)
@@ -118,11 +118,11 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
             assert_never(binder.domain)
 
 
-def _of_type(of: Type, frame: Frame) -> list[Alternative]:
+def _of_type(of: Type) -> list[Alternative]:
     if is_small(of):
         return [Alternative(lift(of, value), True) for value in universe(of)]
     must_be_exact(of)
-    return _of_shapes(of, lambda _: True, frame)
+    return _of_shapes(of, lambda _: True)
 
 
 def must_be_exact(of: Type) -> None:
@@ -132,14 +132,26 @@ def must_be_exact(of: Type) -> None:
         raise Unsupported("all values of a type with a set or a bag in it, of any size")
 
 
-def _of_shapes(of: Type, has: Callable[[Sym], Expr], frame: Frame) -> list[Alternative]:
+def _of_shapes(of: Type, has: Callable[[Sym], Expr]) -> list[Alternative]:
+    """One alternative for each combination of variants in the type.
+
+    Their values interleave in the order of the search: `(0, A), (0, B), (1, A)`. So with several
+    alternatives, none may be taken as evaluated before another.
+    """
+    all_ = shapes(of, "x")
     return [
-        Alternative(s.value, both(s.typed, has(s.value)), s.variables, whole=whole_of(of))
-        for s in shapes(of, "x")
+        Alternative(
+            each.value,
+            both(each.typed, has(each.value)),
+            each.variables,
+            ordered=len(all_) == 1,
+            whole=whole_of(of),
+        )
+        for each in all_
     ]
 
 
-def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
+def _of_collection(collection: Sym) -> list[Alternative]:
     match collection:
         case Members(element):
             if is_small(element):
@@ -153,7 +165,7 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
                 ordered = len(items) == 1 or all(isinstance(value, int) for _, value in items)
                 listed = sorted(items, key=itemgetter(1)) if ordered else items
                 return [Alternative(value, there, ordered=ordered) for there, value in listed]
-            return _of_shapes(element, collection.has, frame)
+            return _of_shapes(element, collection.has)
         case Counts(element):
             if is_small(element):
                 return [
@@ -161,7 +173,7 @@ def _of_collection(collection: Sym, frame: Frame) -> list[Alternative]:
                     for value, n in sorted(collection.table.items())
                     if n is not False
                 ]
-            return _of_shapes(element, lambda v: less(0, collection.count(v)), frame)
+            return _of_shapes(element, lambda v: less(0, collection.count(v)))
         case Indexed():
             i, inside = position_in(collection)
             whole = Whole(1, collection.length)
@@ -182,7 +194,7 @@ def _may_repeat(collection: Sym) -> bool:
     return isinstance(collection, Slots)
 
 
-def _first_only(options: list[Alternative], frame: Frame) -> list[Alternative]:
+def _first_only(options: list[Alternative]) -> list[Alternative]:
     """Each value where it first occurs."""
     found: list[Alternative] = []
     for each in options:
@@ -383,9 +395,9 @@ def size_of(members: Sym, frame: Frame) -> Expr:
     assert isinstance(members, Members)
     if is_small(members.element):
         return counted(members.table.values())
-    options = _of_collection(members, frame)
+    options = _of_collection(members)
     if members.items is not None:
-        return total(choose(each.condition, 1, 0) for each in _first_only(options, frame))
+        return total(choose(each.condition, 1, 0) for each in _first_only(options))
     sets = frame.space.open_sets(members.element, "counting")
     return total(
         sets.size(each.variables, each.condition, each.whole, frame.reach.bound) for each in options
@@ -397,7 +409,7 @@ def extremes(
 ) -> list[tuple[Expr, Any]]:
     """Some numbers, and whether each is in the collection; its greatest or least is among them."""
     found = []
-    for each in _of_collection(collection, frame):
+    for each in _of_collection(collection):
         number = scalar(each.value)
         one = _one_of(each, minus(0, number) if least else number, collection.element, frame)
         found.append((one.condition, scalar(one.value)))
