@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import ExitStack
 from ctypes import ArgumentError
 from itertools import pairwise
 from typing import Any
@@ -46,6 +47,7 @@ from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
+from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.queries import TIME_UP, Settings
 
 
@@ -76,12 +78,14 @@ def prove(
         certificate = Certificate(settings.certificate / proof.name, proof.name)
     concluded = [Concluded(each, Standing.UNKNOWN, ()) for each in proof.arguments]
     alive = None
+    stack = ExitStack()
 
     def so_far(stopped: str | None = None) -> Proved:
         proved = Proved(proof, tuple(concluded), alive, time.monotonic() - started)
         return proved if proved.standing is Standing.PROVED else evolve(proved, stopped=stopped)
 
     try:
+        stack.enter_context(building_until(settings.deadline))
         alive = engine.alive(proof, instances, settings, certificate)
         known: tuple[Invariant, ...] = ()
         later = []
@@ -106,11 +110,14 @@ def prove(
                 first, how = concluded[number], evolve(settings, suggest=number == later[0][0])
                 for each in _advice(proof, first, example, known, instances, how, told):
                     concluded[number] = each
+    except OutOfTime:
+        return so_far(TIME_UP)
     except (KeyboardInterrupt, ArgumentError) as error:
         if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
             raise
         raise Interrupted(so_far("it was interrupted")) from None
     finally:
+        stack.close()
         if certificate is not None:
             certificate.close()
     return so_far(TIME_UP if settings.late else None)
@@ -197,7 +204,7 @@ def _advice(
 
 def _counterexample(proof: Proof, example: Example) -> Counterexample:
     """As the referee confirms it."""
-    model, initial = example.proof.model, example.action is None
+    model, initial = example.proof.model, example.initial
     trace = _replayed(Semantics(model), example)
     reach = Reach.REACHABLE if initial else Reach.UNKNOWN
     shown = proof.shown(dict(example.sizes))
@@ -216,7 +223,7 @@ def _classified(met: Counterexample, settings: Settings) -> Counterexample:
 def _replayed(semantics: Semantics, example: Example) -> Trace:
     """The example as a trace of the referee's, which must break the line as the solver says."""
     states, steps = list(example.states), []
-    if example.action is None and not _is_initial(semantics, states[0]):
+    if example.initial and not _is_initial(semantics, states[0]):
         raise Disagreement("a state is initial for the solver only")
     for before, after in pairwise(states):
         steps.append(_step(_some_instance(semantics, before, after)))

@@ -17,6 +17,7 @@ from modelcheck.model.terms import Term
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example
 from modelcheck.solver.engine import Judged, judge
+from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer
@@ -43,11 +44,12 @@ def judge_pdr(
     """
     limited = settings.within(settings.pdr_seconds)
     try:
-        lines = Search(proof, argument, known, instances, limited, told).lemmas()
+        with building_until(limited.deadline):
+            lines = Search(proof, argument, known, instances, limited, told).lemmas()
     except Violated as violated:
         reason = "a run of a small instance breaks a goal or a lemma"
         return Judged(argument, (), unknown=reason, broken_in=(violated.sizes,))
-    except NoAnswer:
+    except (NoAnswer, OutOfTime):
         return Judged(argument, (), unknown="no lemmas were found in time; `--seconds` gives more")
     except Unsupported as unsupported:
         return Judged(argument, (), unknown=f"the encoding has no formula for {unsupported.what}")
@@ -81,9 +83,10 @@ def suggest_lemma(
     def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
         return Suggestion(declaration(Invariant(name, tuple(lines)), proof), proves)
 
-    whole = Search(proof, argument, known, instances, settings.within(SUGGESTION_SECONDS), told)
-    with suppress(Violated, NoAnswer, Unsupported):
-        with suppress(NoAnswer, Unsupported):
+    limited = settings.within(SUGGESTION_SECONDS)
+    whole = Search(proof, argument, known, instances, limited, told)
+    with suppress(Violated, NoAnswer, OutOfTime, Unsupported):
+        with suppress(NoAnswer, OutOfTime, Unsupported), building_until(limited.deadline):
             if lines := whole.lemmas():
                 return suggestion(lines, not argument.rankings)  # a rank is judged after its lemmas
         limited = settings.within(SUGGESTION_SECONDS / 2)
@@ -92,9 +95,10 @@ def suggest_lemma(
             alone = Argument((), lemmas, "induction")
             return Search(proof, alone, known, instances, limited, told, whole)
 
-        for line in search().against(example):
-            if (more := search(Invariant(name, (line,))).lemmas()) is not None:
-                return suggestion([line, *more], False)
+        with building_until(limited.deadline):
+            for line in search().against(example):
+                if (more := search(Invariant(name, (line,))).lemmas()) is not None:
+                    return suggestion([line, *more], False)
     return None
 
 

@@ -28,7 +28,7 @@ from modelcheck.model.proof import Argument, Goal, Instances, Proof
 from modelcheck.model.terms import Term
 from modelcheck.solver.counterexample import Example, example, scopes, sizable
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.induction import INITIAL, Induction
+from modelcheck.solver.induction import Induction
 from modelcheck.solver.instances import sizes_for_axioms
 from modelcheck.solver.queries import Question, Settings, ask, ask_all
 from modelcheck.solver.steps import NoAnswer, Steps
@@ -117,7 +117,7 @@ class Search:
     def against(self, wrong: Example) -> list[Term]:
         """The best few clauses that are false in the example's first state. Raises Violated."""
         instance = self._sample(dict(wrong.sizes))
-        if instance is None or wrong.action is None:
+        if instance is None or wrong.initial:
             return []
         clauses = self._excluding(Rows(self._vocabulary, instance, wrong.states[0]))
         return [term_of(each, self._vocabulary, self._proof.names) for each in clauses[:_TAKEN]]
@@ -194,9 +194,9 @@ class Search:
             properties = (*proof.model.properties, *Instance(sizes, proof).closed(argument.lemmas))
             return evolve(proof, model=evolve(proof.model, properties=properties))
 
-        about, steps = (asked.about, asked.name, asked.line), 0 if asked.about == INITIAL else None
+        induction = Induction(self._proof, argument, self._known)
         quick = self._settings.within(_QUICK)
-        found = example(self._proof, argument, self._known, about, with_lemmas, quick, steps)
+        found = example(induction, asked, with_lemmas, quick)
         return found is not None and self._solve_in(dict(found.sizes))
 
     # --- in the instances ---

@@ -17,6 +17,7 @@ from attrs import field
 from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.outcome import Found
+from modelcheck.model.query_subject import Subject
 from modelcheck.model.rank import Ranking, Unmet
 from modelcheck.model.terms import Function, Parameter, Term
 from modelcheck.model.trace import Trace
@@ -127,14 +128,14 @@ class Standing(Enum):
 class Query:
     """One question to the solver.
 
-    about     "initial states", "what was proved before", or the action whose steps are asked about
+    about     the states or steps that are asked about
     name      the goal or lemma that must hold afterwards
     line      which of its lines, from 0
     answer    "proved" (no counterexample exists), "counterexample", "unknown"
     reason    of "unknown": why
     """
 
-    about: str
+    about: Subject
     name: str
     line: int
     answer: Literal["proved", "counterexample", "unknown"]

@@ -25,6 +25,7 @@ from modelcheck.model.proof import (
     Reach,
     Standing,
 )
+from modelcheck.model.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.model.settings import is_rule, setting_text
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, show
@@ -325,7 +326,12 @@ def unknown(of: Concluded, command: str, width: int = WIDTH) -> str:
 
 def query(of: Query) -> str:
     """`NoLostUpdate, line 2, after accept: timeout`"""
-    where = f"in {of.about}" if of.about == "initial states" else f"after {of.about}"
-    where = of.about if of.about.startswith("whether ") else where
+    match of.about:
+        case RankCondition():
+            where = str(of.about)
+        case BaseCase(0) | BaseStep():
+            where = f"in {of.about}"
+        case _:
+            where = f"after {of.about}"
     reason = f": {of.reason}" if of.reason else ""
     return f"`{of.name}`, line {of.line + 1}, {where} was not answered{reason}"

@@ -53,7 +53,7 @@ def _concluded(of: Concluded) -> dict[str, Any]:
 
 def _query(of: Query) -> dict[str, Any]:
     return {
-        "about": of.about,
+        "about": str(of.about),
         "name": of.name,
         "line": of.line + 1,
         "answer": of.answer,

@@ -29,6 +29,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
+from modelcheck.solver import interruptible
 from modelcheck.solver.counterexample import leaves
 from modelcheck.solver.formulas.algebra import (
     Expr,
@@ -41,11 +42,12 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     some,
 )
+from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
-from modelcheck.solver.queries import Settings, why_unknown, words
+from modelcheck.solver.queries import Settings, words
 
 JUDGED = (Invariant, Reachable, StepProperty)
 """The properties that a bounded search can say something of."""
@@ -99,9 +101,11 @@ def search(
     deadline = None if seconds is None else began + seconds
     late = () if seconds is None else (f"seconds: {round(seconds, 1):g}",)
     try:
-        unrolling = _Unrolling(Formulas.of(check.model, deadline), settings, deadline)
-    except TimeoutError:
+        with building_until(deadline):
+            formulas = Formulas.of(check.model)
+    except OutOfTime:
         return Bounded(-1, {}, {}, late, time.monotonic() - began)
+    unrolling = _Unrolling(formulas, settings, deadline)
     for steps in range(most + 1):
         if not unrolling.open or not unrolling.round(steps):
             break
@@ -147,8 +151,8 @@ class Formulas:
     in_step: dict[str, Expr] = Factory(dict)
 
     @classmethod
-    def of(cls, model: Model, deadline: float | None = None) -> Formulas:
-        """Raises Unsupported, and TimeoutError once `time.monotonic` is past the deadline."""
+    def of(cls, model: Model) -> Formulas:
+        """The formulas of a finite model. Raises Unsupported and OutOfTime."""
         if model.history is not None:
             raise Unsupported("claims about calls and returns")
         system = System(model)
@@ -156,19 +160,19 @@ class Formulas:
         initial, failed = system.initial(before)
         formulas = cls(model, before, after, initial, at_first=dict[str, Expr](failed.items()))
         formulas._judge_state(system)
-        instances = list(_until(deadline, system.steps(before)))
+        instances = list(system.steps(before))
         formulas.step = some(
             both(each.taken, _same(after, each.after))
-            for each in _until(deadline, instances)
+            for each in instances
             if each.taken is not False
         )
         for each in instances:
             formulas._judge_instance(each)
         for one in model.properties:
             if isinstance(one, StepProperty):
-                for each in _until(deadline, instances):
+                for each in instances:
                     formulas._judge_step(system, one, each)
-        formulas._judge_rest(system, _until(deadline, instances))
+        formulas._judge_rest(system, instances)
         at_rest = formulas.at_rest.items()
         formulas.at_rest = {name: both(formulas.inside, each) for name, each in at_rest}
         return formulas
@@ -238,14 +242,6 @@ class Formulas:
             _replaced(stays, zip(chosen, map(z3.BoolVal, bits), strict=True))
             for bits in product((False, True), repeat=len(chosen))
         )
-
-
-def _until(deadline: float | None, instances: Iterable[Transition]) -> Iterator[Transition]:
-    """With a thousand possible messages, writing the formulas alone takes minutes."""
-    for each in instances:
-        if deadline is not None and time.monotonic() >= deadline:
-            raise TimeoutError
-        yield each
 
 
 def _lines(parts: Sequence[Term], frame: Frame) -> Expr:
@@ -365,10 +361,10 @@ class _Unrolling:
             self._solver.set("timeout", max(1, int(1000 * min(limits))))
         asked = z3.FreshConst(z3.BoolSort(), "asked")
         self._solver.add(z3.Implies(asked, z3.Or(list(conditions))))
-        status = self._solver.check(asked)
+        status = interruptible.check(self._solver, asked)
         if status == z3.unknown:
             self.late = self.deadline is not None and time.monotonic() >= self.deadline
-            return None, words(why_unknown(self._solver))
+            return None, words(self._solver.reason_unknown())
         return status == z3.sat, ""
 
     def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, asked: str | None) -> bool:

@@ -38,14 +38,14 @@ class Certificate:
     def add(self, asked: Question, answer: Literal["unsat", "sat"]) -> None:
         """Write a question, with the answer that it must have. Raises OSError."""
         self.directory.mkdir(parents=True, exist_ok=True)
-        words = f"{asked.about} {asked.name} {asked.line + 1}" if asked.name else asked.about
+        words = f"{asked.about} {asked.name} {asked.line + 1}" if asked.name else str(asked.about)
         name = f"{len(self.files) + 1:03}-{_plain(words)}.smt2"
         text = f"; {words}\n(set-logic ALL)\n(set-info :status {answer})\n{_body(asked)}"
         (self.directory / name).write_text(text, encoding="utf-8")
         self.files.append(
             {
                 "file": name,
-                "about": asked.about,
+                "about": str(asked.about),
                 "name": asked.name,
                 "line": asked.line + 1,
                 "answer": answer,

@@ -7,7 +7,7 @@ table, an example is found or ruled out, and it is one that the search can look 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 
 import z3
@@ -16,9 +16,11 @@ from attrs import evolve
 from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Instances, Proof
+from modelcheck.model.query_subject import InductiveStep
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
 from modelcheck.solver.formulas.algebra import total
+from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction, Situation
@@ -30,7 +32,7 @@ from modelcheck.solver.instances import (
     sizes_for_axioms,
     weight,
 )
-from modelcheck.solver.queries import Incremental, Settings
+from modelcheck.solver.queries import Incremental, Question, Settings
 
 SMALL = 2
 """Instances up to this size take no time to speak of."""
@@ -48,8 +50,9 @@ class Example:
 
     sizes   of what the proof generalises
     proof   the instance
-    states  before the step, k of them; or a run from an initial state, if `action` is None
-    action  whose step breaks the line, with its arguments
+    states  consecutive ones, up to the state that breaks the line or starts the step that does
+    initial  whether the first of them is an initial state, so that they are a run
+    action  whose step breaks the line, with its arguments; None if the last state does
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -57,7 +60,8 @@ class Example:
     name: str
     line: int
     states: tuple[State, ...]
-    action: str | None
+    initial: bool
+    action: str | None = None
     arguments: tuple[Value, ...] = ()
     after: State | None = None
 
@@ -128,80 +132,54 @@ def _sized(
 
 
 def example(
-    proof: Proof,
-    argument: Argument,
-    known: Sequence[Invariant],
-    asked: tuple[str, str, int],
+    induction: Induction,
+    asked: Question,
     instances: Instances,
     settings: Settings,
-    steps: int | None = None,
     seconds: float | None = None,
 ) -> Example | None:
-    """The smallest counterexample to one question, if a small instance has one.
+    """The smallest counterexample to one question of the induction, if a small instance has one.
 
-    asked    what the question is about, the goal or lemma, its line
-    steps    of a question about a run from an initial state: how many
-    seconds  after so many, no further instance is tried
+    seconds  after this time, no further instance is tried
     """
-    trying = settings.within(seconds)
+    proof, trying = induction.proof, settings.within(seconds)
 
     def wanted() -> Iterator[Mapping[str, int]]:
         yield from _wanted(proof, SMALL)
-        if not trying.late and (
-            own := _solvers_sizes(proof, argument, known, asked, trying, steps)
-        ):
+        if not trying.late and (own := solvers_sizes(proof, asked, trying)):
             yield own
         yield from _wanted(proof)
 
     for sizes, instance in _sized(proof, instances, wanted()):
         if trying.late:
             break
-        found = _in_instance(sizes, instance, argument, known, asked, settings, steps)
+        found = _in_instance(sizes, instance, induction, asked, settings)
         if found is not None:
-            found = _smaller(found, argument, known, asked, instances, settings, steps)
+            found = _smaller(found, induction, asked, instances, settings)
             ready = searchable(found.proof, found.states[0])
             assert ready is not None
             return evolve(found, proof=ready)
     return None
 
 
-def _solvers_sizes(
-    proof: Proof,
-    argument: Argument,
-    known: Sequence[Invariant],
-    asked: tuple[str, str, int],
-    settings: Settings,
-    steps: int | None,
-) -> dict[str, int] | None:
-    """Those of the solver's own counterexample for any size, made small."""
+def solvers_sizes(proof: Proof, asked: Question, settings: Settings) -> dict[str, int] | None:
+    """The sizes of the solver's own counterexample to a question about any size, made small."""
     if not sizable(proof):
         return None
-    induction = Induction(proof, argument, tuple(known))
-    situation = _situation(
-        induction, next(e for e in induction.judged if e.name == asked[1]), asked, steps
-    )
-    if situation is None:
-        return None
-    return nearest_sizes(proof, situation.question.assertions, _wanted(proof, 1)[0], settings)
+    return nearest_sizes(proof, asked.assertions, _wanted(proof, 1)[0], settings)
 
 
 def _smaller(
-    found: Example,
-    argument: Argument,
-    known: Sequence[Invariant],
-    asked: tuple[str, str, int],
-    instances: Instances,
-    settings: Settings,
-    steps: int | None,
+    found: Example, induction: Induction, asked: Question, instances: Instances, settings: Settings
 ) -> Example:
-    """With every size by itself as small as it can be."""
+    """The example with every size by itself as small as it can be."""
     for name, size in found.sizes:
         for fewer in range(1, min(size, _ALONE + 1)):  # of a truth value there are none
             sizes = {**dict(found.sizes), name: fewer}
             instance = instances(sizes)
             if instance is None or settings.late:
                 continue
-            again = _in_instance(sizes, instance, argument, known, asked, settings, steps)
+            again = _in_instance(sizes, instance, induction, asked, settings)
             if again is not None:
                 found = again
                 break
@@ -232,27 +210,25 @@ def _invariant(instance: Proof, name: str) -> Invariant:
 def _in_instance(
     sizes: Mapping[str, int],
     instance: Proof,
-    argument: Argument,
-    known: Sequence[Invariant],
-    asked: tuple[str, str, int],
+    general: Induction,
+    asked: Question,
     settings: Settings,
-    steps: int | None,
 ) -> Example | None:
-    _, name, line = asked
-    here = in_instance(argument, instance)
-    induction = Induction(
-        instance, here, tuple(_invariant(instance, each.name) for each in known), strict=True
-    )
+    known = tuple(_invariant(instance, each.name) for each in general.known)
+    induction = Induction(instance, in_instance(general.argument, instance), known, strict=True)
     try:
-        situation = _situation(induction, _named(instance, name), asked, steps)
+        # Building the question gets as much time as answering it.
+        with building_until(settings.within(settings.seconds).deadline):
+            situation = induction.situation_of(asked.about, asked.name, asked.line)
         solution = None if situation is None else smallest(situation, settings)
-    except Unsupported:
+    except (Unsupported, OutOfTime):
         return None
     if situation is None or solution is None:
         return None
     decoder, model = Decoder(solution), instance.model
     states = tuple(decoder.state(model, state) for state in situation.states)
-    found = Example(tuple(sizes.items()), instance, name, line, states, None)
+    initial = not isinstance(asked.about, InductiveStep)
+    found = Example(tuple(sizes.items()), instance, asked.name, asked.line, states, initial)
     for condition, step in situation.ends:
         if decoder.truth(condition):
             types: list[Type] = [binder.type for binder in step.action.binders]
@@ -262,17 +238,6 @@ def _in_instance(
             after = decoder.state(model, step.after)
             return evolve(found, action=step.action.name, arguments=arguments, after=after)
     return found
-
-
-def _situation(
-    induction: Induction, each: Goal, asked: tuple[str, str, int], steps: int | None
-) -> Situation | None:
-    about, _, line = asked
-    if steps is not None:
-        assert isinstance(each, Invariant)
-        return induction.base_situation(each, line, steps)
-    action = next(a for a in induction.proof.model.actions if a.name == about)
-    return induction.situation(action, each, line)
 
 
 def smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:

@@ -10,15 +10,14 @@ from attrs import evolve
 from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Instances, Proof, Query
+from modelcheck.model.query_subject import NonVacuity
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example, example, scopes
 from modelcheck.solver.formulas.algebra import some
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.formulas.system import System
-from modelcheck.solver.induction import Induction, after
+from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import TIME_UP, Answer, Question, Settings, ask, ask_all, question
-
-ALIVE = "the axioms hold and a step can be taken"
 
 _QUICK = 3.0
 """Seconds for a question, before a small instance is looked at."""
@@ -83,7 +82,7 @@ def judge(
                 else:
                     tell(f"looking for a counterexample to {asked.name} and {asked.about}")
                     seconds = None if answer.status == "sat" else how.seconds
-                    found = _example(induction, asked, known, instances, settings, seconds)
+                    found = example(induction, asked, instances, settings, seconds)
                     if found is not None:
                         queries.append(_query(asked, answer, "counterexample"))
                         return found
@@ -126,23 +125,6 @@ def _why(query: Question, answer: Answer) -> str:
     return f"the solver does not know about {where}: {answer.reason}"
 
 
-def _example(
-    induction: Induction,
-    asked: Question,
-    known: tuple[Invariant, ...],
-    instances: Instances,
-    settings: Settings,
-    seconds: float | None,
-) -> Example | None:
-    steps = next((k for k in range(induction.argument.k) if after(k) == asked.about), None)
-    each = next(e for e in induction.judged if e.name == asked.name)
-    if steps is not None and not isinstance(each, Invariant):
-        return None
-    about = (asked.about, asked.name, asked.line)
-    proof, argument = induction.proof, induction.argument
-    return example(proof, argument, known, about, instances, settings, steps, seconds)
-
-
 def alive(
     proof: Proof,
     instances: Instances,
@@ -160,7 +142,7 @@ def alive(
             steps = some(step.taken for step in system.steps(state))
         except Unsupported:
             continue
-        asked = question(ALIVE, "", 0, (system.typed(state), initial, steps))
+        asked = question(NonVacuity(), "", 0, (system.typed(state), initial, steps))
         if ask(asked, settings).status == "sat":
             if certificate is not None:
                 certificate.add(asked, "sat")

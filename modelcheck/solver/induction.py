@@ -9,16 +9,13 @@ from attrs import Factory, evolve
 from modelcheck.classes import define, frozen
 from modelcheck.model.model import Action, Invariant, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
+from modelcheck.model.query_subject import BaseCase, BaseStep, Consequence, InductiveStep, Subject
 from modelcheck.model.terms import Read, Term
 from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.queries import Question, question
-
-INITIAL = "initial states"
-ANY = "what was proved before"
-"""What a question is about, if it is not the steps of an action."""
 
 
 @frozen(eq=False)
@@ -117,15 +114,30 @@ class Induction:
                         if found is not None:
                             yield found.question
 
+    def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
+        """The situation behind one of `questions`; None if the line plainly cannot fail there."""
+        each = next(goal for goal in self.judged if goal.name == name)
+        match about:
+            case BaseCase(steps):
+                assert isinstance(each, Invariant)
+                return self.base_situation(each, line, steps)
+            case BaseStep(steps):
+                return self.base_step_situation(each, line, steps)
+            case InductiveStep(action):
+                actions = {action.name: action for action in self.proof.model.actions}
+                return self.situation(actions[action], each, line)
+            case _:
+                raise ValueError(f"an induction has no counterexample about {about}")
+
     def plain_questions(self) -> Iterator[Question]:
         """Whether lines follow from what was proved before: then no step need be asked about."""
         if self.known:
             system, state, assertions = self.start()
             assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
-            yield from self._questions_of_state(ANY, system, state, assertions)
+            yield from self._questions_of_state(Consequence(), system, state, assertions)
 
     def _questions_of_state(
-        self, about: str, system: Shared, state: Sequence[Sym], assertions: Sequence[Expr]
+        self, about: Subject, system: Shared, state: Sequence[Sym], assertions: Sequence[Expr]
     ) -> Iterator[Question]:
         for each in self.invariants:
             own = system.copy()
@@ -139,28 +151,32 @@ class Induction:
         """Whether every line holds after so many steps from an initial state."""
         system, state, assertions = self.start()
         last = self.walk(system, state, steps, assertions)[-1]
-        yield from self._questions_of_state(after(steps), system, last, assertions)
+        yield from self._questions_of_state(BaseCase(steps), system, last, assertions)
         if steps + 1 < self.argument.k:
             for goal in self.argument.goals:
                 if isinstance(goal, StepProperty):
                     for line in range(len(goal.parts)):
-                        yield self.base_step_question(goal, line, steps)
+                        yield self.base_step_situation(goal, line, steps).question
 
     def base_situation(self, each: Invariant, line: int, steps: int) -> Situation:
         """A run of so many steps that ends where the line is broken."""
         system, state, assertions = self.start()
         states = self.walk(system, state, steps, assertions)
         assertions.append(broken(system, each.parts, line, states[-1]))
-        asked = question(after(steps), each.name, line, [*assertions, *system.space.facts()])
+        asked = question(BaseCase(steps), each.name, line, [*assertions, *system.space.facts()])
         return Situation(asked, tuple(tuple(s) for s in states), ())
 
-    def base_step_question(self, each: StepProperty, line: int, steps: int) -> Question:
-        """Whether the line holds of every step that comes after so many."""
+    def base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
+        """A run of `steps` steps, and one more step that breaks the line."""
         system, state, assertions = self.start()
-        last = self.walk(system, state, steps, assertions)[-1]
-        failing = some(self.breaks(system, each, line, step, last) for step in system.steps(last))
-        assertions.append(failing)
-        return question(after(steps), each.name, line, [*assertions, *system.space.facts()])
+        states = self.walk(system, state, steps, assertions)
+        ends = [
+            (self.breaks(system, each, line, step, states[-1]), step)
+            for step in system.steps(states[-1])
+        ]
+        assertions.append(some(condition for condition, _ in ends))
+        asked = question(BaseStep(steps), each.name, line, [*assertions, *system.space.facts()])
+        return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
 
     def walk(
         self, system: System, state: list[Sym], steps: int, assertions: list[Expr]
@@ -233,7 +249,7 @@ class Induction:
         if not ends:
             return None
         all_ = [*assertions, some(condition for condition, _ in ends), *system.space.facts()]
-        asked = question(steps[0].action.name, each.name, line, all_)
+        asked = question(InductiveStep(steps[0].action.name), each.name, line, all_)
         return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
 
     def breaks(
@@ -260,13 +276,6 @@ class Induction:
         assertions.append(system.typed(after))
         assertions.append(related(system, state, after))
         return after
-
-
-def after(steps: int) -> str:
-    """What a question about a state is about that so many steps lead to."""
-    if not steps:
-        return INITIAL
-    return f"{steps} step{'s' if steps > 1 else ''} from the initial states"
 
 
 def related(system: System, before: Sequence[Sym], after: Sequence[Sym]) -> Expr:

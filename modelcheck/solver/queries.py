@@ -21,6 +21,8 @@ import z3
 from attrs import evolve
 
 from modelcheck.classes import frozen
+from modelcheck.model.query_subject import Subject
+from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
 from modelcheck.solver.formulas.finite_sets import is_costly
 from modelcheck.solver.order import ordered
@@ -92,10 +94,10 @@ def set_timeout(solver: Any, seconds: float | None) -> None:
 class Question:
     """Whether nothing satisfies all assertions.
 
-    about, name, line  as in `core.proof.Query`
+    about, name, line  as in `model.proof.Query`
     """
 
-    about: str
+    about: Subject
     name: str
     line: int
     assertions: tuple[Any, ...]
@@ -119,7 +121,7 @@ class Answer:
     reason: str | None = None
 
 
-def question(about: str, name: str, line: int, assertions: Sequence[Expr]) -> Question:
+def question(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Question:
     """The question whether the assertions contradict one another."""
     return Question(about, name, line, tuple(formula(each) for each in assertions))
 
@@ -213,10 +215,7 @@ class Incremental:
             self._timeout = seconds
         copies = [(each.translate(self._context), each) for each in assumptions]
         self._assumed = {copy.get_id(): each for copy, each in copies}
-        status = self._solver.check(*(copy for copy, _ in copies))
-        if status == z3.unknown:
-            why_unknown(self._solver)
-        return status
+        return interruptible.check(self._solver, *(copy for copy, _ in copies))
 
     def core(self) -> list[Any]:
         """After z3.unsat: assumptions that contradict what is asserted."""
@@ -254,7 +253,7 @@ def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> An
             if name != "random_seed":
                 solver.set(name, value)
         solver.add(*(rewritten or kept))
-        status = solver.check()
+        status = interruptible.check(solver, cancelled=dropped)
         seconds = time.monotonic() - started
         if status == z3.unsat:
             return Answer("unsat", seconds)
@@ -264,19 +263,8 @@ def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> An
             continue
         if status == z3.sat:
             return Answer("sat", seconds)
-        reason = why_unknown(solver)
+        reason = solver.reason_unknown()
     return Answer("unknown", time.monotonic() - started, words(reason))
-
-
-def why_unknown(solver: z3.Solver) -> str:
-    """The solver's reason for its last answer.
-
-    Ctrl-C ends its question, and nobody else hears of it: then this raises KeyboardInterrupt.
-    """
-    reason: str = solver.reason_unknown()
-    if "interrupted from keyboard" in reason:
-        raise KeyboardInterrupt
-    return reason
 
 
 def words(reason: str) -> str:

@@ -15,6 +15,7 @@ from click.testing import CliRunner
 from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.model.proof import Interrupted, Standing
+from modelcheck.model.query_subject import BaseCase
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Question, Settings, ask_all, question
@@ -156,5 +157,5 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
 def test_a_line_is_asked_about_after_the_actions_that_write_what_it_reads() -> None:
     proof = fencing()
     asked = Induction(proof, proof.arguments[0]).questions()
-    steps = [(each.about, each.line) for each in asked if each.about != "initial states"]
+    steps = [(str(each.about), each.line) for each in asked if each.about != BaseCase()]
     assert steps == [("grant", 1), ("write", 0), ("write", 1)]

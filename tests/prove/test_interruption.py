@@ -1,4 +1,4 @@
-"""Ctrl-C while the solver works: it takes the signal for itself, and must hand it on."""
+"""Ctrl-C while the solver works ends the call, and reaches the program as KeyboardInterrupt."""
 
 from __future__ import annotations
 

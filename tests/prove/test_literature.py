@@ -21,6 +21,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant
 from modelcheck.model.outcome import Verdict
 from modelcheck.model.proof import Proof, Standing
+from modelcheck.model.query_subject import InductiveStep
 from modelcheck.parse.parser import parse
 from modelcheck.resolve.file import resolve
 from modelcheck.resolve.proof import open_proof
@@ -146,5 +147,6 @@ def last_step_is_proved(broken: Broken, seconds: float = 1) -> bool:
     argument = evolve(proof.arguments[0], goals=claims_of(proof), lemmas=(), k=1)
     lines = {(each.name, line) for each in argument.goals for line in range(len(each.parts))}
     questions = Induction(proof, argument).questions(done=lines - {(broken.claim, broken.line)})
-    asked = next((each for each in questions if each.about == broken.action), None)
+    about = InductiveStep(broken.action)
+    asked = next((each for each in questions if each.about == about), None)
     return asked is None or ask(asked, SETTINGS.each_within(seconds)).status == "unsat"

@@ -49,6 +49,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
     total,
 )
+from modelcheck.solver.formulas.deadline import check_deadline
 from modelcheck.solver.formulas.finite_sets import Whole
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.renaming import renamed, renamed_expr
@@ -207,10 +208,11 @@ def _of_interval(first: Any, last: Any, low: Type, high: Type) -> list[Alternati
     lowest = first if isinstance(first, int) else low.low if isinstance(low, Range) else None
     highest = last if isinstance(last, int) else high.high if isinstance(high, Range) else None
     if lowest is not None and highest is not None:
-        return [
-            Alternative(i, both(at_most(first, i), at_most(i, last)))
-            for i in range(lowest, highest + 1)
-        ]
+        numbers = []
+        for i in range(lowest, highest + 1):
+            check_deadline()
+            numbers.append(Alternative(i, both(at_most(first, i), at_most(i, last))))
+        return numbers
     (shape,) = shapes(Int(), "i")
     variable = scalar(shape.value)
     inside = both(at_most(first, variable), at_most(variable, last))

@@ -82,6 +82,7 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
+from modelcheck.solver.formulas.deadline import check_deadline
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.scalars import value_of
@@ -105,6 +106,7 @@ _Relation: TypeAlias = Equal | Compare | Arithmetic | ExtremeOfTwo
 
 def evaluate(term: Term, frame: Frame) -> Sym:
     """The term's value; where it has none, any, and the frame's `reach` knows when."""
+    check_deadline()
     match term:
         case Truth() | Number():
             return term.value

@@ -9,6 +9,7 @@ from typing import TypeAlias
 from modelcheck.classes import frozen
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
+from modelcheck.model.query_subject import RankCondition
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.terms import Not, Term
 from modelcheck.model.visit import read_in
@@ -88,7 +89,8 @@ class Conditions:
         if any(each is False for each in fails):
             return None
         assertions = [*self.start, *fails, *self.system.space.facts()]
-        return question(about(condition), self.ranking.name, self.ranking.line, assertions)
+        subject = RankCondition(condition)
+        return question(subject, self.ranking.name, self.ranking.line, assertions)
 
     def _fails(self, condition: Condition, reliable: Reliable) -> list[Expr]:
         ranking, state = self.ranking, self.state
@@ -273,18 +275,3 @@ def _is_one_step(action: Action) -> bool:
     """Whether a fairness instance has at most one step in a state."""
     assert action.fairness is not None
     return len(action.fair_with) == 1 and len(set(action.fairness.per)) == len(action.binders)
-
-
-def about(condition: Condition) -> str:
-    """What a question asks, for reports and certificates."""
-    action, fair = condition.action, f"{condition.fair} at level {condition.level}"
-    return {
-        "undefined": "whether a term has no value",
-        "negative": "whether the rank is negative",
-        "uncovered": "whether the term after `while` is false at first",
-        "dropped": f"whether {action} gives up the goal",
-        "raised": f"whether {action} raises the rank",
-        "stuck": "whether no fair step lowers the rank",
-        "disabled": f"whether {action} disables {fair}",
-        "in vain": f"whether {fair} is taken in vain",
-    }[condition.kind]
