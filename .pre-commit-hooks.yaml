@@ -9,7 +9,7 @@
 - id: modelcheck-check
   name: modelcheck check
   description: Checks the files or directories that you name in `args`, when a specification has changed.
-  entry: modelcheck check
+  entry: modelcheck check --paths-only
   language: python
   files: \.model$
   pass_filenames: false

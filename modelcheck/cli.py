@@ -16,14 +16,14 @@ from __future__ import annotations
 import atexit
 import gc
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Output, Seconds, reports, shared
+from modelcheck.commands.options import Output, Seconds, reports, selection, shared
 from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
@@ -41,6 +41,7 @@ from modelcheck.commands.terminal import (
 if TYPE_CHECKING:
     from modelcheck.api import File
     from modelcheck.commands.console import Console
+    from modelcheck.commands.loader import Selection
     from modelcheck.commands.settings import Options
 
 _OUT = Output(dir_okay=False, path_type=Path)
@@ -102,15 +103,13 @@ def program() -> None:
 # --- check, trace ----------------------------------------------------------------------
 
 
-def _load(out: Console, arguments: Sequence[str]) -> list[tuple[File, list[str]]]:
-    from modelcheck.commands.loader import Loader
-
-    return Loader(out).load(arguments)
-
-
 def _single(out: Console, argument: str, otherwise: str) -> list[File]:
     """The file, if it can be loaded and is not a whole directory."""
-    files = [file for file, _ in _load(out, [argument])]
+    from modelcheck.commands.loader import Loader
+
+    loader = Loader(out)
+    loader.load_path(argument)
+    files = loader.files
     if len(files) > 1:
         raise click.UsageError(otherwise)
     return files
@@ -125,7 +124,6 @@ def _only(checks: Iterable[str]) -> str:
 
 
 @program.command()
-@click.argument("arguments", nargs=-1, required=True, metavar="FILE... [CHECK]...")
 @click.option(
     "--emit", type=click.Choice(["ir", "layout"]),
     help="Instead of searching, print the LLVM IR of each search, or the memory layout of a state.",
@@ -158,8 +156,9 @@ def _only(checks: Iterable[str]) -> str:
 @click.option("--watch", is_flag=True, help="Check again after each save, and show what changed.")
 @reports
 @shared(but="--format")
+@selection("check")
 def check(
-    options: Options, out: Console, arguments: tuple[str, ...], emit: str | None, watch: bool
+    options: Options, out: Console, selected: Selection, emit: str | None, watch: bool
 ) -> None:
     """Run all checks in the files, or only the named ones.
 
@@ -180,9 +179,9 @@ def check(
 
         if emit or out.format != "text":
             raise click.UsageError("`--watch` shows text: leave out `--emit` and `--format`")
-        watch_files(options, out, arguments)
+        watch_files(options, out, selected)
         return
-    files = Loader(out).to_check(arguments)
+    files = Loader(out).to_check(selected)
     if emit is None and len(files) > 1 and options.allows_workers:
         from modelcheck.commands.workers import check_files
 
@@ -260,7 +259,6 @@ def browse(options: Options, out: Console, **where: Any) -> None:
 
 
 @program.command()
-@click.argument("arguments", nargs=-1, required=True, metavar="FILE... [CHECK]...")
 @click.option(
     "--into",
     type=click.Path(file_okay=False, path_type=Path),
@@ -271,19 +269,21 @@ def browse(options: Options, out: Console, **where: Any) -> None:
 )
 @click.option("--no-new-pages", is_flag=True, help="Write JSON, and update existing pages only.")
 @shared("-j", "--seconds", "--memory", "--color")
-def record(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
+@selection("check")
+def record(options: Options, out: Console, selected: Selection, **how: Any) -> None:
     """Record counterexamples and witnesses, to replay and to read.
 
     Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
     under the name of its file. So does the first check that holds, with a trace to each of its
     `reachable` properties. DIR/README.md lists them all.
     """
+    from modelcheck.commands.loader import Loader
     from modelcheck.commands.record import Recording
 
     recording = Recording(options, out, how["into"], not how["no_new_pages"])
     if recording.prepare():
         try:
-            for file, names in _load(out, arguments):
+            for file, names in Loader(out).to_check(selected):
                 recording.record(file, names)
         finally:
             recording.index()
@@ -435,7 +435,6 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
 
 
 @program.command()
-@click.argument("arguments", nargs=-1, required=True, metavar="FILE... [PROOF]...")
 @click.option(
     "--query-seconds",
     type=Seconds(min=0, min_open=True),
@@ -460,7 +459,8 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
 )  # fmt: skip
 @reports
 @shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
-def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any) -> None:
+@selection("proof")
+def prove(options: Options, out: Console, selected: Selection, **how: Any) -> None:
     """Run all proofs in the files, or only the named ones.
 
     A proof holds for every size of the sorts and every value of the parameters that it leaves
@@ -480,9 +480,9 @@ def prove(options: Options, out: Console, arguments: tuple[str, ...], **how: Any
         raise click.UsageError("`--certificate` is for proofs")
     proving = Proving(options, out, {k: v for k, v in how.items() if v is not None})
     if bound is None:
-        proving.prove(arguments)
+        proving.prove(selected)
     else:
-        proving.search(arguments, bound)
+        proving.search(selected, bound)
 
 
 # --- new, tour -------------------------------------------------------------------------

@@ -64,16 +64,35 @@ def find(path: str) -> Path:
     raise _refused("no-such-file", f"no file `{path}`", help=help)
 
 
+def require_on_disk(path: str) -> None:
+    """Raises Refused unless `path` names a file or directory on disk. Shipped ones do not count."""
+    if on_disk(path) is None:
+        raise _refused("no-such-file", f"no file `{path}`")
+
+
+def on_disk(path: str) -> Path | None:
+    """The user's own file or directory that `path` names, None if there is none."""
+    found = _below(Path(), path)
+    return found and shown(found)
+
+
 def look_up(path: str) -> Path | None:
-    """The file or directory that `path` names, None if there is none."""
+    """The file or directory that `path` names, on disk or shipped; None if there is none."""
+    if found := on_disk(path):
+        return found
+    # `./consensus` is explicitly local. If it is missing, the shipped folder must not stand in.
+    if os.path.isabs(path) or path.replace(os.sep, "/").startswith(("./", "../")):
+        return None
+    if found := _below(protocols_directory(), path):
+        return shown(_own_copy(found))
+    found = _below(specs_directory(), path)
+    return found and shown(found)
+
+
+def _below(root: Path, path: str) -> Path | None:
     if not path or "\0" in path:
         return None
-    roots = [Path()] if os.path.isabs(path) else [Path(), protocols_directory(), specs_directory()]
-    for root in roots:
-        for candidate in (root / path, root / f"{path}{SUFFIX}"):
-            if _exists(candidate):
-                return shown(_own_copy(candidate) if root == protocols_directory() else candidate)
-    return None
+    return next(filter(_exists, (root / path, root / f"{path}{SUFFIX}")), None)
 
 
 def _own_copy(protocol: Path) -> Path:

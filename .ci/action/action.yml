@@ -46,6 +46,6 @@ runs:
         bin="$RUNNER_TEMP/modelcheck/bin"
         [ -d "$bin" ] || bin="$RUNNER_TEMP/modelcheck/Scripts"
         set -o noglob
-        words=($OPTIONS --format github --)
+        words=($OPTIONS --format github --paths-only --)
         IFS=$'\r\n'
         exec "$bin/modelcheck" "$COMMAND" "${words[@]}" $FILES

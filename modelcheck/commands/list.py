@@ -14,9 +14,10 @@ from modelcheck.report.overview import overview
 def list_files(files: Sequence[str]) -> int:
     """Show the files, or else all shipped ones; the exit code."""
     out = Console(Printer("never"))
-    # One by one: after another file, the name of a library could be taken for that of a check.
-    calls = [files] if files else [(name,) for name in shipped.shipped_names()]
-    for file, _ in (loaded for each in calls for loaded in Loader(out).load(each)):
+    loader = Loader(out)
+    for argument in files or shipped.shipped_names():
+        loader.load_path(argument)
+    for file in loader.files:
         checks = [(each.name, each.expectations, each.settings) for each in file.checks]
         proofs = [(each.name, each.general, each.settings) for each in file.proofs]
         out.printer.show(overview(shipped.called(file.path), file.protocol, checks, proofs))

@@ -9,21 +9,35 @@ from pathlib import Path
 from attrs import Factory
 
 from modelcheck import api, shipped
-from modelcheck.classes import define
+from modelcheck.classes import define, frozen
 from modelcheck.commands.console import Console
 from modelcheck.commands.settings import Options
 from modelcheck.model.model import Check
-from modelcheck.report.refusals import unknown_proof
+from modelcheck.report.refusals import ambiguous_argument, unknown_proof
 
 _CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*")
 
 
+@frozen
+class Selection:
+    """What a command line asks to run.
+
+    arguments   the positional arguments: files, directories, and names of checks or proofs
+    names       the checks or proofs given with `--name`
+    paths_only  every argument is a path on disk: not a check, a proof or a shipped file
+    """
+
+    arguments: Sequence[str]
+    names: Sequence[str] = ()
+    paths_only: bool = False
+
+
 @define
 class Loader:
-    """The files of a call. What cannot be loaded is reported, and the rest goes on.
+    """Loads the files of a command. A file that cannot be loaded is reported and skipped.
 
-    proofs  the words after the files name proofs, not checks
-    inside  the files that were named by their directory
+    proofs  whether names select proofs instead of checks
+    inside  the files that were found in a directory
     """
 
     out: Console
@@ -32,21 +46,29 @@ class Loader:
     inside: list[api.File] = Factory(list)
     _paths: set[Path] = Factory(set)
 
-    def load(self, arguments: Sequence[str]) -> list[tuple[api.File, list[str]]]:
-        """The files of which something is asked, each with the names asked for; none for all.
+    def load(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
+        """The selected files, each with the selected names; no names means all of them.
 
-        The first argument is a file. A later bare word is a name, unless only a file is called so.
+        The first argument is a file. A later bare word is a name if a loaded file has a check
+        (or proof) of that name, and otherwise a file. A word that is both a name and a path on
+        disk is an error, and then nothing is selected.
         """
-        words: list[str] = []
-        for number, argument in enumerate(arguments):
-            is_name = (_PROOF if self.proofs else _CHECK).fullmatch(argument)
-            if number > 0 and (is_name or any(argument in f.properties for f in self.files)):
-                words.append(argument)
+        bare_words: list[str] = []
+        for number, argument in enumerate(selection.arguments):
+            if number > 0 and not selection.paths_only and self._may_be_name(argument):
+                bare_words.append(argument)
             else:
-                self._load(argument)
-        for word in [w for w in words if w not in self._names(*self.files) and shipped.look_up(w)]:
-            words.remove(word)
-            self._load(word)
+                self.load_path(argument, disk_only=selection.paths_only)
+        words = list(selection.names)
+        for word in bare_words:
+            is_name = word in self._names(*self.files)
+            if is_name and (path := self._hidden_path(word, selection)):
+                self.out.tell([ambiguous_argument(word, path.as_posix(), proof=self.proofs)])
+                return []
+            if not is_name and shipped.look_up(word):
+                self.load_path(word)
+            else:
+                words.append(word)
         known = self._names(*self.files)
         if not self.out.codes:  # else the name may be in a file that cannot be read
             self.out.tell(
@@ -65,17 +87,34 @@ class Loader:
                         self.out.record(not_run(file.path, each.name, each.span))
         return asked
 
-    def to_check(self, arguments: Sequence[str]) -> list[tuple[api.File, list[str]]]:
+    def to_check(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
         """As `load`, without the libraries in a directory, if there is anything else to check."""
-        asked = self.load(arguments)
+        asked = self.load(selection)
         return [(f, names) for f, names in asked if f.protocol or f not in self.inside] or asked
+
+    def _may_be_name(self, argument: str) -> bool:
+        # A property is taken for a name too, so that the error can say what it is.
+        is_name = (_PROOF if self.proofs else _CHECK).fullmatch(argument)
+        return bool(is_name) or any(argument in file.properties for file in self.files)
+
+    def _hidden_path(self, word: str, selection: Selection) -> Path | None:
+        """The path on disk that would be skipped if the word were read as a name."""
+        path = shipped.on_disk(word)
+        if path is None:
+            return None
+        # In `check lease.model lease` the file is already named, so the word can only be a check.
+        others = (shipped.on_disk(each) for each in selection.arguments if each != word)
+        return None if path.is_file() and path in others else path
 
     def _names(self, *files: api.File) -> list[str]:
         return [each.name for f in files for each in (f.proofs if self.proofs else f.checks)]
 
-    def _load(self, argument: str) -> None:
+    def load_path(self, argument: str, *, disk_only: bool = False) -> None:
+        """Add the file, or the files of the directory, to `files`."""
         before = len(self.files)
         with self.out.guarded(f"finding {argument}"):
+            if disk_only:
+                shipped.require_on_disk(argument)
             for path in shipped.files(argument):
                 if path not in self._paths:
                     self._paths.add(path)

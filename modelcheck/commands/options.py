@@ -178,6 +178,42 @@ def reports(command: Command) -> Command:
     )(command)  # fmt: skip
 
 
+def selection(kind: str) -> Callable[[Command], Command]:
+    """Give a command the arguments `FILE... [NAME]...` and the options that disambiguate them.
+
+    The command receives them as one `Selection`. Apply this before (that is, below) `shared`.
+
+    kind  what the names select: "check" or "proof"
+    """
+
+    def add(command: Command) -> Command:
+        @wraps(command)
+        def run(
+            *shared: Any,
+            arguments: tuple[str, ...],
+            names: tuple[str, ...],
+            paths_only: bool,
+            **others: Any,
+        ) -> object:
+            from modelcheck.commands.loader import Selection
+
+            return command(*shared, Selection(arguments, names, paths_only), **others)
+
+        click.option(
+            "--paths-only", is_flag=True,
+            help=f"Read every argument as a path on disk, never as a {kind} or a shipped file.",
+        )(run)  # fmt: skip
+        click.option(
+            "--name", "names", multiple=True, metavar=kind.upper(),
+            help=f"Run only this {kind}, even if a path has the same name. May be repeated.",
+        )(run)  # fmt: skip
+        metavar = f"FILE... [{kind.upper()}]..."
+        click.argument("arguments", nargs=-1, required=True, metavar=metavar)(run)
+        return run
+
+    return add
+
+
 def _name(option: Callable[[Any], Any]) -> str:
     """As it is written in a call."""
     added: Any = option(lambda: None)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Sequence
 from typing import Any
 
 from attrs import evolve
@@ -12,7 +11,7 @@ from modelcheck import api, shipped
 from modelcheck.classes import frozen
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.loader import Loader, instance
+from modelcheck.commands.loader import Loader, Selection, instance
 from modelcheck.commands.reports import STATUS
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
@@ -61,10 +60,10 @@ class Proving:
             settings = evolve(settings, pdr_seconds=seconds)
         return settings.within(interruption.left(seconds))
 
-    def prove(self, arguments: Sequence[str]) -> None:
+    def prove(self, selection: Selection) -> None:
         """Carry out the proofs that are asked for."""
         loader = Loader(self.out, proofs=True)
-        for file, names in loader.load(arguments):
+        for file, names in loader.load(selection):
             self.out.files.setdefault(file.path, {"proofs": []})
             passed_over = file in loader.inside and any(each.proofs for each in loader.files)
             if not file.proofs and not passed_over:
@@ -117,9 +116,9 @@ class Proving:
                 at = next(each.span for each in file.proofs if each.name == name)
                 self.out.record(cases.of_proof(file.path, at, proved, STATUS[code], command))
 
-    def search(self, arguments: Sequence[str], bound: int) -> None:
+    def search(self, selection: Selection, bound: int) -> None:
         """Search the checks that are asked for, up to so many steps."""
-        for file, names in Loader(self.out).load(arguments):
+        for file, names in Loader(self.out).load(selection):
             self.out.files[file.path] = {"checks": []}
             if not file.checks:
                 self.out.tell([no_checks(file.path, library=file.protocol is None)])

@@ -21,7 +21,7 @@ from modelcheck.classes import define
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.loader import Loader
+from modelcheck.commands.loader import Loader, Selection
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
@@ -49,28 +49,29 @@ _Results: TypeAlias = dict[tuple[str, str], str]
 """By path and check."""
 
 
-def watch_files(options: Options, out: Console, arguments: Sequence[str]) -> None:
+def watch_files(options: Options, out: Console, selection: Selection) -> None:
     """Check again and again. Raises KeyboardInterrupt; returns only if the call names no file."""
-    with out.guarded(f"finding {arguments[0]}"):
-        shipped.find(arguments[0])
+    first = selection.arguments[0]
+    with out.guarded(f"finding {first}"):
+        shipped.find(first)
     if out.codes:
         return
-    files, known = _Files(arguments), _Results()
+    files, known = _Files(selection.arguments), _Results()
     with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
         options = evolve(options, cache=options.cache or Path(scratch))
         while True:
             files.wait_for_save()
             with suppress(KeyboardInterrupt), interruption.also(files.were_saved):
-                known |= _round(options, Console(out.printer), arguments, known)
+                known |= _round(options, Console(out.printer), selection, known)
             interruption.leave()
 
 
-def _round(options: Options, out: Console, arguments: Sequence[str], known: _Results) -> _Results:
+def _round(options: Options, out: Console, selection: Selection, known: _Results) -> _Results:
     """Check once. Raises KeyboardInterrupt if the result is out of date before it is whole."""
     began = time.monotonic()
     if sys.stdout.isatty():
         write(_CLEAR)
-    for file, names in Loader(out).to_check(arguments):
+    for file, names in Loader(out).to_check(selection):
         Checking(options, out).check_file(file, names)
     interruption.leave()
     results = {

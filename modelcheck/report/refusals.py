@@ -40,6 +40,16 @@ def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = No
     )
 
 
+def ambiguous_argument(word: str, path: str, *, proof: bool) -> Diagnostic:
+    """That an argument is both a path on disk and the name of a check or proof."""
+    kind = "proof" if proof else "check"
+    return Diagnostic(
+        "ambiguous-argument",
+        f"`{word}` is both a {kind} and a path",
+        help=(f"write `./{path}` for the path, or `--name {word}` for the {kind}",),
+    )
+
+
 def no_proofs(path: str) -> Diagnostic:
     """That there is nothing to prove in a file."""
     return Diagnostic(

@@ -87,6 +87,17 @@ def test_no_shell_reads_the_inputs_of_the_action():
     assert not Path("x").exists()
 
 
+def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
+    """`small` is a check that passes in the first directory, and also the second directory."""
+    Path("models/counter.model").write_text(COUNTER)
+    Path("small").mkdir()
+    Path("small/failing.model").write_text(TOO_FAR)
+    assert action(files="models\nsmall", options="-j 1").returncode == 1
+    hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
+    command = f"{sys.executable} -m {hooks['modelcheck-check']['entry']} models small -j 1"
+    assert shell(command, False).returncode == 1
+
+
 @pytest.mark.skipif(not shutil.which("actionlint"), reason="there is no actionlint")
 def test_actionlint_accepts_the_workflow_and_the_action_that_it_calls():
     path = Path(".github/workflows/models.yml")

@@ -1,0 +1,125 @@
+"""Files and names on the command line: the name of a check or proof never hides a path."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner, Result
+
+from modelcheck.cli import program
+
+PROTOCOL = """\
+protocol Lock
+
+state
+  s
+    on: bool = false
+
+action flip
+  s.on := not s.on
+
+invariant Off
+  not s.on
+"""
+LOCKS = f"""{PROTOCOL}
+invariant Either
+  s.on or not s.on
+
+check leases
+  expect Off fails
+
+check other
+  expect holds
+
+proof Leases
+  Either by induction
+"""
+FAILING = f"{PROTOCOL}\ncheck small\n  expect holds\n"
+
+
+def write(path: str, text: str) -> None:
+    Path(path).parent.mkdir(exist_ok=True)
+    Path(path).write_text(text, "utf-8")
+
+
+def call(line: str) -> Result:
+    return CliRunner().invoke(program, line.split(), standalone_mode=False, catch_exceptions=False)
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    write("locks/a.model", LOCKS)
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("line", "path", "advice"),
+    [
+        ("check locks leases", "leases/b.model", "./leases"),
+        ("check locks leases", "leases.model", "./leases.model"),
+        ("check locks/a.model leases", "leases/b.model", "./leases"),
+        ("check . leases", "leases.model", "./leases.model"),
+        ("locks leases", "leases/b.model", "./leases"),
+        ("record locks leases", "leases/b.model", "./leases"),
+        ("prove --bounded 2 locks leases", "leases/b.model", "./leases"),
+        ("prove locks Leases", "Leases/b.model", "./Leases"),
+    ],
+)
+def test_a_word_that_is_both_a_name_and_a_path_is_an_error(
+    line: str, path: str, advice: str
+) -> None:
+    assert call(line).return_value == 0
+    write(path, FAILING)
+    result = call(line)
+    assert result.return_value == 2
+    assert result.output.startswith("error[ambiguous-argument]")
+    assert f"write `{advice}` for the path" in result.output
+    assert "as expected" not in result.output
+
+
+def test_the_name_may_come_from_a_directory_that_is_a_bare_word_too() -> None:
+    write("first.model", FAILING)
+    write("leases/b.model", FAILING)
+    assert call("check first locks leases").return_value == 2
+
+
+@pytest.mark.parametrize("line", ["check locks ./leases", "check --paths-only locks leases"])
+def test_an_explicit_path_runs_all_checks(line: str) -> None:
+    write("leases/b.model", FAILING)
+    result = call(line)
+    assert result.return_value == 1
+    assert "locks/a.model: 1 of 2" in result.output and "leases/b.model: 0 of 1" in result.output
+
+
+def test_an_explicit_name_selects_the_check_or_proof() -> None:
+    write("leases/b.model", FAILING)
+    assert "1 of 1 check as expected" in call("check locks --name leases").output
+    assert call("check locks --name leases --name other").return_value == 1
+    assert call("prove locks --name Leases").return_value == 0
+    assert call("check locks --name missing").return_value == 2
+
+
+def test_with_paths_only_a_missing_directory_is_not_taken_for_a_check() -> None:
+    result = call("check --paths-only locks leases")
+    assert result.return_value == 2 and "no file `leases`" in result.output
+
+
+@pytest.mark.parametrize("arguments", ["./fencing", "--paths-only fencing"])
+def test_a_shipped_directory_does_not_stand_in_for_a_missing_local_one(arguments: str) -> None:
+    assert call("list fencing").return_value == 0
+    result = call(f"check {arguments}")
+    assert result.return_value == 2 and "error[no-such-file]" in result.output
+
+
+def test_a_check_may_have_the_name_of_its_file_or_of_a_shipped_one() -> None:
+    write("leases.model", LOCKS)
+    assert "1 of 1 check as expected" in call("check leases.model leases").output
+    write("b.model", LOCKS.replace("leases", "fencing"))
+    assert "1 of 1 check as expected" in call("check b.model fencing").output
+
+
+def test_list_reads_every_argument_as_a_path() -> None:
+    write("leases/b.model", FAILING)
+    assert "leases/b.model" in call("list locks leases").output
