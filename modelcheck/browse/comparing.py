@@ -12,7 +12,7 @@ from modelcheck.model.values import State
 from modelcheck.model.visit import walk
 from modelcheck.referee.semantics import Instance
 from modelcheck.report.cells import step_name
-from modelcheck.report.disabled import obstacle
+from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.why.disabled import Attempt, GuardFalse, conjuncts
 
 
@@ -32,6 +32,8 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
     run, said = Trace((start,), ()), list[str]()
     for number, (step, after) in enumerate(zip(trace.steps, trace.states[1:], strict=False), 1):
         state, named = run.states[-1], f"Step {number}, `{step_name(step)}`,"
+        if not there.semantics.is_within_constraint(state):
+            return [*said, f"{named} cannot be taken: {OUTSIDE_CONSTRAINT}."], run
         alike = [
             e for e in there.enabled(state) if e.arguments == step.arguments and e.after is not None
         ]

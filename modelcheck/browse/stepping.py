@@ -18,7 +18,7 @@ from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.report.cells import call, lanes, step_name
-from modelcheck.report.disabled import obstacle
+from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.report.violation import event_names
 from modelcheck.why.blame import blame, quoted
 from modelcheck.why.disabled import Attempt, attempts, conjuncts, furthest
@@ -44,7 +44,12 @@ class ManualStepper:
         self.model, self.semantics, self.lanes = model, Semantics(model), lanes(model)
 
     def enabled(self, state: State) -> Iterator[Instance]:
-        return (each for each in self.semantics.successors(state) if each.enabled)
+        return (each for each in self._successors(state) if each.enabled)
+
+    def _successors(self, state: State) -> Iterator[Instance]:
+        """As in the search, a state that violates the constraint has no steps."""
+        if self.semantics.is_within_constraint(state):
+            yield from self.semantics.successors(state)
 
     def follow(self, start: State, names: Sequence[str]) -> Trace:
         """The run of the steps so called on the page, as far as they can be taken."""
@@ -80,6 +85,8 @@ class ManualStepper:
         }
 
     def _stopped(self, action: Action, state: State) -> dict[str, Any] | None:
+        if not self.semantics.is_within_constraint(state):
+            return {"text": action.name, "fault": action.fault, "says": OUTSIDE_CONSTRAINT}
         best = furthest(list(islice(attempts(self.semantics, action, state), _MOST_ATTEMPTS)))
         if best.enabled:
             return None
@@ -117,7 +124,7 @@ class ManualStepper:
 
     def finding(self, trace: Trace) -> Found | None:
         """The first of these, or else a guard that has no value at the end."""
-        unclear = (e.failure for e in self.semantics.successors(trace.states[-1]) if not e.enabled)
+        unclear = (e.failure for e in self._successors(trace.states[-1]) if not e.enabled)
         return next(chain(self.broken(trace), (_error(trace, e) for e in unclear if e)), None)
 
     def guards(self, state: State, step: Step) -> dict[int, str]:

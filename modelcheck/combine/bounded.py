@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 from attrs import evolve, field
 
 from modelcheck.classes import define
-from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.frame import Failed
 from modelcheck.model.conclude import conclude
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.model import (
@@ -164,11 +164,7 @@ class _Walk:
         if number is None or graph.depths[number] != depth:
             where = "is not in the model" if number is None else "has a detour"
             raise NotARun(name, self.met[name].states, f"{where} at step {depth}")
-        constraint = self.semantics.model.constraint
-        if constraint is not None:
-            holds, frame = self.semantics.meanings.of(constraint), Frame(state, {})
-            inside = self.seen.safety.errors.ask(holds, frame, graph, number, "in `constraint`")
-            graph.inside[number] = inside is True
+        graph.inside[number] = self.seen.safety.see_constraint(graph, number)
         self.seen.safety.see_state(graph, number)
 
     def _begins(self, state: State, name: str) -> bool:

@@ -110,6 +110,8 @@ def nearest_from(
     came: dict[State, tuple[State, Step] | None] = {state: None}
     waiting = [state]
     for here in waiting:
+        if not semantics.is_within_constraint(here):
+            continue
         for each in semantics.successors(here):
             if each.after is None:
                 continue

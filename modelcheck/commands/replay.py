@@ -24,9 +24,11 @@ from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import AS_EXPECTED, NOT_AS_EXPECTED, terminal_width
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.model.graph import Edge, Graph
-from modelcheck.model.model import Action, Check, Model
-from modelcheck.model.outcome import Outcome
+from modelcheck.model.model import Action, Check, Liveness, Model
+from modelcheck.model.outcome import Found, Outcome, Verdict
+from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
+from modelcheck.referee.lasso import lasso_violates
 from modelcheck.referee.safety import Safety
 from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.report.itf import encode, encode_state
@@ -34,6 +36,7 @@ from modelcheck.report.recorded import Entry, Recorded, Run, Unreadable, read, s
 from modelcheck.report.why_not import reasons
 from modelcheck.text import plural
 from modelcheck.why.disabled import Attempt, attempts
+from modelcheck.why.fair_loop import UnfairLoop, treatment
 
 _MOST_TOLD = 3
 """Variables of which it is said how they differ."""
@@ -163,12 +166,13 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
     semantics = Semantics(check.model)
     if run.trace:
         states = [_begin(semantics, run.trace[0])]
-        last: Instance | None = None
+        taken: list[Instance] = []
         for number, entry in enumerate(run.trace[1:], start=1):
-            last = _step(semantics, states[-1], number, entry)
-            if last.after is not None:
-                states.append(last.after)
-        shows = _shows(semantics, states, last, run)
+            instance = _step(semantics, states[-1], number, entry)
+            taken.append(instance)
+            if instance.after is not None:
+                states.append(instance.after)
+        shows = _shows(semantics, states, taken[-1] if taken else None, run)
         if shows:
             return
         if shows is False:
@@ -179,6 +183,25 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
         raise Departure(0, f"the check does not judge `{run.name}` any more")
     if found.verdict.value != run.verdict:
         raise Departure(0, f"`{run.name}` {found.verdict.value}, and {run.verdict} when recorded")
+    if run.trace and run.loop is not None and found.kind == "liveness":
+        steps = tuple(Step(e.action, e.arguments, e.process, e.result) for e in taken)
+        _require_lasso(semantics, Trace(tuple(states), steps, run.loop), found)
+
+
+def _require_lasso(semantics: Semantics, trace: Trace, found: Found) -> None:
+    """The search may have found another run; this one must still be a counterexample too.
+
+    Raises Departure.
+    """
+    liveness = semantics.model.property(found.name)
+    assert isinstance(liveness, Liveness)
+    if not lasso_violates(semantics, trace, liveness):
+        raise Departure(0, f"`{found.name}` still {found.verdict.value}, but not on this run")
+    if found.verdict is Verdict.LIVELOCKS:
+        try:
+            treatment(semantics, trace)
+        except UnfairLoop:
+            raise Departure(0, "its loop is not fair any more") from None
 
 
 def _begin(semantics: Semantics, entry: Entry) -> State:
@@ -202,6 +225,8 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Inst
     if action is None:
         raise Departure(number, f"there is no action `{entry.action}` any more")
     name = f"`{entry.step}`"
+    if not semantics.is_within_constraint(state):
+        raise Departure(number, f"{name} starts in a state that violates the constraint")
     names = [binder.name for binder in action.binders]
     if names[: len(entry.arguments)] != list(entry.arguments):
         raise Departure(number, f"the arguments of `{action.name}` are ({', '.join(names)}) now")
@@ -275,6 +300,11 @@ def _shows(
             fault = int(last.action.fault)
             edge = Edge(position, last.arguments, fault, last.process, numbers[-1], last.result)
             safety.see_step(graph, numbers[-2], last.action.name, edge)
+    if not safety.see_constraint(graph, numbers[-1]):
+        return safety.is_found(name)  # the search does not expand it, so it is no deadlock
+    for each in semantics.successors(states[-1]):
+        if not each.enabled:  # a runtime error in a guard, which is no step of the trace
+            safety.see_failure(graph, numbers[-1], each, semantics.model.actions.index(each.action))
     steps = semantics.successors(states[-1])
     if not any(each.after != states[-1] and not each.action.fault for each in steps):
         safety.see_rest(graph, numbers[-1])

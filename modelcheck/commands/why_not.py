@@ -35,6 +35,7 @@ from modelcheck.model.values import MOST, State, Value, cardinality, show, value
 from modelcheck.referee.semantics import Semantics
 from modelcheck.report import json_output, summary
 from modelcheck.report.cells import step_name
+from modelcheck.report.disabled import OUTSIDE_CONSTRAINT
 from modelcheck.report.itf import encode_state
 from modelcheck.report.lanes import table
 from modelcheck.report.refusals import unknown_property
@@ -142,7 +143,8 @@ class WhyNot:
 
     def _answer(self, check: Check, action: Action, wanted: Wanted, place: _Place) -> None:
         semantics = Semantics(check.model)
-        tried = _about(wanted, attempts(semantics, action, place.state))
+        is_within = semantics.is_within_constraint(place.state)
+        tried = _about(wanted, attempts(semantics, action, place.state)) if is_within else []
         name = _shown(action, wanted)
         enabled = [each for each in tried if each.enabled]
         word = "can be taken" if enabled else "cannot be taken"
@@ -153,6 +155,7 @@ class WhyNot:
             "trace": place.trace,
             "step": place.step,
             "state": encode_state(check.model, place.state),
+            "within_constraint": is_within,
             "enabled": bool(enabled),
             "attempts": [attempt_record(action, place.state, each) for each in tried],
             "from_there": None,
@@ -161,11 +164,10 @@ class WhyNot:
             "undecided": None,
         }
         self.out.say(f"{name} {word} {place.said}")
-        self.out.say_apart(
-            reasons(action, place.state, enabled or tried, terminal_width())
-            if tried
-            else _not_offered(action, wanted)
-        )
+        if tried:
+            self.out.say_apart(reasons(action, place.state, enabled or tried, terminal_width()))
+        else:
+            self.out.say_apart(_not_offered(action, wanted) if is_within else OUTSIDE_CONSTRAINT)
         if not enabled:
             self._nearest(check, semantics, action, wanted, place, name)
 

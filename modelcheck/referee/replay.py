@@ -57,6 +57,8 @@ def with_own_histories(outcome: Outcome) -> Outcome:
 def _replay_step(
     semantics: Semantics, before: State, step: Step, after: State | None
 ) -> str | None:
+    if not semantics.is_within_constraint(before):
+        return "leaves a state that violates the constraint"
     instance = _instance(semantics, before, step)
     if instance is None:
         return "is not enabled"

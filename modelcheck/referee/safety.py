@@ -80,6 +80,9 @@ class Safety:
         self._stops = None
         if semantics.model.stops is not None:
             self._stops = semantics.meanings.of(semantics.model.stops)
+        self._constraint = None
+        if semantics.model.constraint is not None:
+            self._constraint = semantics.meanings.of(semantics.model.constraint)
         for each in semantics.model.properties:
             self._prepare(each, semantics)
         self._steps_of = {
@@ -128,6 +131,13 @@ class Safety:
         return None if targets is None else targets.steps
 
     # --- seen by the search ---
+
+    def see_constraint(self, graph: Graph, number: int) -> bool:
+        """Whether a state is within the constraint. Where that is undefined, it is an error."""
+        if self._constraint is None:
+            return True
+        frame = Frame(graph.states[number], {})
+        return self.errors.ask(self._constraint, frame, graph, number, "in `constraint`") is True
 
     def see_state(self, graph: Graph, number: int) -> None:
         """A state that was just discovered."""

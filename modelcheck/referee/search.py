@@ -13,7 +13,7 @@ from collections.abc import Callable
 from attrs import Factory
 
 from modelcheck.classes import define
-from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.frame import Failed
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.outcome import Failure, Stats
@@ -99,9 +99,6 @@ class _Search:
         self.numbers: dict[State, int] = {}
         model = found.semantics.model
         self.positions = {action.name: i for i, action in enumerate(model.actions)}
-        self.constraint = None
-        if model.constraint is not None:
-            self.constraint = found.semantics.meanings.of(model.constraint)
 
     def run(self) -> None:
         """Level by level, until everything is known or a limit is met."""
@@ -222,13 +219,9 @@ class _Search:
             return known
         graph, safety = self.found.graph, self.found.safety
         number = self.numbers[state] = graph.add(state, depth)
-        constraint = self.constraint
-        if constraint is not None:
-            frame = Frame(state, {})
-            inside = safety.errors.ask(constraint, frame, graph, number, "in `constraint`")
-            if inside is not True:
-                graph.inside[number] = False
-                self.found.outside += 1
+        if not safety.see_constraint(graph, number):
+            graph.inside[number] = False
+            self.found.outside += 1
         if graph.inside[number]:
             self.found.depth = depth + 1
         safety.see_state(graph, number)

@@ -147,6 +147,19 @@ class Semantics:
         """Whether `init` lets the combination pass. Raises Failed."""
         return all(accept(Frame(state, {})) for accept in self._filters)
 
+    def is_within_constraint(self, state: State) -> bool:
+        """Whether a run may continue from the state: the constraint, if any, is true in it.
+
+        A state in which the constraint is false or undefined is still checked against the
+        properties, but it has no steps. `successors` does not ask this; its callers must.
+        """
+        if self.model.constraint is None:
+            return True
+        try:
+            return bool(self.evaluate(self.model.constraint, state))
+        except Failed:
+            return False
+
     def _first_values(self, variable: Variable, first: Initial) -> list[Value]:
         """Every value that the variable, or one member's, can have at first, ascending."""
         if any(each.variable == variable for each in self.model.equations):

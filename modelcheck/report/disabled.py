@@ -29,6 +29,8 @@ from modelcheck.why.disabled import (
     furthest,
 )
 
+OUTSIDE_CONSTRAINT = "the state violates the constraint, so the run ends here"
+
 
 def why_disabled(semantics: Semantics, action: Action, state: State) -> str:
     """`acquire(n1)`: `service.granted < MAX` is false (`service.granted` is 2)"""

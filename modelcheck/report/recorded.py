@@ -48,12 +48,17 @@ class Entry:
 
 @frozen
 class Run:
-    """What one property's verdict rests on; `trace` is empty if it has no trace."""
+    """What one property's verdict rests on.
+
+    trace  empty if it has no trace
+    loop   the position in `trace` to which the run returns; None if it is no lasso
+    """
 
     name: str
     verdict: str
     steps: int | None
     trace: tuple[Entry, ...]
+    loop: int | None = None
 
     @property
     def is_witness(self) -> bool:
@@ -149,6 +154,8 @@ def read(text: str) -> Recorded:
         raise Unreadable("it is not what `modelcheck record` writes")
     if data.get("schema") != SCHEMA:
         raise Unreadable(f"its schema is {data.get('schema')!r}, and {SCHEMA} is understood")
+    if not data["findings"]:
+        raise Unreadable("it has no findings")
     try:
         return Recorded(
             _text(data["file"]),
@@ -175,7 +182,14 @@ def _run(data: Any) -> Run:
     steps = data["steps"]
     if steps is not None and not isinstance(steps, int):
         raise TypeError(f"{steps!r} is no number of steps")
-    return Run(_text(data["name"]), _text(data["verdict"]), steps, tuple(entries))
+    if any(each.state is None for each in entries[:-1]):
+        raise TypeError("only the last step of a trace can be one that was not taken")
+    loop = data["loop"]
+    if loop is not None:
+        is_position = isinstance(loop, int) and 0 <= loop < len(entries)
+        if not is_position or entries[-1].state is None or entries[loop].state != entries[-1].state:
+            raise TypeError(f"the trace does not return to its state {loop!r}")
+    return Run(_text(data["name"]), _text(data["verdict"]), steps, tuple(entries), loop)
 
 
 def _text(data: Any) -> str:
