@@ -224,10 +224,28 @@ class File:
 
         Where the file has a check for these values, the cell is that check; elsewhere it is like
         the check `name`, and expects that everything holds. The rest is as for `instance`.
+        If the file has several checks for these values, this is the first of `cells`.
 
         >>> cell = load("streams/exactly_once_matrix").cell("millwheel", ("Spark", "true", "Plain"))
         >>> cell.check.name, cell.named
         ('spark_plain', True)
+        """
+        return self.cells(name, place, settings, faults)[0]
+
+    def cells(
+        self,
+        name: str,
+        place: Sequence[str],
+        settings: Sequence[tuple[str, str]] = (),
+        faults: str | None = None,
+    ) -> tuple[Cell, ...]:
+        """As `cell`, but one for each check that the file has for the place. Raises Refused.
+
+        There is at least one. The check `name` comes first, the others in the order of the file.
+
+        >>> file = load("streams/exactly_once_matrix")
+        >>> [each.check.name for each in file.cells("millwheel", ("Spark", "true", "Plain"))]
+        ['spark_plain']
         """
         from modelcheck.model.matrix import Cell
         from modelcheck.model.model import ExpectHolds
@@ -235,13 +253,33 @@ class File:
 
         here = {**dict(self._info(name).settings), **dict(settings)}
         here |= zip((axis.name for axis in self.axes(settings)), place, strict=True)
-        known = {set_apart(self.resolved, each.settings): each.name for each in self.checks}
-        own = None if faults else known.get(set_apart(self.resolved, here.items()))
-        here = {k: v for k, v in here.items() if k not in LINES}  # the check's stand anyway
-        check = self.instance(own or name, tuple(here.items()), faults)
-        if own is None:
-            check = evolve(check, expectations=(ExpectHolds(),))
-        return Cell(tuple(place), check, own is not None)
+        wanted = set_apart(self.resolved, here.items())
+        own = [e.name for e in self.checks if set_apart(self.resolved, e.settings) == wanted]
+        # The check's own `faults`, `init` and `constraint` lines apply anyway.
+        replaced = tuple((key, value) for key, value in here.items() if key not in LINES)
+        if own and not faults:
+            own.sort(key=lambda each: each != name)
+            return tuple(Cell(tuple(place), self.instance(each, replaced), True) for each in own)
+        check = evolve(self.instance(name, replaced, faults), expectations=(ExpectHolds(),))
+        return (Cell(tuple(place), check, False),)
+
+    def unchanged_checks(
+        self, settings: Sequence[tuple[str, str]] = (), faults: str | None = None
+    ) -> tuple[str, ...]:
+        """The names of the checks that already have these settings; none if `faults` is given.
+
+        Values are compared as they are written.
+
+        >>> load("streams/exactly_once_matrix").unchanged_checks([("EVENTS", "7")])
+        ('larger',)
+        """
+        from modelcheck.resolve.axes import set_apart
+
+        def is_unchanged(check: CheckInfo) -> bool:
+            replaced = {**dict(check.settings), **dict(settings)}.items()
+            return set_apart(self.resolved, replaced) == set_apart(self.resolved, check.settings)
+
+        return () if faults else tuple(each.name for each in self.checks if is_unchanged(each))
 
     def prove(
         self,

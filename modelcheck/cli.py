@@ -333,6 +333,7 @@ def matrix(
 
     An axis is a parameter declared with `axis`. Other settings come from CHECK, or from the first
     check of the file. Where the file has a check for a combination, its expectations apply.
+    The file's other checks are run too, unless an option changes their settings.
     """
     from modelcheck.commands.matrix import MatrixSearch
 

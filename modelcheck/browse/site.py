@@ -121,9 +121,10 @@ class Site:
 
     def _matrix(self, name: str, file: api.File) -> Document:
         axes = file.matrix_axes()
-        cells = (file.cell(file.checks[0].name, at) for at in product(*(a.values for a in axes)))
-        searched = tuple((cell, self._outcome(name, cell.check)) for cell in cells)
-        return matrix_document(file, Matrix(axes, searched))
+        places = product(*(axis.values for axis in axes))
+        cells = (cell for place in places for cell in file.cells(file.checks[0].name, place))
+        searched = ((cell, self._outcome(name, cell.check)) for cell in cells)
+        return matrix_document(file, Matrix.of(axes, searched))
 
     def _run(
         self, file: api.File, asked: Mapping[str, str], shown: Sequence[str], live: Document

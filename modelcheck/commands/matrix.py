@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from itertools import product
 from pathlib import Path
 
@@ -15,13 +16,11 @@ from modelcheck.commands.check import search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import (
-    terminal_width,
-)
+from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.model.matrix import Cell, Matrix
 from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report import matrix as tables
-from modelcheck.report import violation
+from modelcheck.report import summary, violation
 from modelcheck.report.words import settings
 
 
@@ -41,23 +40,37 @@ class MatrixSearch:
     def span(self, file: api.File, name: str | None) -> None:
         """Search the matrix of the file; what is on no axis is as in the check `name`.
 
-        A cell that cannot be run is told and left empty. What was found before an interruption is
-        shown.
+        Every other check of the file is run too, unless the command line changes its settings.
+        A cell that cannot be run is reported and left empty. What was found before an interruption
+        is shown.
         """
         with self.out.guarded(f"matrix of {file.path}"):
             options = self.options
             axes = file.matrix_axes(options.settings)
             name = name or file.checks[0].name
             cells: list[tuple[Cell, Outcome]] = []
+            others: list[Outcome] = []
             try:
                 for place in product(*(axis.values for axis in axes)):
                     interruption.leave()
                     with self.out.guarded(f"cell {', '.join(place)} of {file.path}"):
-                        cell = file.cell(name, place, options.settings, options.faults)
-                        cells.append((cell, self._searched(cell)))
+                        for cell in file.cells(name, place, options.settings, options.faults):
+                            cells.append((cell, self._searched(cell)))
+                # Without any cell the command has already failed, and there is no table to show.
+                for other in self._outside_table(file, cells) if cells else ():
+                    interruption.leave()
+                    with self.out.guarded(f"search of {other} of {file.path}"):
+                        others.append(search(options, file[other], other))
+                        self.out.count(others[-1])
             finally:
                 if cells:
-                    self._show(file, name, Matrix(axes, tuple(cells)))
+                    self._show(file, name, Matrix.of(axes, cells, others))
+
+    def _outside_table(self, file: api.File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
+        """The checks that apply to this command line but belong to no cell."""
+        done = {cell.check.name for cell, _ in cells if cell.named}
+        unchanged = file.unchanged_checks(self.options.settings, self.options.faults)
+        return [name for name in unchanged if name not in done]
 
     def _searched(self, cell: Cell) -> Outcome:
         outcome = search(self.options, cell.check, ", ".join(cell.place))
@@ -81,7 +94,16 @@ class MatrixSearch:
                 found = tables.nearest(outcome)
                 if found is not None:
                     self._show_cell(called, name, matrix, cell, outcome, found)
+        self._show_others(matrix)
         self.out.say_apart(tables.closing(called, matrix))
+
+    def _show_others(self, matrix: Matrix) -> None:
+        """A line for each check outside the table that is not as expected, or undecided."""
+        columns = summary.Columns.of([])
+        lines = [summary.line(e, columns, line_width()) for e in matrix.others if not e.as_expected]
+        if lines:
+            text = "\n".join(lines)
+            self.out.say_apart(f"```\n{text}\n```" if self.out.format == "markdown" else text)
 
     def _show_cell(
         self, path: str, name: str, matrix: Matrix, cell: Cell, outcome: Outcome, found: Found

@@ -49,7 +49,7 @@ def closing(path: str, matrix: Matrix) -> str:
     """`streams/exactly_once_matrix: 13 of 30 cells hold`, and how many the file knows."""
     total = len(matrix.cells)
     hold = sum(outcome.verdict == "holds" for _, outcome in matrix.cells)
-    named = [outcome.as_expected for cell, outcome in matrix.cells if cell.named]
+    named = [outcome.as_expected for outcome in matrix.checked]
     parts = [f"{hold} of {plural(total, 'cell')} {'holds' if hold == 1 else 'hold'}"]
     if named:
         parts.append(f"{named.count(True)} of {plural(len(named), 'check')} as expected")
@@ -69,6 +69,7 @@ def record(matrix: Matrix) -> dict[str, Any]:
             }
             for cell, outcome in matrix.cells
         ],
+        "other_checks": [json_output.check(outcome) for outcome in matrix.others],
     }
 
 

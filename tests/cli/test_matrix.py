@@ -156,3 +156,43 @@ def test_the_exactly_once_matrix_has_a_check_for_each_of_its_24_cells() -> None:
     places = list(product(*(axis.values for axis in file.axes())))
     assert len(places) == 24
     assert all(file.cell("millwheel", place).named for place in places)
+
+
+# --- every check counts ----------------------------------------------------------------
+
+WRONG = "\ncheck wrong like red_and_bright\n  expect Dim fails in 5 steps\n"
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("named", [(), ("wrong",), ("red_and_bright",)])
+@pytest.mark.parametrize("before", ["\ncheck red_and_bright", None])
+def test_each_of_several_checks_for_a_cell_counts(
+    lamp: Path, named: tuple[str, ...], before: str | None
+) -> None:
+    text = LAMP + WRONG if before is None else LAMP.replace(before, WRONG + before)
+    lamp.write_text(text, encoding="utf-8")
+    result = matrix("lamp", *named, "--no-traces")
+    assert "Dim fails, 4 (NOT AS EXPECTED)" in result.output
+    assert "3 of 4 cells hold, 2 of 3 checks as expected" in result.output
+    assert result.return_value == 1
+
+
+def test_several_checks_for_a_cell_may_all_be_as_expected(lamp: Path) -> None:
+    lamp.write_text(LAMP + WRONG.replace("5 steps", "4 steps"), encoding="utf-8")
+    result = matrix("lamp", "--no-traces")
+    assert "3 of 3 checks as expected" in result.output
+    assert result.return_value == 0
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("line", ["STEP = 2", "LAST = 1 + 1", "constraint lamp.lit < 9"])
+def test_a_check_that_belongs_to_no_cell_counts(lamp: Path, line: str) -> None:
+    lamp.write_text(LAMP + WRONG.replace("  expect", f"  {line}\n  expect"), encoding="utf-8")
+    result = matrix("lamp", "--no-traces")
+    (said,) = [each for each in result.output.splitlines() if " wrong " in each]
+    assert "NOT AS EXPECTED" in said and "2 of 3 checks as expected" in result.output
+    assert result.return_value == 1
+    (file,) = json.loads(matrix("lamp", "--format", "json").output)["files"]
+    assert [each["name"] for each in file["matrix"]["other_checks"]] == ["wrong"]
+    assert matrix("lamp", "-D", "COLOUR=Red").return_value == 1
+    assert matrix("lamp", "-D", "COLOUR=Green").return_value == 0
