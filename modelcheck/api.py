@@ -137,6 +137,17 @@ class File:
     def __iter__(self) -> Iterator[str]:
         return iter(each.name for each in self.checks)
 
+    def require_checks(self) -> None:
+        """Raises Refused if the file has no checks: running nothing must not count as success.
+
+        >>> load("fencing/fenced_leader").require_checks()
+        """
+        from modelcheck.report.refusals import no_checks
+
+        if not self.checks:
+            library = self.protocol is None
+            raise Refused([no_checks(self.path, library=library, unset=self.resolved.unset)])
+
     def _info(self, name: str) -> CheckInfo:
         """What the file says of the check `name`. Raises Refused."""
         for each in self.checks:

@@ -176,6 +176,10 @@ class ModelFile(pytest.File):
         self.file = api.load_file(shipped.shown(self.path))
         for warning in self.file.warnings:
             self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
+        # As in `modelcheck check`, a library is passed over only if it was found in a directory.
+        is_wanted = self.file.protocol is not None or self.session.isinitpath(self.path)
+        if is_wanted and not self.file.proofs:
+            self.file.require_checks()
         for check in self.file.checks:
             yield CheckItem.from_parent(self, name=check.name, info=check)
         for proof in self.file.proofs:

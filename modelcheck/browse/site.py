@@ -35,7 +35,6 @@ from modelcheck.referee.semantics import Semantics
 from modelcheck.report import snippet, summary, words
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.refusals import no_checks
 from modelcheck.text import prose
 
 _KEPT = 256  # outcomes
@@ -69,8 +68,7 @@ class Site:
         try:
             file = self._file(name)
             live |= {"stamp": self._files[name][0], "checks": list(file)}
-            if not file.checks:
-                raise Refused([no_checks(file.path, library=file.protocol is None)])
+            file.require_checks()
             if route == "matrix":
                 document = self._matrix(name, file)
             else:

@@ -44,7 +44,6 @@ from modelcheck.model.outcome import Outcome, Proposal
 from modelcheck.model.progress import ANY_VIOLATION
 from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.grown import grown_lines
-from modelcheck.report.refusals import no_checks
 from modelcheck.report.unfinished import estimate_lines, smaller_lines
 from modelcheck.report.words import surprises
 from modelcheck.why import vacuity
@@ -73,8 +72,8 @@ class Checking:
         chosen = [each for each in file.checks if not names or each.name in names]
         self.out.outcomes.setdefault(file.path, [])
         if not file.checks:
-            refusal = no_checks(file.path, library=file.protocol is None, unset=file.resolved.unset)
-            self.out.tell([*file.warnings, refusal])
+            self.out.tell(file.warnings)
+            self.report_if_no_checks(file)
             return
         columns = summary.Columns.of(
             ((each.name, each.expectations) for each in chosen), file.reachable
@@ -88,6 +87,11 @@ class Checking:
             self._sum_up(file, len(chosen), interrupted=True)
             raise
         self._sum_up(file, len(chosen))
+
+    def report_if_no_checks(self, file: api.File) -> None:
+        """A file without checks is an error for every command that runs checks."""
+        with self.out.guarded(f"checks of {file.path}"):
+            file.require_checks()
 
     def _check_one(self, file: api.File, name: str, columns: summary.Columns) -> None:
         """Run a check and show its line."""
@@ -272,6 +276,7 @@ class Checking:
     def emit(self, file: api.File, names: Sequence[str], what: str) -> None:
         """Show what the native engine makes of the file's checks: "ir" or "layout"."""
         show = api.emit_ir if what == "ir" else api.emit_layout
+        self.report_if_no_checks(file)
         for each in file.checks:
             if names and each.name not in names:
                 continue

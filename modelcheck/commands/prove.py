@@ -118,7 +118,7 @@ class Proving:
 
     def search(self, selection: Selection, bound: int) -> None:
         """Search the checks that are asked for, up to so many steps."""
-        for file, names in Loader(self.out).load(selection):
+        for file, names in Loader(self.out).to_check(selection):
             self.out.files[file.path] = {"checks": []}
             if not file.checks:
                 self.out.tell([no_checks(file.path, library=file.protocol is None)])

@@ -51,6 +51,9 @@ class Recording:
         If all were asked for, the record of a check that shows nothing any more is removed; what
         is not decided, or comes out otherwise than the file expects, stays as it was recorded.
         """
+        if not file.checks:
+            Checking(self.options, self.out).report_if_no_checks(file)
+            return
         called = shipped.called(file.path).removesuffix(shipped.SUFFIX)
         place = PurePath(called)
         directory = self.into.joinpath(*(p for p in place.parts if p not in ("..", place.anchor)))

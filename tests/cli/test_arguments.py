@@ -123,3 +123,15 @@ def test_a_check_may_have_the_name_of_its_file_or_of_a_shipped_one() -> None:
 def test_list_reads_every_argument_as_a_path() -> None:
     write("leases/b.model", FAILING)
     assert "leases/b.model" in call("list locks leases").output
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("command", ["check", "check --emit layout", "record", "prove --bounded 2"])
+def test_a_protocol_without_checks_is_an_error(command: str) -> None:
+    write("hollow/a.model", PROTOCOL)
+    write("hollow/b.model", f"{PROTOCOL}\ncheck small\n  expect Off fails\n")
+    result = call(f"{command} hollow -j 1")
+    assert result.return_value == 2
+    assert "error[no-checks]: `hollow/a.model` has no checks" in result.output
+    write("hollow/a.model", "type Colour = Red | Blue\n")
+    assert call(f"{command} hollow -j 1").return_value == 0

@@ -30,11 +30,29 @@ def test_checks_run_beside_tests_in_python(lamp: pytest.Pytester) -> None:
     lamp.runpytest().assert_outcomes(passed=3)
 
 
-def test_a_file_without_checks_gives_no_items(project: pytest.Pytester) -> None:
+def test_a_library_in_a_directory_gives_no_items(project: pytest.Pytester) -> None:
     project.makefile(".model", library="type Colour = Red | Blue\n")
     run = project.runpytest()
     assert run.ret == pytest.ExitCode.NO_TESTS_COLLECTED
     run.assert_outcomes()
+
+
+def test_a_library_on_the_command_line_is_an_error(lamp: pytest.Pytester) -> None:
+    lamp.makefile(".model", library="type Colour = Red | Blue\n")
+    run = lamp.runpytest("lamp.model", "library.model")
+    assert run.ret == pytest.ExitCode.INTERRUPTED
+    run.stdout.fnmatch_lines(["error?no-checks?: `library.model` is a library*"])
+
+
+def test_a_protocol_without_checks_and_proofs_is_an_error(lamp: pytest.Pytester) -> None:
+    text = "protocol Hollow\nstate\n  s\n    on: bool = false\naction stay\n  s.on := false\n"
+    text += "invariant Off\n  not s.on\n"
+    lamp.makefile(".model", hollow=text)
+    run = lamp.runpytest()
+    assert run.ret == pytest.ExitCode.INTERRUPTED
+    run.stdout.fnmatch_lines(["error?no-checks?: `hollow.model` has no checks"])
+    lamp.makefile(".model", hollow=f"{text}proof Always\n  Off by induction\n")
+    assert lamp.runpytest("--collect-only").ret == pytest.ExitCode.OK
 
 
 def test_what_a_file_imports_is_read_beside_it(lamp: pytest.Pytester) -> None:
