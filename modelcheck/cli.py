@@ -147,7 +147,7 @@ def _only(checks: Iterable[str]) -> str:
 @click.option(
     "--grow", type=Seconds(min=0), metavar="SECONDS",
     help="After each check that holds, search larger instances for so long: more members, higher "
-    "limits, more faults. Shows the smallest that fails.",
+    "bounds, more faults. Shows the smallest that fails.",
 )  # fmt: skip
 @click.option(
     "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",

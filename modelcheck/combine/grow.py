@@ -23,7 +23,8 @@ def grow(
 
     search  from the sizes that differ, and the seconds that it may take. It may raise Refused
     """
-    given, end = first.check.sizes(), time.monotonic() + seconds
+    growth = first.check.growth()
+    given, end = growth.sizes, time.monotonic() + seconds
     start, failed = tuple(given.values()), None
     held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str]]()
     waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
@@ -37,9 +38,7 @@ def grow(
             continue
         if INTERRUPTION in outcome.limits:
             break
-        if reason := lack_of_room(outcome):
-            skipped.append((sizes, reason))
-        elif outcome.verdict == "violated":
+        if outcome.verdict == "violated":  # a runtime error too: `check` fails on that instance
             failed = sizes, outcome
         elif outcome.verdict != "holds":
             why = next((e.reason for e in outcome.found if e.verdict is Verdict.UNDECIDED), None)
@@ -51,7 +50,8 @@ def grow(
                 if all(each in held for each in below):
                     heapq.heappush(waiting, (sum(larger), max(held[e] for e in below), larger))
     top = (e for e in held if e != start and held.keys().isdisjoint(_neighbours(e, 1)))
-    return Grown(tuple(given), tuple(sorted(top, key=lambda e: -held[e])), failed, tuple(skipped))
+    frontier = tuple(sorted(top, key=lambda e: -held[e]))
+    return Grown(tuple(given), frontier, failed, tuple(skipped), growth.left_alone)
 
 
 def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:

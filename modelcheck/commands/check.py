@@ -303,7 +303,7 @@ def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
 
 
 def _may_grow(outcome: Outcome) -> bool:
-    return outcome.verdict == "holds" and bool(outcome.check.sizes())
+    return outcome.verdict == "holds" and bool(outcome.check.growth().sizes)
 
 
 def _are_known(check: Check, names: Sequence[str]) -> bool:

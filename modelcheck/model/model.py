@@ -358,12 +358,25 @@ Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCoun
 
 
 @frozen
+class Growth:
+    """How the instance of a check can be enlarged.
+
+    sizes       the sorts, parameters and fault budgets to raise, with their values in the check
+    left_alone  the number parameters that are not known to be upper bounds
+    """
+
+    sizes: dict[str, int]
+    left_alone: tuple[str, ...] = ()
+
+
+@frozen
 class Check(Documented):
     """A model and what is expected of it.
 
     resized  the model with other sizes for what it has `inferred`. Raises Refused
-    sizes    gives the sorts, parameters and budgets that make a larger instance, with their values;
-             with `ranges=True` also the parameters at which a type of numbers ends
+    sizes    gives the sorts, parameters and budgets to lower for a smaller instance, with their
+             values; with `ranges=True` also the parameters at which a type of numbers ends
+    growth   gives those to raise for a larger instance
     """
 
     name: str
@@ -373,3 +386,4 @@ class Check(Documented):
         default=None, eq=False, repr=False
     )
     sizes: Callable[..., dict[str, int]] = field(default=lambda **_: {}, eq=False, repr=False)
+    growth: Callable[[], Growth] = field(default=lambda: Growth({}), eq=False, repr=False)

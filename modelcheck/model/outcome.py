@@ -368,12 +368,14 @@ class Grown:
     frontier  the instances that hold and lie below no other such, those with most states first
     failed    the smallest that fails, with its outcome
     skipped   those without a verdict, each with the reason
+    left_alone  the number parameters that were not raised
     """
 
     names: tuple[str, ...]
     frontier: tuple[Sizes, ...]
     failed: tuple[Sizes, Outcome] | None
     skipped: tuple[tuple[Sizes, str], ...]
+    left_alone: tuple[str, ...] = ()
 
 
 @frozen

@@ -1158,6 +1158,18 @@ def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:
             stack += [getattr(each, name) for name in _parts(kind)]
 
 
+def children(node: Node) -> Iterator[Node]:
+    """The trees directly below a tree, in the order of the text."""
+    kind: Any = type(node)
+    stack: list[object] = [getattr(node, name) for name in _parts(kind)]
+    while stack:
+        each = stack.pop()
+        if isinstance(each, tuple):
+            stack.extend(reversed(each))
+        elif isinstance(each, Node):
+            yield each
+
+
 @cache
 def _parts(kind: Any) -> list[str]:
     """The fields that may hold trees, the last first."""

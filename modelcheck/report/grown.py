@@ -24,5 +24,9 @@ def grown_lines(grown: Grown) -> list[str]:
         broken = summary.few([finding(each) for each in surprises(outcome)])
         said.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
     if not grown.names:
-        said.append("nothing to enlarge: no sort, no budget, and no parameter in a `limit`")
-    return [" " * 12 + each for each in said or ["no larger instance was searched to its end"]]
+        said.append("nothing to enlarge: no sort, no fault budget, no parameter that is a bound")
+    if not said:
+        said.append("no larger instance was searched to its end")
+    if grown.left_alone:
+        said.append(f"not raised: {', '.join(grown.left_alone)}; try other values with -D")
+    return [" " * 12 + each for each in said]

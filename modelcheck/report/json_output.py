@@ -295,6 +295,7 @@ def _grown(grown: Grown) -> dict[str, Any]:
     return {
         "holds": [dict(zip(grown.names, each, strict=True)) for each in grown.frontier],
         "fails": grown.failed and check(grown.failed[1]),
+        "left_alone": list(grown.left_alone),
     }
 
 

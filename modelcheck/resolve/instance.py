@@ -22,7 +22,7 @@ from modelcheck.resolve.names import Module
 from modelcheck.resolve.protocol import Budgets, Protocol
 from modelcheck.resolve.refinement import refine
 from modelcheck.resolve.scope import Bound, Scope, Site
-from modelcheck.resolve.sizes import sizes_of
+from modelcheck.resolve.sizes import growth_of, sizes_of
 from modelcheck.resolve.terms import Elaborator
 
 
@@ -73,6 +73,7 @@ def instantiate(
         model=evolve(made.model, inferred=tuple(used)),
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
         sizes=lambda **how: dict(sizes_of(made.model, closing, **how)),
+        growth=lambda: growth_of(made.model, closing, file.table.restrictions(declared)),
     )
 
 

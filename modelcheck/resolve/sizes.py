@@ -1,16 +1,17 @@
-"""What makes a larger instance: sorts, budgets, and the parameters of limits and of groups."""
+"""The sizes of an instance: its sorts, its fault budgets, and the parameters that bound it."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 
 from modelcheck.model import terms as core
-from modelcheck.model.model import Model
+from modelcheck.model.model import Growth, Model
 from modelcheck.model.types import Sort
 from modelcheck.parse import tree
 from modelcheck.resolve.closing import Closing
 from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, TypeEntity
 from modelcheck.resolve.parts import parts_of
+from modelcheck.resolve.upper_bounds import upper_bounds
 
 
 def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Iterator[tuple[str, int]]:
@@ -18,7 +19,48 @@ def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Iterato
 
     ranges  also the parameters at which a type of numbers ends
     """
-    named = _size_names(closing.module, ranges)
+    return _sizes(model, closing, _size_names(closing.module, ranges))
+
+
+def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restriction]) -> Growth:
+    """What `--grow` raises, and the number parameters that it leaves alone.
+
+    restrictions  the check's own `init` and `constraint` lines
+    """
+    module = closing.module
+    assert module.file is not None
+    numbers = {e.name: e for e, value in closing.values.items() if isinstance(value, core.Number)}
+    written = {name: _written_value(entity, closing) for name, entity in numbers.items()}
+    # A parameter such as `TOP = MAX + 1` follows `MAX`. Setting it would break that relation.
+    derived = {
+        name: value
+        for name, value in written.items()
+        if value is not None and _names([value]) & (numbers.keys() | closing.sorts.keys())
+    }
+    # Other checks do not apply, and the type of a parameter bounds no run.
+    own = [e for e in module.file.declarations if not isinstance(e, tree.Check | tree.Parameter)]
+    bounds = upper_bounds([*own, *restrictions], list(parts_of(module)), derived)
+    # As with a fault budget, 0 is usually meant to switch something off.
+    bounds -= {name for name, each in numbers.items() if _is_zero(closing.values[each])}
+    bounds |= _size_names(module, ranges=False)
+    while sources := _names([derived[name] for name in bounds & derived.keys()]) - bounds:
+        bounds |= sources
+    sizes = dict(_sizes(model, closing, bounds - derived.keys()))
+    left_alone = (n for n in module.upper if n in numbers and n not in sizes and n not in derived)
+    return Growth(sizes, tuple(left_alone))
+
+
+def _is_zero(value: core.Term) -> bool:
+    return isinstance(value, core.Number) and value.value == 0
+
+
+def _written_value(parameter: ParameterEntity, closing: Closing) -> tree.Term | None:
+    setting = closing.settings.get(parameter.name)
+    return parameter.default if setting is None else setting.value
+
+
+def _sizes(model: Model, closing: Closing, named: Container[str]) -> Iterator[tuple[str, int]]:
+    """The sorts, the number parameters among `named`, and the fault budgets."""
     for name, entity in closing.module.upper.items():
         if isinstance(sort := closing.sorts.get(name), Sort) and sort.size:
             yield name, sort.size

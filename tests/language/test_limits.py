@@ -69,11 +69,11 @@ def test_a_simulation_ends_at_the_edge() -> None:
 
 
 GROWS = """protocol T
-param MAX, ROOM: int
+param MAX: int
 sort Node
 state
   each Node
-    epoch: 0..ROOM = 0
+    epoch: 0..MAX = 0
   s
     crashes: 0..9 = 0
 let top = MAX
@@ -85,7 +85,7 @@ fault crash at most 1
 invariant Fine
   s.crashes < 2 or (count n in Node: n.epoch >= 2) < 2
 check c
-  Node = 1, MAX = 1, ROOM = 2
+  Node = 1, MAX = 1
   expect holds, distinct 4
 """
 
@@ -96,7 +96,6 @@ def test_the_smallest_larger_instance_that_fails_is_shown(tmp_path: Path) -> Non
     done = CliRunner().invoke(program, call, standalone_mode=False)
     assert done.return_value == 1
     assert "FAILS for MAX = 2, Node = 2, crash = 2: Fine fails after 6 steps" in done.output
-    assert "no verdict from MAX = 3, Node = 1, crash = 1 on" in done.output
     assert "-D MAX=2 -D Node=2 --faults crash=2" in " ".join(done.output.split())
 
 
@@ -109,4 +108,4 @@ def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:
         return api.check(check, api.Limits(states=9), "referee")
 
     grown = grow(api.check(file["c"]), 1000, search)
-    assert grown.failed is None and set(grown.frontier) == {(2, 1, 1), (1, 2, 1), (1, 1, 3)}
+    assert grown.failed is None and set(grown.frontier) == {(3, 1, 1), (1, 2, 1), (1, 1, 3)}
