@@ -605,6 +605,8 @@ def emit_layout(check: Check) -> str:
 
 def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
     """That none of the files has a check of this name, which may be that of a property."""
+    from modelcheck.text import command_line
+
     names = [each for file in files for each in file]
     for file in files:
         if name in file.properties and file.checks:
@@ -615,7 +617,7 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
                 if isinstance(each, ExpectProperty) and each.name == name
             ]
             check = (about or file.checks)[0].name
-            trace = f"modelcheck trace {shipped.called(file.path)} {check} {name}"
+            trace = command_line(["modelcheck", "trace", shipped.called(file.path), check, name])
             return Diagnostic(
                 "unknown-check",
                 f"`{name}` is a property, not a check",

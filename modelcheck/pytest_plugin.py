@@ -12,7 +12,6 @@ from argparse import ArgumentTypeError
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from shlex import join
 from shutil import get_terminal_size
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -213,8 +212,9 @@ class _Item(pytest.Item):
     @property
     def command(self) -> str:
         from modelcheck import shipped
+        from modelcheck.text import command_line
 
-        return join(["modelcheck", self.verb, shipped.called(self.file.path), self.name])
+        return command_line(["modelcheck", self.verb, shipped.called(self.file.path), self.name])
 
 
 class CheckItem(_Item):

@@ -57,8 +57,11 @@ def find(path: str) -> Path:
     found = look_up(path)
     if found is not None:
         return found
+    from modelcheck.text import visible  # it loads the terminal library
+
     names = [*siblings(path), *shipped_names()]
-    help = (f"did you mean {listing(close, 'or')}?",) if (close := near(path, names)) else ()
+    close = [visible(each) for each in near(path, names)]
+    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
     if re.fullmatch(r"[A-Z]\w*=.+", path):
         help = (f"to set it, write `-D {path}`",)
     raise _refused("no-such-file", f"no file `{path}`", help=help)

@@ -7,9 +7,12 @@ the file says.
 
 from __future__ import annotations
 
+import os
 import re
+import shlex
 import textwrap
 import unicodedata
+from collections.abc import Iterable
 
 from rich.cells import cell_len
 
@@ -36,6 +39,22 @@ def visible(text: str) -> str:
     if text.isprintable():
         return text
     return "".join(map(_shown, text))
+
+
+def command_line(words: Iterable[str]) -> str:
+    """The words as one printable line that a shell reads back as the same words.
+
+    A word with control characters is written as `$'...'`, which bash and zsh understand.
+    """
+    return " ".join(shlex.quote(word) if word.isprintable() else _ansi_c(word) for word in words)
+
+
+def _ansi_c(word: str) -> str:
+    pieces = (
+        chr(byte) if 0x20 <= byte < 0x7F and byte not in b"'\\" else f"\\x{byte:02x}"
+        for byte in os.fsencode(word)
+    )
+    return f"$'{''.join(pieces)}'"
 
 
 def visible_lines(text: str) -> list[str]:

@@ -11,6 +11,7 @@ from importlib.resources import files
 from typing import Any, TypeAlias
 
 from modelcheck.report.picture.svg import style
+from modelcheck.text import visible
 
 Document: TypeAlias = dict[str, Any]
 """Data for page.js, with a `kind` and a `title`. Only what stands under `svgs` is markup."""
@@ -43,7 +44,7 @@ def page(document: Document) -> str:
 <meta name="viewport" content="width=device-width">
 <meta name="referrer" content="no-referrer">
 <link rel="icon" href="data:,">
-<title>{escape(shortened(document["title"]))}</title>
+<title>{escape(visible(shortened(document["title"])))}</title>
 <style>{style()}{sheet}</style>
 <main><noscript>This page needs JavaScript.</noscript></main>
 <script id="data" type="application/json">{data}</script>

@@ -46,6 +46,7 @@ from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.grown import grown_lines
 from modelcheck.report.unfinished import estimate_lines, smaller_lines
 from modelcheck.report.words import surprises
+from modelcheck.text import command_line, visible
 from modelcheck.why import vacuity
 from modelcheck.why.lint import no_fairness
 
@@ -137,7 +138,7 @@ class Checking:
             label = f"{name} {' '.join(options.words)}"
             outcome = search(options, check, label, surprises=True, until=until)
             command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
-            return Proposal(sizes, shlex.join(command), outcome)
+            return Proposal(sizes, command_line(command), outcome)
 
         smaller = shrink(first, self.options.limits, attempt)
         self.out.say("\n".join(smaller_lines(first, smaller)))
@@ -172,7 +173,7 @@ class Checking:
             vacuous = self._look_over(file, outcomes)
         results = [outcome.as_expected for outcome in outcomes]
         if self.options.stats:
-            self.out.say(f"{shipped.called(file.path)}: {summary.spent(outcomes)}")
+            self.out.say(f"{visible(shipped.called(file.path))}: {summary.spent(outcomes)}")
         closing = summary.closing(shipped.called(file.path), total, results, vacuous, interrupted)
         if cached := sum(outcome.stats.cached for outcome in outcomes):
             closing += f"; {cached} from the cache"
@@ -283,7 +284,7 @@ class Checking:
             with self.out.guarded(f"code of {each.name} of {file.path}"):
                 check = file.instance(each.name, self.options.settings, self.options.faults)
                 comment = ";" if what == "ir" else "#"
-                self.out.printer.show(f"{comment} {shipped.called(file.path)} {each.name}")
+                self.out.printer.show(f"{comment} {visible(shipped.called(file.path))} {each.name}")
                 self.out.printer.show(show(check))
 
 

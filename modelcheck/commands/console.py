@@ -31,6 +31,7 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report import snippet
+from modelcheck.text import visible
 
 if TYPE_CHECKING:
     from modelcheck.report.ci.cases import Case
@@ -177,7 +178,7 @@ class Console:
             self.tell(refused.diagnostics)
         except MemoryError:
             self.codes.append(NOT_DECIDED)
-            complain(f"out of memory: {stage}")
+            complain(f"out of memory: {visible(stage)}")
         except (OutputClosed, OutputLost):
             raise
         except Exception as error:

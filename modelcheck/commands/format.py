@@ -21,6 +21,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnostics import Diagnostic, Refused
 from modelcheck.report import snippet
+from modelcheck.text import visible
 
 
 def format_files(arguments: Sequence[str], only_check: bool) -> int:
@@ -65,7 +66,7 @@ def _format_file(path: Path, only_check: bool) -> int:
             _replace(path, formatted)
     except Refused as refused:
         return _refused(refused)
-    write(f"{'would format' if only_check else 'formatted'} {path.as_posix()}\n")
+    write(f"{'would format' if only_check else 'formatted'} {visible(path.as_posix())}\n")
     return NOT_AS_EXPECTED if only_check else AS_EXPECTED
 
 

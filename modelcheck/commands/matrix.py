@@ -19,9 +19,10 @@ from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.model.matrix import Cell, Matrix
 from modelcheck.model.outcome import Found, Outcome
+from modelcheck.report import markup, summary, violation
 from modelcheck.report import matrix as tables
-from modelcheck.report import summary, violation
 from modelcheck.report.words import settings
+from modelcheck.text import visible
 
 
 @define
@@ -86,7 +87,7 @@ class MatrixSearch:
             return
         called, markdown = shipped.called(file.path), self.out.format == "markdown"
         head = f"{called}: {settings(matrix.common)}" if matrix.common else called
-        self.out.say(f"# {head}" if markdown else head)
+        self.out.say(f"# {markup.plain(head)}" if markdown else visible(head))
         width = terminal_width()
         self.out.say_apart(tables.markdown(matrix) if markdown else tables.table(matrix, width))
         if self.traces:
@@ -95,7 +96,8 @@ class MatrixSearch:
                 if found is not None:
                     self._show_cell(called, name, matrix, cell, outcome, found)
         self._show_others(matrix)
-        self.out.say_apart(tables.closing(called, matrix))
+        closing = tables.closing(called, matrix)
+        self.out.say_apart(markup.plain(closing) if markdown else closing)
 
     def _show_others(self, matrix: Matrix) -> None:
         """A line for each check outside the table that is not as expected, or undecided."""
@@ -103,7 +105,7 @@ class MatrixSearch:
         lines = [summary.line(e, columns, line_width()) for e in matrix.others if not e.as_expected]
         if lines:
             text = "\n".join(lines)
-            self.out.say_apart(f"```\n{text}\n```" if self.out.format == "markdown" else text)
+            self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 
     def _show_cell(
         self, path: str, name: str, matrix: Matrix, cell: Cell, outcome: Outcome, found: Found
@@ -118,7 +120,7 @@ class MatrixSearch:
         )
         title = settings(place)
         if self.out.format == "markdown":
-            self.out.say_apart(f"## {title}\n\n```\n{text}\n```")
+            self.out.say_apart(f"## {markup.plain(title)}\n\n{markup.code_block(text)}")
         else:
             self.out.say_apart(title)
             self.out.say_apart(text)

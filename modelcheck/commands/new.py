@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 import sys
 from pathlib import Path
 
@@ -20,6 +19,7 @@ from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, Refused, did_you_mean
+from modelcheck.text import command_line, visible
 
 STARTERS = {
     "lock": "cleans_up",
@@ -49,7 +49,7 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
                 [Diagnostic("unwritable-file", headline, help=(f"name another file: `{other}`",))]
             )
         write_file(path, renamed(text_of(starter), path.stem), "x")
-        out.say(f"wrote {name}", blank_after=True)
+        out.say(f"wrote {visible(name)}", blank_after=True)
         loaded = api.load_file(path)
         Checking(options, out).check_file(loaded)
         out.say(_next_steps(name, loaded.checks[-1].name, STARTERS[starter]))
@@ -93,7 +93,7 @@ def _path(starter: str, file: str | None) -> Path:
 
 
 def _command(*words: str) -> str:
-    return shlex.join(["modelcheck", *words])
+    return command_line(["modelcheck", *words])
 
 
 def _next_steps(name: str, failing: str, rule: str) -> str:
@@ -104,4 +104,4 @@ Leave out another rule, and see what breaks:
   {_command("check", name, "correct", "--without", rule)}
 Take the steps yourself, in the browser:
   {_command("browse", name, "correct")}
-Then open {name} and make it your own. Its comments explain the language."""
+Then open {visible(name)} and make it your own. Its comments explain the language."""

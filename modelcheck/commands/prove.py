@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from typing import Any
 
 from attrs import evolve
@@ -32,6 +31,7 @@ from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
 from modelcheck.report.words import judged
 from modelcheck.solver.queries import Settings
+from modelcheck.text import command_line
 
 _CODES = {
     Standing.PROVED: AS_EXPECTED,
@@ -150,4 +150,4 @@ class Proving:
         for key, option, style in (("seconds", "--query-seconds", "g"), ("seed", "--seed", "d")):
             if key in self.given:
                 words += [option, format(self.given[key], style)]
-        return shlex.join([*words, shipped.called(file.path), name, *self.options.words])
+        return command_line([*words, shipped.called(file.path), name, *self.options.words])

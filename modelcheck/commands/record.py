@@ -19,7 +19,7 @@ from modelcheck.model.model import ExpectHolds
 from modelcheck.model.outcome import VIOLATED, Found, Outcome
 from modelcheck.report import markdown, recorded, summary
 from modelcheck.report.recorded import Recorded
-from modelcheck.text import plural
+from modelcheck.text import plural, visible
 
 INDEX = "README.md"
 
@@ -91,7 +91,7 @@ class Recording:
         said = [_counted(written)] if written or not others else []
         if others:
             said.append(f"not recorded: {', '.join(others)}")
-        self.out.say(f"{called}: {'; '.join(said)}")
+        self.out.say(f"{visible(called)}: {'; '.join(said)}")
         interruption.leave()
 
     def index(self) -> None:

@@ -34,7 +34,7 @@ from modelcheck.referee.semantics import Instance, Semantics
 from modelcheck.report.itf import encode, encode_state
 from modelcheck.report.recorded import Entry, Recorded, Run, Unreadable, read, shown
 from modelcheck.report.why_not import reasons
-from modelcheck.text import plural
+from modelcheck.text import plural, visible
 from modelcheck.why.disabled import Attempt, attempts
 from modelcheck.why.fair_loop import UnfairLoop, treatment
 
@@ -99,14 +99,14 @@ class Replay:
             self.gone += 1
             self.out.codes.append(NOT_AS_EXPECTED)
             where = f"step {departure.step}: " if departure.step else ""
-            self.out.say(f"differs  {name}: {where}{departure.reason}")
+            self.out.say(visible(f"differs  {name}: {where}{departure.reason}"))
             if departure.more:
                 self.out.say_apart(departure.more)
             return
         self.fitting += 1
         self.out.codes.append(AS_EXPECTED)
         steps = ", ".join(run.said for run in recorded.runs)
-        self.out.say(f"fits     {name}: {steps}")
+        self.out.say(visible(f"fits     {name}: {steps}"))
 
     def _check(self, recorded: Recorded, path: Path) -> Check:
         """The check as the file has it now; `path` is where it was recorded."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 import sys
 import threading
 from collections.abc import Mapping
@@ -14,6 +13,7 @@ from attrs import evolve, fields_dict
 from modelcheck.classes import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import option_words
+from modelcheck.text import command_line
 
 Vacuity: TypeAlias = Literal["error", "warn", "off"]
 
@@ -87,7 +87,7 @@ class Options:
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """The command that shows a trace again."""
         least = ["--trace", "least"] if self.least else []
-        return shlex.join(["modelcheck", verb, path, check, name, *self.words, *least])
+        return command_line(["modelcheck", verb, path, check, name, *self.words, *least])
 
 
 def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:

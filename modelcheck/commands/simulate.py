@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from functools import partial
 from typing import Any
 
@@ -22,6 +21,7 @@ from modelcheck.model.sample import Sampled
 from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
 from modelcheck.report import sampled, summary
 from modelcheck.report.words import judged
+from modelcheck.text import command_line
 from modelcheck.why.empty_check import no_initial_state
 
 
@@ -64,4 +64,4 @@ def _command(options: Options, path: str, result: Sampled, name: str) -> str:
         words += ["--seed", str(result.seed)]
     if result.most_steps != STEPS:
         words += ["--steps", str(result.most_steps)]
-    return shlex.join([*words, *options.words, *["--keep-going"] * options.keep_going])
+    return command_line([*words, *options.words, *["--keep-going"] * options.keep_going])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import os
+import re
 import sys
 import time
 import traceback
@@ -33,6 +34,9 @@ _QUIET_SECONDS = 1.0
 
 NARROWEST = 40
 """Columns to which a report is laid out at least."""
+
+_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+"""All control characters but the tab and the line feed."""
 
 _BY_WEIGHT = (AS_EXPECTED, NOT_DECIDED, NOT_AS_EXPECTED, REFUSED, BUG)
 
@@ -70,12 +74,21 @@ class Printer:
         self._color = wants_color(sys.stdout, color)
 
     def show(self, text: str) -> None:
-        """Print a report and a line end."""
+        """Print a report and a line end. Control characters in it are shown as escapes."""
+        text = _without_controls(text)
         if self._color:
             from modelcheck.report.render import paint
 
             text = paint(text)
         write(text + "\n")
+
+
+def _without_controls(text: str) -> str:
+    """The last defence against terminal escape sequences in file names and specifications.
+
+    It cannot tell a line feed in a file name from one of ours: use `text.visible` on names.
+    """
+    return _CONTROL.sub(lambda control: f"\\x{ord(control[0]):02x}", text)
 
 
 def write(text: str) -> None:
@@ -264,16 +277,18 @@ def size_text(size: int) -> str:
 @contextmanager
 def timed(what: str) -> Iterator[None]:
     """Says on the standard error, if that is a terminal, how long it took."""
+    from modelcheck.text import visible
+
     started = time.monotonic()
     yield
     if sys.stderr.isatty():
-        complain(f"{what} took {time.monotonic() - started:.1f} s")
+        complain(f"{visible(what)} took {time.monotonic() - started:.1f} s")
 
 
 def complain(text: str) -> None:
     """A line on the standard error, lost if nobody listens."""
     with contextlib.suppress(OSError, ValueError):
-        print(text, file=_stderr(), flush=True)
+        print(_without_controls(text), file=_stderr(), flush=True)
 
 
 def _stderr() -> IO[Any]:
@@ -285,8 +300,10 @@ def _stderr() -> IO[Any]:
 
 def report_bug(stage: str, error: BaseException) -> int:
     """Say that something of ours broke; the exit code."""
+    from modelcheck.text import visible
+
     complain(f"this is a bug in modelcheck, not in the specification: {_short(error)}")
-    complain(f"  stage: {stage}")
+    complain(f"  stage: {visible(stage)}")
     if os.environ.get("MODELCHECK_DEBUG") == "1":
         complain("".join(traceback.format_exception(error, limit=-12)).rstrip())
     else:

@@ -23,6 +23,7 @@ from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.mermaid import mermaid
 from modelcheck.report.picture.svg import Theme, svg
 from modelcheck.report.refusals import unknown_lanes, unknown_property
+from modelcheck.text import visible
 
 
 @define
@@ -87,4 +88,4 @@ class Tracing:
             document = run_document(file, check, trace, picture)
             write_file(self.html, page({**document, "command": command}))
         paths = " and ".join(each.as_posix() for each in (self.svg, self.html) if each)
-        self.out.say(f"wrote {paths}: {words.finding(traced[0])}")
+        self.out.say(f"wrote {visible(paths)}: {words.finding(traced[0])}")

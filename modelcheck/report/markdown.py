@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable, Sequence
+from urllib.parse import quote
 
 from modelcheck.model.outcome import VIOLATED, Found, Outcome
 from modelcheck.report.cells import Cell
 from modelcheck.report.lanes import busy_lanes, footnotes, heading, left_out
+from modelcheck.report.markup import code_block, paragraph, plain
 from modelcheck.report.picture.data import Picture
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.svg import svg
 from modelcheck.report.recorded import Recorded, Run
 from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import finding, settings
-from modelcheck.text import plural, prose, visible
+from modelcheck.text import command_line, plural, visible
 
 TITLE = "# Counterexamples"
 """The first line of an index."""
@@ -23,10 +24,10 @@ TITLE = "# Counterexamples"
 def pages(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) -> dict[str, str]:
     """By file name: a page on what happened, and the picture of each trace on it."""
     check, made = outcome.check, dict[str, str]()
-    parts = [f"# {file}: {check.name}"]
+    parts = [f"# {plain(file)}: {check.name}"]
     if check.doc:
-        parts.append(prose(check.doc))
-    parts.append(f"{prose(about)}  \n{_code(settings(check.model.settings))}")
+        parts.append(paragraph(check.doc))
+    parts.append(f"{paragraph(about)}  \n{_code(settings(check.model.settings))}")
     for group in by_trace(findings):
         picture = picture_of_finding(check.model, group[0])
         name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"
@@ -34,9 +35,9 @@ def pages(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) ->
         parts.append(f"## {' and '.join(finding(found) for found in group)}")
         parts += [f"![The run as a picture]({name})", _table(picture)]
         for found in group:
-            command = shlex.join(["modelcheck", "trace", file, check.name, found.name])
+            command = command_line(["modelcheck", "trace", file, check.name, found.name])
             said = violation(check.model, found, command) if found.verdict in VIOLATED else command
-            parts.append(f"```\n{said}\n```")
+            parts.append(code_block(said))
     return {f"{check.name}.md": "\n\n".join(parts) + "\n", **made}
 
 
@@ -78,13 +79,15 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
     for each, has_page in recorded:
         if each.file.rpartition("/")[0] != folder:
             folder = each.file.rpartition("/")[0]
-            lines += ["", f"## {folder}"] if folder else []
+            lines += ["", f"## {plain(folder)}"] if folder else []
         if each.file != file:
             file = each.file
-            lines += ["", f"**{file.rpartition('/')[2]}**: {prose(each.about)}", ""]
+            lines += ["", f"**{plain(file.rpartition('/')[2])}**: {paragraph(each.about)}", ""]
         runs = ", ".join(_said(run) for run in each.runs)
-        line = f"- [{each.check}]({each.file}/{each.check}.{'md' if has_page else 'json'}): {runs}"
-        lines.append(f"{line}. {prose(each.story)}" if each.story else line)
+        target = f"{each.file}/{each.check}.{'md' if has_page else 'json'}"
+        link = quote(target, errors="surrogateescape")
+        line = f"- [{plain(each.check)}]({link}): {plain(runs)}"
+        lines.append(f"{line}. {paragraph(each.story)}" if each.story else line)
     return "\n".join(lines) + "\n"
 
 

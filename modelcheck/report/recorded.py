@@ -102,7 +102,13 @@ def write(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) ->
         "expected": [expectation(each) for each in check.expectations],
         "findings": [_finding(outcome, each) for each in findings],
     }
-    return _laid_out(document, 0) + "\n"
+    return "".join(map(_printable, _laid_out(document, 0))) + "\n"
+
+
+def _printable(character: str) -> str:
+    """A JSON escape for what a terminal would interpret, or UTF-8 cannot encode."""
+    is_safe = character == "\n" or character.isprintable()
+    return character if is_safe else json.dumps(character)[1:-1]
 
 
 def _finding(outcome: Outcome, found: Found) -> dict[str, Any]:

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from modelcheck.report import markup
 from modelcheck.report.ci.cases import Case, Problem, Status, path_from
 from modelcheck.text import clipped, plural, visible, visible_lines
 
@@ -16,7 +17,6 @@ MOST_ANNOTATIONS = 10
 COMMENT_BYTES, SUMMARY_BYTES = 65_536, 1 << 20
 
 _LONGEST_MESSAGE, _LONGEST_TEXT, _LONGEST_LINE = 4000, 12_000, 500
-_MARKUP = re.compile(r"[\\`*\[\]<>|&~$#]|(?<![a-z0-9])_|_(?![a-z0-9])")
 _MARKS: dict[Status, str] = {
     "failed": "❌",
     "error": "❌",
@@ -55,7 +55,8 @@ def _annotation(kind: str, problem: Problem, root: Path) -> str:
 
 
 def _escaped(text: str, also: str = "") -> str:
-    return re.sub(f"[%\r\n{also}]", lambda sign: f"%{ord(sign[0]):02X}", text)
+    """With GitHub's escapes, and ours for the control characters that GitHub has none for."""
+    return visible(re.sub(f"[%\r\n{also}]", lambda sign: f"%{ord(sign[0]):02X}", text))
 
 
 def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
@@ -111,15 +112,12 @@ def _section(case: Case) -> str:
 
 
 def _code(text: str) -> str:
-    text = clipped("\n".join(visible_lines(text)), _LONGEST_TEXT)
-    fence = max(["``", *re.findall("`+", text)], key=len) + "`"
-    return f"{fence}text\n{text}\n{fence}"
+    return markup.code_block(clipped("\n".join(visible_lines(text)), _LONGEST_TEXT), "text")
 
 
 def _words(text: str) -> str:
     """One line in which nothing is markup, but for code between backticks."""
     pieces = re.split(r"`([^`]+)`", clipped(visible(text), _LONGEST_LINE))
-    # Entities: a link that GitHub makes of `www.` would swallow a backslash or a backtick.
-    pieces = [_MARKUP.sub(lambda sign: f"&#{ord(sign[0])};", each) for each in pieces]
+    pieces = [markup.plain(each) for each in pieces]
     pieces[1::2] = [f"<code>{each}</code>" for each in pieces[1::2]]
     return "".join(pieces)

@@ -1,0 +1,35 @@
+"""Puts untrusted text into Markdown: file names, doc comments, and excerpts of a specification."""
+
+from __future__ import annotations
+
+import re
+
+from modelcheck.text import prose, visible, visible_lines
+
+_MARKUP = re.compile(r"[\\`*\[\]<>|&~$#]|(?<![a-z0-9])_|_(?![a-z0-9])")
+_ACTIVE = re.compile(r"[\\`\[<&]|^~")
+"""What can begin HTML, a link, an image, a code fence, or an escape of one of our backticks."""
+
+
+def plain(text: str) -> str:
+    """One line in which nothing is markup."""
+    return _MARKUP.sub(_entity, visible(text))
+
+
+def paragraph(doc: str | None) -> str:
+    """A doc comment as one line. It keeps emphasis and code spans, but no HTML, link or image."""
+    pieces = re.split(r"(`[^`]+`)", prose(doc))
+    pieces[::2] = [_ACTIVE.sub(_entity, each) for each in pieces[::2]]
+    return "".join(pieces)
+
+
+def code_block(text: str, language: str = "") -> str:
+    """A fenced block that nothing in the text can end."""
+    text = "\n".join(visible_lines(text))
+    fence = max(["``", *re.findall("`+", text)], key=len) + "`"
+    return f"{fence}{language}\n{text}\n{fence}"
+
+
+def _entity(character: re.Match[str]) -> str:
+    # Not a backslash escape: a link that GitHub makes of `www.` would swallow the backslash.
+    return f"&#{ord(character[0])};"
