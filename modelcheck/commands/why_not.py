@@ -109,19 +109,17 @@ class WhyNot:
                 check = whole.check
             action = _action(check, question.action)
             wanted = _wanted(action, question.arguments)
-            place = self._place(file, check, question)
-            if place is not None:
-                self._answer(check, action, wanted, place)
+            self._answer(check, action, wanted, self._place(file, check, question))
 
     # --- where ---
 
-    def _place(self, file: api.File, check: Check, question: Question) -> _Place | None:
+    def _place(self, file: api.File, check: Check, question: Question) -> _Place:
         if question.at is None and question.trace is None:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
-                api.check(check, self.options.limits)  # which says that there is none
-                return None
+                api.check(check, self.options.limits)  # raises if `init` is false everywhere
+                raise Refused([_no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
             said = "in the first of the initial states" if more else "in the initial state"
             return _Place(first, said, True)
@@ -223,8 +221,11 @@ class WhyNot:
         counted: Counter[str] = Counter()
         first: dict[str, Span | None] = {}
         for state in states:
-            tried = _about(wanted, attempts(semantics, action, state))
-            text, span = _stops(action, wanted, tried, state)
+            if semantics.is_within_constraint(state):
+                tried = _about(wanted, attempts(semantics, action, state))
+                text, span = _stops(action, wanted, tried, state)
+            else:
+                text, span = OUTSIDE_CONSTRAINT, None
             counted[text] += 1
             first.setdefault(text, span)
         ordered = sorted(counted.items(), key=lambda each: (-each[1], _start(first[each[0]])))
@@ -233,6 +234,15 @@ class WhyNot:
         stops = [{"reason": text, "states": count} for text, count in ordered]
         self._record("never", {"complete": complete, "states": len(states), "stops": stops})
         self.out.say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
+
+
+def _no_state_to_ask_about(check: Check) -> Diagnostic:
+    return Diagnostic(
+        "no-initial-state",
+        f"`{check.name}` has no initial state",
+        notes=("`init` is false or undefined for every combination of initial values",),
+        help=("`modelcheck check` shows where it is undefined",),
+    )
 
 
 def _about(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:

@@ -135,6 +135,19 @@ def test_why_not_takes_no_step_from_outside_the_constraint(bound: int, enabled: 
     assert (way is not None) == enabled
 
 
+def test_why_not_counts_no_state_outside_the_constraint_as_enabling() -> None:
+    load(f"{CUT}constraint s.n < 2\n")
+    output = call("why-not cut c at_two").output
+    assert "can be taken in no reachable state" in output
+    assert "in 1 of 3 reachable states: the state violates the constraint" in output
+
+
+def test_why_not_without_an_initial_state_is_an_error() -> None:
+    load(f"{CUT}  init (the k in 1..2: k == s.n) == 1\n")
+    result = call("why-not cut c up")
+    assert result.return_value == 2 and "error[no-initial-state]" in result.output
+
+
 # --- lassos ----------------------------------------------------------------------------
 
 LASSO = """\
