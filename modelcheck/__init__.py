@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:
     from modelcheck.api import File, check, load
     from modelcheck.diagnostics import Diagnostic, Refused
-    from modelcheck.model.limits import Limits
+    from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
     from modelcheck.model.outcome import Found, Outcome, Stats, Verdict
     from modelcheck.model.progress import Snapshot
@@ -31,6 +31,7 @@ if TYPE_CHECKING:
         state_as_dict,
         walk,
     )
+    from modelcheck.report.reasons import reason_text
 
     __version__: str
 
@@ -51,6 +52,8 @@ __all__ = [
     "Standing",
     "Stats",
     "Step",
+    "Stop",
+    "StopReason",
     "Trace",
     "Verdict",
     "arguments_as_dict",
@@ -58,6 +61,7 @@ __all__ = [
     "describe",
     "describe_trace",
     "load",
+    "reason_text",
     "state_as_dict",
     "walk",
 ]
@@ -73,6 +77,9 @@ _HOME = {
     "Stats": "modelcheck.model.outcome",
     "Verdict": "modelcheck.model.outcome",
     "Limits": "modelcheck.model.limits",
+    "Stop": "modelcheck.model.limits",
+    "StopReason": "modelcheck.model.limits",
+    "reason_text": "modelcheck.report.reasons",
     "Snapshot": "modelcheck.model.progress",
     "Proved": "modelcheck.model.proof",
     "Standing": "modelcheck.model.proof",

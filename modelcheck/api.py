@@ -425,8 +425,8 @@ def check(
 
     >>> from modelcheck import Limits
     >>> outcome = check(load("fencing/fenced_leader")["fenced"], Limits(states=100))
-    >>> outcome.verdict, outcome.as_expected, outcome.limits
-    ('unfinished', None, ('states: 100',))
+    >>> outcome.verdict, outcome.as_expected, outcome.limits[0].reason.name
+    ('unfinished', None, 'STATES')
     """
     if engine not in ENGINES:
         raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")

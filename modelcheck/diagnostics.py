@@ -42,6 +42,8 @@ class Diagnostic:
     labels    further places (dashes): declarations, first writes
     notes     facts
     help      things to do, only if probably right
+    subject   what it is about, as a value, for code that reacts to it: the type that a constant
+              does not fit, or the name that is unknown. It is never shown
     """
 
     id: str
@@ -51,6 +53,7 @@ class Diagnostic:
     notes: tuple[str, ...] = ()
     help: tuple[str, ...] = ()
     severity: Severity = Severity.ERROR
+    subject: object = field(default=None, eq=False, repr=False)
 
     @property
     def order(self) -> tuple[str, int, int, str, str]:
@@ -93,11 +96,14 @@ class Collector:
         notes: Iterable[str] = (),
         help: Iterable[str] = (),
         severity: Severity = Severity.ERROR,
+        subject: object = None,
     ) -> None:
         """Report a matter at a place."""
         primary = None if at is None else Label(at, label)
         self.report(
-            Diagnostic(id, headline, primary, tuple(labels), tuple(notes), tuple(help), severity)
+            Diagnostic(
+                id, headline, primary, tuple(labels), tuple(notes), tuple(help), severity, subject
+            )
         )
 
     @property

@@ -341,7 +341,7 @@ def _failure(
         case NotAsExpected(outcome=outcome):
             assert isinstance(node, CheckItem)
             text = describe(outcome, command=node.command, width=width)
-            message = told(outcome).removeprefix("NOT AS EXPECTED: ")
+            message = told(outcome, flagged=False)
             if outcome.as_expected is None:
                 text += "\n\n" + UNDECIDED
                 message = f"not decided: {message}"

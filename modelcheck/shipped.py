@@ -223,7 +223,7 @@ def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) 
             note = f"your own `{path}` hides the shipped file of that name; rename it to get that"
             for i, each in enumerate(diagnostics):
                 is_missing = each.id in ("unknown-import", "unknown-template")
-                if is_missing and f"`{name}`" in each.headline:
+                if is_missing and each.subject == name:
                     diagnostics[i] = evolve(each, notes=(*each.notes, note))
     return Refused(diagnostics)
 

@@ -22,13 +22,19 @@ from modelcheck.model.model import (
     Property,
 )
 from modelcheck.model.outcome import (
-    BEYOND_BOUNDED,
     KINDS,
     Found,
     FoundKind,
     Outcome,
     Stats,
     Verdict,
+)
+from modelcheck.model.reasons import (
+    NoFormula,
+    NotWithinSteps,
+    Reason,
+    SolverGaveUp,
+    Undecided,
 )
 from modelcheck.model.values import State
 from modelcheck.referee.safety import Safety
@@ -72,15 +78,14 @@ def check(
     try:
         found = bounded.search(check, most, settings, progress, settings.left(seconds))
     except Unsupported as unsupported:
-        reason = f"the encoding has no formula for {unsupported.what}"
-        return outcome(check, Bounded(-1, {}, {}), reason)
+        return outcome(check, Bounded(-1, {}, {}), NoFormula(unsupported.what))
     return outcome(check, found)
 
 
-def outcome(check: Check, found: Bounded, nothing: str = "the time was up") -> Outcome:
+def outcome(check: Check, found: Bounded, nothing: Reason = Undecided.NO_TIME) -> Outcome:
     """The outcome of a bounded search, with traces. Raises NotARun.
 
-    nothing  a clause: why not even initial states were asked for, if so
+    nothing  why not even initial states were asked for, if so
     """
     told = retraced(check.model, found.met)
     said = tuple(
@@ -100,14 +105,13 @@ def _asked(check: Check) -> list[tuple[str, FoundKind]]:
     return [*names, ("deadlock", "deadlock"), *((kind, kind) for kind in ERROR_KINDS)]
 
 
-def _open(name: str, kind: FoundKind, found: Bounded) -> str | None:
+def _open(name: str, kind: FoundKind, found: Bounded) -> Reason | None:
     """Why nothing is known of a property; None if nothing was asked."""
     if kind in ("always possible", "liveness", "refines"):
-        return BEYOND_BOUNDED
+        return Undecided.BEYOND_BOUNDED
     if name in found.unsolved:
-        steps, reason = found.unsolved[name]
-        return f"of runs of {steps} steps nothing is known: {reason}"
-    return None if found.steps < 0 else f"bounded {found.steps}"
+        return SolverGaveUp(*found.unsolved[name])
+    return None if found.steps < 0 else NotWithinSteps(found.steps)
 
 
 def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, Found]:
@@ -116,7 +120,7 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, Found]:
     semantics = Semantics(evolve(model, properties=tuple(properties)))
     walk = _Walk(semantics, met)
     walk.run()
-    found = find_all(Case(walk.seen, "only some runs were taken"))
+    found = find_all(Case(walk.seen, Undecided.ONLY_SOME_RUNS))
     told = {each.name: evolve(each, said=()) for each in found if each.trace is not None}
     for name, each in met.items():
         steps = told[name].steps if name in told else None

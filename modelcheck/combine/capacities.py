@@ -5,20 +5,19 @@ An outcome counts only if nothing has outgrown its capacity, so it is that of th
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 
 from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Label, Refused
 from modelcheck.model.capacities import SIZES, Inferred
-from modelcheck.model.conclude import why_open
+from modelcheck.model.exceeded import too_small
 from modelcheck.model.expectations import judge
 from modelcheck.model.limits import INTERRUPTION
 from modelcheck.model.model import Check
+from modelcheck.model.notes import note
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
-
-_HIDDEN = "an error may hide that a collection or a number needs more room; write its bound"
+from modelcheck.model.reasons import Reason, Stopped, Undecided
 
 
 def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcome:
@@ -52,15 +51,14 @@ def with_enough_room(check: Check, search: Callable[[Check], Outcome]) -> Outcom
 
 
 def _too_small(found: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
-    """Those that have the bound which the error names; if some have its name too, these.
+    """The inferred bounds that the error may be due to; [] if it is an error of the protocol.
 
     An error without a trace names nothing: then all of its kind that can grow.
     """
     if found.failure is None:
         return [each for each in sizes if each.kind == found.kind and each.after(sizes[each])]
-    reason = found.failure.reason
-    alike = [each for each, size in sizes.items() if each.is_named(size, reason)]
-    return [each for each in alike if each.name in re.findall(r"\w+", reason)] or alike
+    assert found.failure.overflow is not None
+    return too_small(found.failure.overflow.type, sizes)
 
 
 def _by(found: Found) -> str:
@@ -97,14 +95,19 @@ def _settled(
         return is_shown or found.verdict is Verdict.UNDECIDED
 
     check = evolve(outcome.check, model=evolve(outcome.check.model, inferred=()))
-    warnings = (*outcome.warnings, *(grown if outcome.limits or doubtful else ()))
+    warnings = (
+        *outcome.warnings,
+        *(note("keeps-growing", each) for each in grown if outcome.limits or doubtful),
+    )
     outcome = evolve(outcome, check=check, warnings=warnings)
     if grown and outcome.stats.measured:  # the estimate is of this capacity only
         measured = evolve(outcome.stats.measured, estimate=None)
         outcome = evolve(outcome, stats=evolve(outcome.stats, measured=measured))
     if not (real or doubtful):
         return outcome
-    reason = _HIDDEN if real else why_open(False, outcome.limits or ("capacities",))
+    reason: Reason = Undecided.CAPACITY_UNKNOWN
+    if not real:
+        reason = Stopped(outcome.limits) if outcome.limits else Undecided.CAPACITY_TOO_SMALL
     found = tuple(
         each if stands(each) else Found(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
         for each in outcome.found

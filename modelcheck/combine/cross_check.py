@@ -10,9 +10,11 @@ from collections.abc import Iterator, Sequence
 
 from modelcheck.combine import bounded as bounding
 from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.model.limits import StopReason
 from modelcheck.model.model import ERROR_KINDS, Model
-from modelcheck.model.outcome import VIOLATED, Found, Outcome
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.proof import Proof, Proved, Standing
+from modelcheck.model.reasons import Evaluated, NoFormula, Stopped, Where
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import Bounded
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -98,7 +100,7 @@ def _against_bounded(
     try:
         found = bounded.search(outcome.check, most, settings, seconds=seconds)
     except Unsupported as unsupported:
-        return Agreement(-1, f"the encoding has no formula for {unsupported.what}")
+        return Agreement(-1, NoFormula(unsupported.what))
     try:
         bounding.retraced(outcome.check.model, found.met)
     except bounding.NotARun as wrong:
@@ -110,7 +112,7 @@ def _against_bounded(
             differ = _differ(outcome, each, found)
             if differ is not None:
                 return differ
-    reason = f"stopped by {', '.join(found.limits)}" if found.limits else None
+    reason = Stopped(found.limits) if found.limits else None
     return Agreement(found.steps, reason, tuple(found.unsolved))
 
 
@@ -140,16 +142,17 @@ def _looked(outcome: Outcome, each: Found) -> int:
     # The last level was not expanded; where something stopped the search within a level, the one
     # before it may not have been either.
     last = outcome.stats.depth - 1
-    if any(not limit.startswith("depth: ") for limit in outcome.limits):
+    if any(limit.reason is not StopReason.DEPTH for limit in outcome.limits):
         last -= 2
     return last - 1 if each.kind == "deadlock" or each.kind in ERROR_KINDS else last
 
 
 def _is_late(outcome: Outcome, each: Found) -> bool:
     """Whether an error was met in judging what a bounded search does not judge."""
-    judged = bounded.judged(outcome.check.model)
-    others = (p.name for p in outcome.check.model.properties if p.name not in judged)
-    return each.kind in ERROR_KINDS and any(f"`{name}`" in (each.reason or "") for name in others)
+    where = each.reason
+    if not isinstance(where, Where) or where.part not in (Evaluated.PROPERTY, Evaluated.MAPPING):
+        return False
+    return where.name not in bounded.judged(outcome.check.model)
 
 
 def _says_of(outcome: Outcome, name: str) -> str:
@@ -161,7 +164,9 @@ def _says(each: Found) -> str:
     after = "" if each.steps is None else f" after {_steps(each.steps)}"
     if each.kind == "deadlock" or each.kind in ERROR_KINDS:
         return f"occurs{after}" if each.verdict in VIOLATED else "does not occur"
-    return f"{each.verdict.value}{after}" if each.verdict.value != "undecided" else "is undecided"
+    return (
+        f"{each.verdict.value}{after}" if each.verdict is not Verdict.UNDECIDED else "is undecided"
+    )
 
 
 def _steps(number: int) -> str:

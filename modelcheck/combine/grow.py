@@ -26,7 +26,7 @@ def grow(
     growth = first.check.growth()
     given, end = growth.sizes, time.monotonic() + seconds
     start, failed = tuple(given.values()), None
-    held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str]]()
+    held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str | Outcome]]()
     waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
     while waiting and failed is None and (left := end - time.monotonic()) > 0.1:
         *_, sizes = heapq.heappop(waiting)
@@ -41,8 +41,7 @@ def grow(
         if outcome.verdict == "violated":  # a runtime error too: `check` fails on that instance
             failed = sizes, outcome
         elif outcome.verdict != "holds":
-            why = next((e.reason for e in outcome.found if e.verdict is Verdict.UNDECIDED), None)
-            skipped.append((sizes, f"{outcome.stats.distinct:,} states, and {why}"))
+            skipped.append((sizes, outcome))
         else:
             held[sizes] = outcome.stats.distinct
             for larger in _neighbours(sizes, 1):

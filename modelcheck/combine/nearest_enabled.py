@@ -19,6 +19,7 @@ from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Action, Check, Event, ExpectProperty, StepProperty
 from modelcheck.model.progress import Progress
+from modelcheck.model.reasons import Reason
 from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.types import Type
@@ -43,7 +44,7 @@ class Enabling:
     """
 
     trace: Trace | None
-    why_open: str | None
+    why_open: Reason | None
     levels: Sequence[Iterator[State]]
 
     def states(self, most: int) -> tuple[list[State], bool]:

@@ -24,6 +24,7 @@ from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refine
 from modelcheck.model.obligations import Binding
 from modelcheck.model.outcome import Found, Outcome, Stats
 from modelcheck.model.progress import Progress, Snapshot
+from modelcheck.model.reasons import NotAStep, NotInitial
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cluster.exchange import NoCluster
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
@@ -163,7 +164,6 @@ def _told(run: Run, each: Refinement, late: GraphFinding) -> Found:
     found = evolve(found, trace=evolve(found.trace, mapped=mapped))
     if late.last is None:
         return found
-    reason = f"not a step of `{name}`"
     if late.last == "state":
-        reason = mapped_misfit(each.abstract, mapped[-1]) or f"not an initial state of `{name}`"
-    return evolve(found, reason=reason)
+        return evolve(found, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
+    return evolve(found, reason=NotAStep(name))

@@ -6,7 +6,6 @@ finishes in a few searches, which matters: each is compiled anew.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Mapping
 from math import inf
 from time import monotonic
@@ -16,7 +15,7 @@ from attrs import evolve
 from modelcheck.combine.grow import lack_of_room
 from modelcheck.diagnostics import Refused
 from modelcheck.model.expectations import is_listed, matters
-from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.model import Check, ExpectCount, ExpectProperty
 from modelcheck.model.outcome import VIOLATED, Outcome, Proposal, Smaller
 
@@ -29,10 +28,12 @@ _MOST_STORED = 2_000_000
 
 def is_too_large(outcome: Outcome) -> bool:
     """Whether states, seconds or memory left the check undecided, and nothing else did."""
-    reasons = str([outcome.limits, *(found.reason for found in outcome.found)])
-    if outcome.verdict != "unfinished" or INTERRUPTION in reasons or "depth: " in reasons:
+    if outcome.verdict != "unfinished" or outcome.as_expected is not None:
         return False
-    return outcome.as_expected is None and bool(re.search("(states|seconds|memory): ", reasons))
+    reasons = outcome.stop_reasons
+    if reasons & {StopReason.INTERRUPTED, StopReason.DEPTH}:
+        return False
+    return bool(reasons & {StopReason.STATES, StopReason.SECONDS, StopReason.MEMORY})
 
 
 def shrink(
@@ -77,7 +78,8 @@ def _allowance(first: Outcome, limits: Limits) -> Limits:
     Where only `states` limits the work, no clock does: the output is then the same every time.
     """
     stats = first.stats
-    if limits.seconds is None and limits.states and f"states: {limits.states}" in first.limits:
+    by_states = Stop(StopReason.STATES, limits.states) in first.limits
+    if limits.seconds is None and limits.states and by_states:
         stored = stats.measured.stored if stats.measured else stats.distinct
         most = stats.distinct * _MOST_STORED // max(1, stored)
         return evolve(limits, states=min(limits.states, most))

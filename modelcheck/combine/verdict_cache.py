@@ -10,13 +10,14 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from contextlib import suppress
+from enum import Enum
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 from attrs import astuple, evolve
 
 from modelcheck.cache import code_digest, load, store
-from modelcheck.model.conclude import ENDED_EARLY
+from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.model.content import PLAIN, Content
 from modelcheck.model.estimate import Estimate
 from modelcheck.model.model import Check, ExpectHolds
@@ -27,9 +28,11 @@ from modelcheck.model.outcome import (
     Machines,
     Measured,
     Outcome,
+    Overflow,
     Stats,
     Verdict,
 )
+from modelcheck.model.reasons import Evaluated, Reason, Undecided
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.referee.replay import with_own_histories
 
@@ -38,6 +41,7 @@ _CLASSES = {
     for each in (
         *(Outcome, Stats, Measured, Found, Verdict, Failure, Coverage),
         *(Trace, Step, Process, ExpectHolds, Estimate, Machines),
+        *(Overflow, Diagnostic, Severity, Evaluated, *get_args(Reason)),
     )
 }
 
@@ -64,7 +68,7 @@ def cached_search(
 def _is_final(outcome: Outcome) -> bool:
     """Whether no limit had a part in it. One may also stop the passes after a search."""
     left_open = (each for each in outcome.found if each.verdict is Verdict.UNDECIDED)
-    return not outcome.limits and all(each.reason == ENDED_EARLY for each in left_open)
+    return not outcome.limits and all(each.reason is Undecided.ENDED_EARLY for each in left_open)
 
 
 class _Foreign(Exception):
@@ -85,7 +89,7 @@ class _Parts(Content):
             return {"part": self._numbers[id(part)]}
         if kind not in _CLASSES.values():
             raise _Foreign(kind)
-        inside = [part.value] if kind is Verdict else astuple(part, recurse=False)
+        inside = [part.value] if isinstance(part, Enum) else astuple(part, recurse=False)
         return {kind.__name__: list(map(self.encode, inside))}
 
     def decode(self, data: Any) -> Any:

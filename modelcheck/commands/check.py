@@ -37,7 +37,6 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnostics import Severity
 from modelcheck.model import expectations
 from modelcheck.model.agreement import Agreement
-from modelcheck.model.conclude import without_fairness
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
 from modelcheck.model.outcome import Outcome, Proposal
@@ -316,4 +315,4 @@ def _are_known(check: Check, names: Sequence[str]) -> bool:
 def remarks(outcome: Outcome) -> list[str]:
     """The notes below a check, without what was told before its search."""
     told = no_fairness(outcome.check) is not None
-    return summary.remarks(outcome, without_fairness(outcome.check.model).values() if told else ())
+    return summary.remarks(outcome, ("no-fairness",) if told else ())

@@ -28,7 +28,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 from modelcheck.model.model import Action, Check
-from modelcheck.model.outcome import VIOLATED, Found, Outcome
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import MOST, State, Value, cardinality, show, values_of
@@ -38,6 +38,7 @@ from modelcheck.report.cells import step_name
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT
 from modelcheck.report.itf import encode_state
 from modelcheck.report.lanes import table
+from modelcheck.report.reasons import reason_text
 from modelcheck.report.refusals import unknown_property
 from modelcheck.report.why_not import attempt_record, hindrance, reasons, shares, unknown_action
 from modelcheck.source import Span
@@ -214,7 +215,7 @@ class WhyNot:
     ) -> None:
         if found.why_open is not None:
             self.out.codes.append(NOT_DECIDED)
-            said = f"{name} is taken in no state visited: {found.why_open}"
+            said = f"{name} is taken in no state visited: {reason_text(found.why_open)}"
         else:
             said = f"{name} can be taken in no reachable state"
         states, everything = found.states(_MOST_COUNTED)
@@ -230,7 +231,7 @@ class WhyNot:
             first.setdefault(text, span)
         ordered = sorted(counted.items(), key=lambda each: (-each[1], _start(first[each[0]])))
         complete = everything and found.why_open is None
-        self._record("undecided", found.why_open)
+        self._record("undecided", reason_text(found.why_open) or None)
         stops = [{"reason": text, "states": count} for text, count in ordered]
         self._record("never", {"complete": complete, "states": len(states), "stops": stops})
         self.out.say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
@@ -341,7 +342,7 @@ def _traced(outcome: Outcome, name: str | None) -> Found:
 
 
 def _came(found: Found) -> str:
-    return found.verdict.value if found.verdict.value.endswith("s") else "is undecided"
+    return "is undecided" if found.verdict is Verdict.UNDECIDED else found.verdict.value
 
 
 def _no_trace(headline: str) -> Diagnostic:

@@ -29,6 +29,7 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import BUG, NOT_DECIDED, REFUSED
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.model.limits import StopReason
 from modelcheck.model.outcome import Outcome
 from modelcheck.native.memory import available_memory
 from modelcheck.report import json_output
@@ -104,8 +105,8 @@ class _Recorder(Console):
     calls: list[tuple[str, Any, dict[str, Any]]] = Factory(list)
 
     def count(self, outcome: Outcome) -> None:
-        reasons = str([outcome.limits, *(found.reason for found in outcome.found)])
-        if outcome.as_expected is None or "seconds:" in reasons or "memory:" in reasons:
+        out_of_resources = outcome.stop_reasons & {StopReason.SECONDS, StopReason.MEMORY}
+        if outcome.as_expected is None or out_of_resources:
             raise _TooLarge
         super().count(outcome)
 

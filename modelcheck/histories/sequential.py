@@ -108,4 +108,5 @@ class Effects:
 def _as_called(failed: Failed, operation: str, claim: str) -> Failure:
     """A failure inside an operation, as one of the step whose call or return led to it."""
     failure = failed.failure
-    return Failure(failure.kind, f"{failure.reason}, in `{operation}` of `{claim}`")
+    message = f"{failure.reason}, in `{operation}` of `{claim}`"
+    return Failure(failure.kind, message, overflow=failure.overflow)

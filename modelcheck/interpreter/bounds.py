@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import TypeAlias
 
 from modelcheck.interpreter.frame import Failed
-from modelcheck.model.error_text import misfit_clause
+from modelcheck.model.error_text import overflow_failure
 from modelcheck.model.outcome import Failure
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import (
@@ -60,6 +60,6 @@ def misfit_failure(
     found = misfit(type_, value)
     if found is None:
         return None
-    kind, part_type, part = found
+    _, part_type, part = found
     number = part if isinstance(part, int) else len(part)
-    return Failure(kind, misfit_clause(kind, what, verb, type_, part_type, number), span)
+    return overflow_failure(what, verb, type_, part_type, number, span)

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from typing import Protocol, TypeAlias
 
+from attrs import evolve
+
 from modelcheck.interpreter.bounds import judge
 from modelcheck.interpreter.frame import Failed, Frame, Of
 from modelcheck.interpreter.next_state import Execution, Written
@@ -124,7 +126,6 @@ def _follow(
     try:
         written.history = tracker.after(before, event)
     except Failed as failed:
-        failure = failed.failure
-        raise Failed(Failure(failure.kind, failure.reason, span)) from None
+        raise Failed(evolve(failed.failure, span=span, other=None)) from None
     written.events.append(event)
     return before

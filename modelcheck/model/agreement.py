@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.classes import frozen
+from modelcheck.model.reasons import NoFormula, Stopped
 
 
 @frozen
@@ -10,13 +11,13 @@ class Agreement:
     """Nothing contradicts anything.
 
     steps   up to which a bounded search went along; -1 if not at all
-    reason  a clause: why it did not go further
+    reason  why it did not go further
     open    what the solver did not know, by name
     proofs  names of the proofs of which the check is an instance
     """
 
     steps: int
-    reason: str | None = None
+    reason: Stopped | NoFormula | None = None
     open: tuple[str, ...] = ()
     proofs: tuple[str, ...] = ()
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import NamedTuple
 
 SIZES: dict[str, tuple[int, ...]] = {
@@ -25,8 +24,3 @@ class Inferred(NamedTuple):
     def after(self, size: int) -> int | None:
         """The next size; None after the largest."""
         return next((each for each in SIZES[self.kind] if each > size), None)
-
-    def is_named(self, size: int, error: str) -> bool:
-        """Whether the text of an error speaks of this bound, or of an equal one."""
-        bound = rf"outside {-size}\.\.{size - 1}" if self.kind == "range" else f"more than {size}"
-        return re.search(rf"{bound}\b", error) is not None

@@ -4,29 +4,29 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from modelcheck.diagnostics import Diagnostic
 from modelcheck.model.expectations import judge
 from modelcheck.model.fairness_instances import too_many
-from modelcheck.model.limits import INTERRUPTION
+from modelcheck.model.limits import INTERRUPTION, Stop
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
     Liveness,
     Model,
 )
+from modelcheck.model.notes import note
 from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
 from modelcheck.model.progress import Snapshot
-
-ENDED_EARLY = "the search ended when what was asked for was decided"
-NO_VALUE = "it has no value in some reachable state"
+from modelcheck.model.reasons import Reason, Stopped, Undecided
 
 
-def why_open(complete: bool, limits: Sequence[str]) -> str | None:
+def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
     """Why what was not found is not known to be absent; None if everything was searched."""
     if complete:
         return None
     if limits:
-        return f"a limit stopped the search ({', '.join(limits)})"
-    return ENDED_EARLY
+        return Stopped(tuple(limits))
+    return Undecided.ENDED_EARLY
 
 
 def conclude(
@@ -35,7 +35,7 @@ def conclude(
     stats: Stats,
     *,
     complete: bool,
-    limits: tuple[str, ...],
+    limits: tuple[Stop, ...],
     outside: int,
 ) -> Outcome:
     """The outcome.
@@ -47,11 +47,11 @@ def conclude(
     return Outcome(check, stats, complete, limits, found, as_expected, unmet, warnings, outside)
 
 
-def broken_off(check: Check, so_far: Snapshot, limit: str = INTERRUPTION) -> Outcome:
+def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Outcome:
     """The outcome of a search that was stopped where it could not end by itself.
 
     so_far  what it had last told; violations have no trace
-    limit   what stopped it, as a clause
+    limit   what stopped it
     """
     reason = why_open(False, (limit,))
     violated = {found.name: found for found in so_far.violated}
@@ -69,26 +69,27 @@ def broken_off(check: Check, so_far: Snapshot, limit: str = INTERRUPTION) -> Out
     return Outcome(check, stats, False, (limit,), found, as_expected, unmet)
 
 
-def _warnings(model: Model, found: Sequence[Found], outside: int) -> list[str]:
+def _warnings(model: Model, found: Sequence[Found], outside: int) -> list[Diagnostic]:
     holding = {each.name for each in found if each.verdict is Verdict.HOLDS}
-    warnings = [said for name, said in without_fairness(model).items() if name not in holding]
+    warnings = [
+        note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere")
+        for name in without_fairness(model)
+        if name not in holding
+    ]
     wide = too_many(model)
     if wide is not None:
-        warnings.append(wide)
+        warnings.append(note("fairness-per-choice", wide))
     if model.constraint is not None and outside == 0:
-        warnings.append("the constraint cut nothing")
+        warnings.append(note("constraint-cuts-nothing", "the constraint cut nothing"))
     elif model.constraint is not None:
         states = "1 state" if outside == 1 else f"{outside} states"
-        warnings.append(f"verdicts are for states within the constraint; it cut {states}")
+        headline = f"verdicts are for states within the constraint; it cut {states}"
+        warnings.append(note("within-constraint", headline))
     return warnings
 
 
-def without_fairness(model: Model) -> dict[str, str]:
-    """For each liveness property, by name, that no action is fair; {} if one is."""
+def without_fairness(model: Model) -> list[str]:
+    """The names of the liveness properties if no action is fair; [] if one is."""
     if any(action.fairness for action in model.actions):
-        return {}
-    return {
-        each.name: f"`{each.name}`: no action is fair, so a run may stop anywhere"
-        for each in model.properties
-        if isinstance(each, Liveness)
-    }
+        return []
+    return [each.name for each in model.properties if isinstance(each, Liveness)]

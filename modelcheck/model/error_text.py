@@ -5,29 +5,31 @@ One wording for every engine: an engine finds the place and the values.
 
 from __future__ import annotations
 
-from typing import Literal
-
+from modelcheck.model.outcome import Failure, Overflow
 from modelcheck.model.types import Bag, Range, Seq, Set, Type
 from modelcheck.model.values import Value, show
+from modelcheck.source import Span
 
 
-def misfit_clause(
-    kind: Literal["range", "capacity"], what: str, verb: str, whole: Type, part: Type, number: int
-) -> str:
-    """Of a value that leaves a type: "`store.value` would become 3, outside 0..2".
+def overflow_failure(
+    place: str, verb: str, whole: Type, part: Type, number: int, span: Span | None = None
+) -> Failure:
+    """The error of a value that leaves a type: "`store.value` would become 3, outside 0..2".
 
-    what, verb  how the clause begins: "`token` of `Write`", "would be"
-    whole       the type of the place
-    part        the type of what does not fit: `whole` itself, or one inside it
-    number      the value that is outside a range; how many elements a collection would have
+    place, verb  how the message begins: "`token` of `Write`", "would be"
+    whole        the type of the place
+    part         the type of what does not fit: `whole` itself, or one inside it
+    number       the value that is outside a range; how many elements a collection would have
     """
-    if kind == "range":
-        assert isinstance(part, Range)
+    assert isinstance(part, Range | Set | Bag | Seq)
+    overflow = Overflow(place, part, number)
+    if isinstance(part, Range):
         if part is not whole:
             verb = "would hold"
-        return f"{what} {verb} {number}, outside {part.low}..{part.high}"
-    assert isinstance(part, Set | Bag | Seq)
-    return f"{what} would hold {number} elements, more than {part.bound}"
+        message = f"{place} {verb} {number}, outside {part.low}..{part.high}"
+        return Failure("range", message, span, overflow=overflow)
+    message = f"{place} would hold {number} elements, more than {part.bound}"
+    return Failure("capacity", message, span, overflow=overflow)
 
 
 def no_key_clause(keys: Type, index: Value, index_type: Type) -> str:

@@ -1,11 +1,39 @@
-"""How far a search may go."""
+"""How far a search may go, and what stopped it."""
 
 from __future__ import annotations
 
+from enum import Enum, auto
+
 from modelcheck.classes import frozen
 
-INTERRUPTION = "an interruption"
-"""What ends a search whose progress returns true, as a clause beside those of the limits."""
+
+class StopReason(Enum):
+    """The kinds of event that end a search before it has visited every state."""
+
+    STATES = auto()
+    DEPTH = auto()
+    SECONDS = auto()
+    MEMORY = auto()
+    INTERRUPTED = auto()
+    MACHINE_LOST = auto()
+
+
+@frozen
+class Stop:
+    """A limit that a search has reached, or another event that has stopped it.
+
+    amount   the limit, in states, steps, seconds or bytes. For MACHINE_LOST the number of losses in
+             a row, or None if the cluster as a whole was lost
+    machine  the machine of a cluster whose memory is full; None for this one
+    """
+
+    reason: StopReason
+    amount: float | None = None
+    machine: str | None = None
+
+
+INTERRUPTION = Stop(StopReason.INTERRUPTED)
+"""The stop of a search whose progress callback has returned true."""
 
 
 @frozen

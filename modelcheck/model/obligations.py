@@ -8,11 +8,10 @@ from typing import Literal, TypeAlias
 from modelcheck.classes import frozen
 from modelcheck.model.model import Liveness, Obligation, Refinement
 from modelcheck.model.outcome import Coverage, Found, Verdict
+from modelcheck.model.reasons import AbstractLiveness
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import Value
-
-CONSTRAINED = "the constraint cut runs off, and nothing is known of what comes later in them"
 
 Binding: TypeAlias = tuple[tuple[str, Type, Value], ...]
 
@@ -63,5 +62,5 @@ def refined_liveness_found(each: Refinement, broken: Sequence[tuple[str, Broken]
         worst.trace,
         worst.obligation,
         worst.binding,
-        reason=f"`{name}` {worst.verdict.value}",
+        reason=AbstractLiveness(name, worst.verdict),
     )

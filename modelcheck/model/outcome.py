@@ -9,8 +9,11 @@ from typing import Literal, TypeAlias
 from attrs import field
 
 from modelcheck.classes import frozen
+from modelcheck.diagnostics import Diagnostic
 from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.model.capacities import Inferred
 from modelcheck.model.estimate import Estimate
+from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -26,9 +29,10 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
+from modelcheck.model.reasons import NeedsOneMachine, Reason, Stopped
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import LoopFairness, Trace
-from modelcheck.model.types import Type
+from modelcheck.model.types import Bag, Range, Seq, Set, Type
 from modelcheck.model.values import Value
 from modelcheck.source import Span
 
@@ -44,9 +48,6 @@ class Verdict(Enum):
 
 
 VIOLATED = frozenset({Verdict.FAILS, Verdict.BLOCKS, Verdict.LIVELOCKS})
-
-BEYOND_BOUNDED = "a bounded search says nothing of it"
-"""Why liveness and its like are undecided, whatever the bound."""
 
 
 FoundKind: TypeAlias = Literal[
@@ -80,17 +81,38 @@ KINDS: dict[type, FoundKind] = {
 
 
 @frozen
-class Failure:
-    """An evaluation that has no value, or a step that cannot be taken.
+class Overflow:
+    """A value that exceeds a bound: the details of a `range` or `capacity` error.
 
-    kind    range, capacity, undefined, two-writes
-    reason  a clause for people: "`store.value` would become 3, outside 0..2"
+    place   where the value was to go, as the message names it
+    type    the range or collection type whose bound is exceeded; it may be a part of the place's
+    number  the value outside the range, or the number of elements
+    """
+
+    place: str
+    type: Range | Set | Bag | Seq
+    number: int
+
+    @property
+    def inferred(self) -> Inferred | None:
+        """The variable or field for which the bound was inferred; None if the file writes it."""
+        return self.type.inferred
+
+
+@frozen
+class Failure:
+    """A runtime error: an evaluation that has no value, or a step that cannot be taken.
+
+    kind      range, capacity, undefined, two-writes
+    reason    the message, only for display: "`store.value` would become 3, outside 0..2"
+    overflow  the details of a `range` or `capacity` error; None for the other kinds
     """
 
     kind: ErrorKind
     reason: str
     span: Span | None = field(default=None, eq=False)
     other: Span | None = field(default=None, eq=False)
+    overflow: Overflow | None = field(default=None, eq=False, repr=False)
 
 
 class Vacuity(Enum):
@@ -138,8 +160,8 @@ class Found:
     part     the violated line, of liveness the obligation; None if there is only one line
     binding  for a liveness obligation under `forall`, the names and values chosen
     failure  for the four errors
-    reason   for UNDECIDED, and where a word must be said (a mapped value outside its type; for
-             `undefined` and the like what was evaluated: "in a guard of `send`")
+    reason   why it is undecided, where a runtime error happened, why a refinement fails, or why
+             there is no trace; `modelcheck.reason_text` puts it into words
     """
 
     name: str
@@ -150,7 +172,7 @@ class Found:
     part: Term | Obligation | None = field(default=None, repr=False)
     binding: tuple[tuple[str, Type, Value], ...] = ()
     failure: Failure | None = None
-    reason: str | None = None
+    reason: Reason | None = None
     said: tuple[Coverage, ...] = ()
     """What came up of each line, in the order of the file; () if there is nothing to be asked."""
     treatment: tuple[LoopFairness, ...] = field(default=(), repr=False)
@@ -211,11 +233,11 @@ class Mark:
         return None
 
     @property
-    def undecided(self) -> str | None:
+    def undecided(self) -> Reason | None:
         """Why it is not known what becomes of the property; None if it is."""
         for found in (self.weakened, self.dropped):
             if found is not None and found.verdict is Verdict.UNDECIDED:
-                return found.reason or "undecided"
+                return found.reason
         return None
 
 
@@ -313,22 +335,23 @@ class Outcome:
     """The result of a check.
 
     complete  every reachable state was visited and expanded
-    limits    which limits stopped the search, as clauses ("states: 1000"), empty if none
+    limits    the limits or other events that stopped the search, empty if none
     found     one for each property of the model, in the order of the file, then deadlock and the
               four errors
     as_expected  True, False, or None where something listed is not decided
     unmet     the expectations that did not come out, with what came instead; among them `holds`,
               which a check that lists no failure expects too
+    warnings  what qualifies the verdict
     """
 
     check: Check
     stats: Stats
     complete: bool
-    limits: tuple[str, ...]
+    limits: tuple[Stop, ...]
     found: tuple[Found, ...]
     as_expected: bool | None
     unmet: tuple[tuple[Expectation, str], ...] = ()
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
     outside: int = 0
     """How many states the constraint has cut off."""
     needs: tuple[Needs, ...] | None = None
@@ -349,6 +372,17 @@ class Outcome:
             return "unfinished"
         return "holds"
 
+    @property
+    def stop_reasons(self) -> frozenset[StopReason]:
+        """What stopped the search, or the check of some property after the search."""
+        reasons = {stop.reason for stop in self.limits}
+        for each in self.found:
+            if isinstance(each.reason, Stopped):
+                reasons |= {stop.reason for stop in each.reason.stops}
+            elif isinstance(each.reason, NeedsOneMachine):
+                reasons.add(StopReason.MEMORY)
+        return frozenset(reasons)
+
     def __getitem__(self, name: str) -> Found:
         """What was found of the property (or error kind) `name`."""
         for each in self.found:
@@ -367,14 +401,14 @@ class Grown:
     names     of the sorts, parameters and faults, in the order of all sizes
     frontier  the instances that hold and lie below no other such, those with most states first
     failed    the smallest that fails, with its outcome
-    skipped   those without a verdict, each with the reason
+    skipped   those without a verdict, each with an error message or its unfinished outcome
     left_alone  the number parameters that were not raised
     """
 
     names: tuple[str, ...]
     frontier: tuple[Sizes, ...]
     failed: tuple[Sizes, Outcome] | None
-    skipped: tuple[tuple[Sizes, str], ...]
+    skipped: tuple[tuple[Sizes, str | Outcome], ...]
     left_alone: tuple[str, ...] = ()
 
 

@@ -14,6 +14,7 @@ from typing import Any, TypeAlias
 from attrs import field
 
 from modelcheck.classes import frozen
+from modelcheck.model.capacities import Inferred
 
 Bound: TypeAlias = Any
 """A `Term`. Terms have types, so this module cannot name them."""
@@ -42,11 +43,13 @@ class Range:
     """`low..high`, both included; empty where `low > high`.
 
     declared  the declared type whose members the numbers are; None for what is only a number
+    inferred  the variable or field whose `int` the range stands in for; None if the file writes it
     """
 
     low: int
     high: int
     declared: DeclaredRange | None = field(default=None, eq=False, repr=False, kw_only=True)
+    inferred: Inferred | None = field(default=None, eq=False, repr=False, kw_only=True)
 
 
 @frozen
@@ -127,11 +130,13 @@ class Set:
     """Finite sets; `bound` limits the number of elements where it is given.
 
     open_bound  in a proof: a term over what it generalises, for a capacity that depends on it
+    inferred    the variable or field for which the search chose `bound`; None if the file writes it
     """
 
     element: Type
     bound: int | None = None
     open_bound: Bound | None = field(default=None, kw_only=True)
+    inferred: Inferred | None = field(default=None, eq=False, repr=False, kw_only=True)
 
 
 @frozen(cache_hash=True)
@@ -141,6 +146,7 @@ class Bag:
     element: Type
     bound: int | None = None
     open_bound: Bound | None = field(default=None, kw_only=True)
+    inferred: Inferred | None = field(default=None, eq=False, repr=False, kw_only=True)
 
 
 @frozen(cache_hash=True)
@@ -150,6 +156,7 @@ class Seq:
     element: Type
     bound: int | None = None
     open_bound: Bound | None = field(default=None, kw_only=True)
+    inferred: Inferred | None = field(default=None, eq=False, repr=False, kw_only=True)
 
 
 @frozen(cache_hash=True)

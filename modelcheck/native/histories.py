@@ -188,9 +188,9 @@ class Histories:
             ctypes.memset(self._table, 0, ctypes.sizeof(self._table))  # it has cached the failure
             raise broken
 
-    def reason(self, answer: int) -> str:
-        """What a failure that code was told of says."""
-        return self._failures[(-1 - answer) // _KINDS].reason
+    def failure(self, answer: int) -> Failure:
+        """The failure that machine code was given this negative answer for."""
+        return self._failures[(-1 - answer) // _KINDS]
 
     # --- code ---
 

@@ -14,12 +14,12 @@ from collections.abc import Iterator, Sequence
 from modelcheck.classes import frozen
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame, Of
-from modelcheck.model.conclude import NO_VALUE
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.lasso import fair_loop
 from modelcheck.model.model import Liveness, Obligation
-from modelcheck.model.obligations import CONSTRAINED, Binding, Broken, liveness_found
+from modelcheck.model.obligations import Binding, Broken, liveness_found
 from modelcheck.model.outcome import Found, Verdict
+from modelcheck.model.reasons import Reason, Undecided, Where, in_property
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, Value
@@ -41,12 +41,12 @@ class View:
     """The states as the obligations see them: the model's own, or mapped to an abstract one.
 
     of     the meanings of the obligations' terms
-    where  what is evaluated, for errors: "in `NoLeaderWaits`"
+    where  the property that is evaluated, for runtime errors
     """
 
     states: Sequence[State]
     of: Of
-    where: str
+    where: Where
 
 
 @frozen(eq=False)
@@ -67,17 +67,17 @@ class _Claim:
         return Broken(verdict, steps, trace, self.obligation, self.binding)
 
 
-def judge_liveness(run: Exploration, each: Liveness, why_open: str | None) -> Found:
+def judge_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> Found:
     """The finding for a liveness property."""
     if run.outside:
-        why_open = CONSTRAINED
+        why_open = Undecided.CONSTRAINED
     if why_open is not None:
         return Found(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
-    view = View(run.graph.states, run.semantics.meanings.of, f"in `{each.name}`")
+    view = View(run.graph.states, run.semantics.meanings.of, in_property(each.name))
     try:
         broken = first_broken(run, each.obligations, view)
     except NoValue:
-        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=NO_VALUE)
+        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     said = what_was_said(run, each) if broken is None else ()
     return liveness_found(each, broken, said)
 

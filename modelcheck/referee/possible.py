@@ -5,18 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from modelcheck.interpreter.frame import Frame
-from modelcheck.model.conclude import NO_VALUE
 from modelcheck.model.graph import Graph
 from modelcheck.model.model import AlwaysPossible
-from modelcheck.model.obligations import CONSTRAINED
 from modelcheck.model.outcome import Found, Verdict
+from modelcheck.model.reasons import Reason, Undecided, in_property
 from modelcheck.referee.safety import all_of
 from modelcheck.referee.search import Exploration
 from modelcheck.referee.shortest import shortest_path, trace_of
 from modelcheck.referee.targets import Target, Targets
 
 
-def judge_always_possible(run: Exploration, each: AlwaysPossible, why_open: str | None) -> Found:
+def judge_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reason | None) -> Found:
     """The finding; where it fails, the shortest trace to a state from which P is out of reach.
 
     Beyond a constraint nothing is known: it may be possible there, so that it holds is left open.
@@ -27,19 +26,19 @@ def judge_always_possible(run: Exploration, each: AlwaysPossible, why_open: str 
     goals, everywhere = [], True
     for number, state in enumerate(graph.states):
         frame = Frame(state, {})
-        answer = run.safety.errors.ask(holds, frame, graph, number, f"in `{each.name}`")
+        answer = run.safety.errors.ask(holds, frame, graph, number, in_property(each.name))
         everywhere = everywhere and answer is not None
         if answer or not graph.inside[number]:
             goals.append(number)
     if not everywhere:
-        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=NO_VALUE)
+        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     possible = can_reach(graph, goals)
     targets = Targets()
     for number, depth in enumerate(graph.depths):
         if number not in possible:
             targets.add(depth, Target(number))
     if not targets and run.outside:
-        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=CONSTRAINED)
+        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
     if not targets:
         return Found(each.name, "always possible", Verdict.HOLDS)
     trace = trace_of(graph, shortest_path(graph, targets), run.semantics.model.actions)

@@ -17,11 +17,20 @@ from modelcheck.classes import frozen
 from modelcheck.interpreter.bounds import misfit_failure
 from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.conclude import NO_VALUE
 from modelcheck.model.graph import Graph
 from modelcheck.model.model import Initial, Liveness, Model, Refinement
-from modelcheck.model.obligations import CONSTRAINED, Broken, refined_liveness_found
+from modelcheck.model.obligations import Broken, refined_liveness_found
 from modelcheck.model.outcome import Found, Verdict
+from modelcheck.model.reasons import (
+    Evaluated,
+    MappedOutside,
+    NotAStep,
+    NotInitial,
+    Reason,
+    Undecided,
+    Where,
+    in_property,
+)
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, Value, show, values_of
@@ -33,19 +42,19 @@ from modelcheck.referee.shortest import shortest_path, trace_of
 from modelcheck.referee.targets import Target, Targets
 
 
-def judge_refinement(run: Exploration, each: Refinement, why_open: str | None) -> Found:
+def judge_refinement(run: Exploration, each: Refinement, why_open: Reason | None) -> Found:
     """The finding; where it fails, the shortest trace, with the states as mapped."""
     abstract = Semantics(without_budgets(each.abstract))
     mapped = _map_all(run, each)
     if mapped is None:
-        return Found(each.name, "refines", Verdict.UNDECIDED, reason=NO_VALUE)
+        return Found(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     targets = _violations(run.graph, mapped, abstract)
     if targets:
         path = shortest_path(run.graph, targets)
         trace = trace_of(run.graph, path, run.semantics.model.actions)
         trace = evolve(trace, mapped=tuple(mapped[state] for state in path.states))
-        where = path.target.where
-        return Found(each.name, "refines", Verdict.FAILS, targets.steps, trace, reason=where)
+        reason = path.target.reason
+        return Found(each.name, "refines", Verdict.FAILS, targets.steps, trace, reason=reason)
     if why_open is not None:
         return Found(each.name, "refines", Verdict.UNDECIDED, reason=why_open)
     if each.liveness:
@@ -63,7 +72,7 @@ def _map_all(run: Exploration, each: Refinement) -> list[State] | None:
         try:
             mapped.append(map_state(run.semantics, each, state))
         except Failed as failed:
-            here = Target(number, None, failed.failure, f"in the mapping of `{each.name}`")
+            here = Target(number, None, failed.failure, Where(Evaluated.MAPPING, each.name))
             run.safety.errors.add(run.graph.depths[number], here)
             complete = False
     return mapped if complete else None
@@ -87,7 +96,7 @@ def _entry(
     return tuple(semantics.evaluate(term, state, {name: member}) for member in values_of(key))
 
 
-def mapped_misfit(abstract: Model, state: State) -> str | None:
+def mapped_misfit(abstract: Model, state: State) -> MappedOutside | None:
     """Why a mapped state is no state of the abstract model, None if it is one."""
     for variable, value in zip(abstract.variables, state, strict=True):
         key = variable.owner.key
@@ -97,7 +106,7 @@ def mapped_misfit(abstract: Model, state: State) -> str | None:
             what = f"`{owner}.{variable.name}` of `{abstract.name}`"
             failure = misfit_failure(variable.type, copy, what, "would be", None)
             if failure is not None:
-                return failure.reason
+                return MappedOutside(failure)
     return None
 
 
@@ -108,7 +117,7 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
     """The nearest states and steps that the abstract model does not allow."""
     model = abstract.model
     targets = Targets()
-    misfits: dict[State, str | None] = {}
+    misfits: dict[State, MappedOutside | None] = {}
     successors: dict[State, frozenset[State]] = {}
     starts = _Initial(abstract)
     for number, state in enumerate(mapped):
@@ -118,10 +127,10 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
         if state not in misfits:
             misfits[state] = mapped_misfit(model, state)
         if misfits[state] is not None:
-            targets.add(depth, Target(number, where=misfits[state]))
+            targets.add(depth, Target(number, reason=misfits[state]))
             continue  # what it does next is not asked
         if depth == 0 and not starts.has(state):
-            targets.add(0, Target(number, where=f"not an initial state of `{model.name}`"))
+            targets.add(0, Target(number, reason=NotInitial(model.name)))
         for edge in graph.edges[number]:
             after = mapped[edge.target]
             if after == state:
@@ -132,7 +141,7 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
                 steps = (instance.after for instance in abstract.successors(state))
                 successors[state] = frozenset(s for s in steps if s is not None)
             if misfits[after] is None and after not in successors[state]:
-                targets.add(depth, Target(number, edge, where=f"not a step of `{model.name}`"))
+                targets.add(depth, Target(number, edge, reason=NotAStep(model.name)))
     return targets
 
 
@@ -171,16 +180,16 @@ def _judge_its_liveness(
 ) -> Found:
     """The abstract model's liveness properties, on the runs of this one under its fairness."""
     if run.outside:
-        return Found(each.name, "refines", Verdict.UNDECIDED, reason=CONSTRAINED)
+        return Found(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
     broken: list[tuple[str, Broken]] = []
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
             name = f"{each.name}.{claimed.name}"
-            view = View(mapped, abstract.meanings.of, f"in `{name}`")
+            view = View(mapped, abstract.meanings.of, in_property(name))
             try:
                 found = first_broken(run, claimed.obligations, view)
             except NoValue:
-                return Found(each.name, "refines", Verdict.UNDECIDED, reason=NO_VALUE)
+                return Found(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
             if found is not None:
                 broken.append((name, found))
     judged = refined_liveness_found(each, broken)

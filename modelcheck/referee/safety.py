@@ -23,6 +23,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
+from modelcheck.model.reasons import IN_CONSTRAINT, IN_STOPS, Evaluated, Where, in_property
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value
 from modelcheck.referee.semantics import Instance, Semantics
@@ -50,7 +51,7 @@ class Errors:
         frame: Frame,
         graph: Graph,
         state: int,
-        where: str,
+        where: Where,
         step: Edge | None = None,
     ) -> bool | None:
         """Whether it holds in the frame; None, and an error at the state or step, if undefined."""
@@ -137,13 +138,13 @@ class Safety:
         if self._constraint is None:
             return True
         frame = Frame(graph.states[number], {})
-        return self.errors.ask(self._constraint, frame, graph, number, "in `constraint`") is True
+        return self.errors.ask(self._constraint, frame, graph, number, IN_CONSTRAINT) is True
 
     def see_state(self, graph: Graph, number: int) -> None:
         """A state that was just discovered."""
         frame, depth = Frame(graph.states[number], {}), graph.depths[number]
         for name, holds, targets, wanted in self._of_states:
-            answer = self.errors.ask(holds, frame, graph, number, f"in `{name}`")
+            answer = self.errors.ask(holds, frame, graph, number, in_property(name))
             if answer is None:
                 self.unclear.add(name)
             elif answer == wanted:
@@ -155,7 +156,7 @@ class Safety:
             if each.reads_result and not edge.result:
                 continue
             frame = step_frame(graph.states[source], edge, graph.states[edge.target], event)
-            answer = self.errors.ask(holds, frame, graph, source, f"in `{each.name}`", edge)
+            answer = self.errors.ask(holds, frame, graph, source, in_property(each.name), edge)
             if answer is None:
                 self.unclear.add(each.name)
             elif not answer:
@@ -176,14 +177,14 @@ class Safety:
                 instance.collective,
             )
         else:
-            where = f"in a guard of `{instance.action.call(instance.arguments)}`"
+            where = Where(Evaluated.GUARD, instance.action.call(instance.arguments))
         self.errors.add(graph.depths[source], Target(source, step, instance.failure, where))
 
     def see_rest(self, graph: Graph, number: int) -> None:
         """A state without a step of an action that changes anything."""
         if self._stops is not None:
             frame = Frame(graph.states[number], {})
-            answer = self.errors.ask(self._stops, frame, graph, number, "in `stops when`")
+            answer = self.errors.ask(self._stops, frame, graph, number, IN_STOPS)
             if answer is not False:
                 return
         self.deadlocks.add(graph.depths[number], Target(number))

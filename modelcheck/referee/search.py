@@ -15,7 +15,7 @@ from attrs import Factory
 from modelcheck.classes import define
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.graph import Edge, Graph
-from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.outcome import Failure, Stats
 from modelcheck.model.progress import Progress, Reports, Snapshot
 from modelcheck.model.values import State
@@ -44,7 +44,7 @@ class Exploration:
     enabled: list[int] = Factory(list)
     at_limits: list[int] = Factory(list)
     complete: bool = False
-    limits: tuple[str, ...] = ()
+    limits: tuple[Stop, ...] = ()
     started: float = Factory(time.monotonic)
 
     @property
@@ -130,7 +130,7 @@ class _Search:
                 self.found.no_initial.append((state, failed.failure))
                 continue
             if most is not None and self.found.distinct >= most:
-                self.found.limits += (f"states: {most}",)
+                self.found.limits += (Stop(StopReason.STATES, most),)
                 return False
             self._discover(state, 0)
             self.found.generated += 1
@@ -139,9 +139,9 @@ class _Search:
     def _stop_between_levels(self, depth: int) -> None:
         states, steps = self.limits.states, self.limits.depth
         if states is not None and self.found.distinct >= states:
-            self.found.limits += (f"states: {states}",)
+            self.found.limits += (Stop(StopReason.STATES, states),)
         if steps is not None and depth >= steps:
-            self.found.limits += (f"depth: {steps}",)
+            self.found.limits += (Stop(StopReason.DEPTH, steps),)
 
     def _expand_level(self, level: range, depth: int) -> bool:
         """Whether there was time to expand the whole level."""
@@ -160,7 +160,7 @@ class _Search:
             return True
         seconds = self.limits.seconds
         if seconds is not None and time.monotonic() - self.found.started > seconds:
-            self.found.limits += (f"seconds: {seconds:g}",)
+            self.found.limits += (Stop(StopReason.SECONDS, seconds),)
             return True
         return False
 

@@ -7,6 +7,7 @@ from attrs import Factory
 from modelcheck.classes import define, frozen
 from modelcheck.model.graph import Edge
 from modelcheck.model.outcome import Failure
+from modelcheck.model.reasons import Reason
 
 
 @frozen(eq=False)
@@ -15,13 +16,13 @@ class Target:
 
     step     the step with which a trace ends; None where it ends in the state
     failure  for the four errors
-    where    what was evaluated, where the trace does not show it: "in a guard of `send`"
+    reason   what the trace does not show: where the error happened, or why a refinement fails
     """
 
     state: int
     step: Edge | None = None
     failure: Failure | None = None
-    where: str | None = None
+    reason: Reason | None = None
 
 
 @define(eq=False)

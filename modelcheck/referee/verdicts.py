@@ -6,7 +6,6 @@ from typing import assert_never
 
 from modelcheck.classes import frozen
 from modelcheck.interpreter.frame import Frame
-from modelcheck.model.conclude import NO_VALUE
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -22,6 +21,7 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.outcome import Coverage, Found, FoundKind, Verdict
+from modelcheck.model.reasons import IN_INIT, Reason, Undecided
 from modelcheck.model.trace import Trace
 from modelcheck.referee.liveness import judge_liveness
 from modelcheck.referee.possible import judge_always_possible
@@ -40,7 +40,7 @@ class Case:
     """
 
     run: Exploration
-    why_open: str | None
+    why_open: Reason | None
 
     def trace(self, path: Path) -> Trace:
         return trace_of(self.run.graph, path, self.run.semantics.model.actions)
@@ -79,7 +79,7 @@ def _of_safety(case: Case, each: Invariant | StepProperty, kind: FoundKind) -> F
     targets = case.run.safety.violated[each.name]
     said = what_was_said(case.run, each)
     if not targets:
-        reason = NO_VALUE if each.name in case.run.safety.unclear else case.why_open
+        reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
         return Found(each.name, kind, verdict, reason=reason, said=said)
     path = shortest_path(case.run.graph, targets)
@@ -114,7 +114,7 @@ def _of_reachable(case: Case, each: Reachable) -> Found:
     if targets:
         trace = case.trace(shortest_path(case.run.graph, targets))
         return Found(each.name, "reachable", Verdict.HOLDS, targets.steps, trace)
-    reason = NO_VALUE if each.name in case.run.safety.unclear else case.why_open
+    reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
     verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
     return Found(each.name, "reachable", verdict, reason=reason)
 
@@ -130,8 +130,8 @@ def _of_deadlock(case: Case) -> Found:
 def _of_error(case: Case, kind: ErrorKind) -> Found:
     for state, failure in case.run.no_initial:
         if failure.kind == kind:
-            trace, where = Trace((state,), ()), "in `init`"
-            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=where)
+            trace = Trace((state,), ())
+            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
     targets = case.run.safety.errors.kinds[kind]
     if not targets:
         return _absent(case, kind)
@@ -143,7 +143,7 @@ def _of_error(case: Case, kind: ErrorKind) -> Found:
         targets.steps,
         case.trace(path),
         failure=path.target.failure,
-        reason=path.target.where,
+        reason=path.target.reason,
     )
 
 

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.outcome import BEYOND_BOUNDED, Outcome, Verdict
+from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.model.reasons import NotWithinSteps, Reason, Undecided
 from modelcheck.report import json_output
+from modelcheck.report.reasons import reason_text, stopped_by
 from modelcheck.report.sampled import left_open, met
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import settings
@@ -20,15 +22,21 @@ _HANG = " " * 4
 
 def verdict(outcome: Outcome, bound: int) -> str:
     """`violated`; `bounded 6` if all runs of six steps were looked at; else `unfinished`."""
+    word = _verdict_word(outcome, bound)
+    return f"bounded {bound}" if word == "bounded" else word
+
+
+def _verdict_word(outcome: Outcome, bound: int) -> str:
     if outcome.verdict == "violated":
         return "violated"
-    return "unfinished" if _short_of(outcome, bound) else f"bounded {bound}"
+    return "unfinished" if _short_of(outcome, bound) else "bounded"
 
 
-def _short_of(outcome: Outcome, bound: int) -> str | None:
-    """Why some runs within the bound were not looked at, or how far all were; a clause."""
+def _short_of(outcome: Outcome, bound: int) -> Reason | None:
+    """Why some runs within the bound were not looked at, or how far all were."""
     reasons = (each.reason for each in outcome.found if each.verdict is Verdict.UNDECIDED)
-    return next((e for e in reasons if e not in (f"bounded {bound}", BEYOND_BOUNDED)), None)
+    inherent = (NotWithinSteps(bound), Undecided.BEYOND_BOUNDED)
+    return next((each for each in reasons if each not in inherent), None)
 
 
 def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
@@ -48,8 +56,10 @@ def told(outcome: Outcome, bound: int) -> str:
     parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
-        parts.append(f"stopped by {', '.join(outcome.limits)}")
-    parts.append(_short_of(outcome, bound) or f"no further than {plural(bound, 'step')}")
+        parts.append(stopped_by(outcome.limits))
+    parts.append(
+        reason_text(_short_of(outcome, bound)) or f"no further than {plural(bound, 'step')}"
+    )
     return "; ".join(parts)
 
 
@@ -57,7 +67,7 @@ def record(outcome: Outcome, bound: int) -> dict[str, Any]:
     """The check in the JSON document; docs/json.md says what is not as in others."""
     entry = json_output.check(outcome)
     # Nobody counted these.
-    entry |= {"verdict": verdict(outcome, bound).split()[0], "distinct": None, "depth": None}
+    entry |= {"verdict": _verdict_word(outcome, bound), "distinct": None, "depth": None}
     entry |= {"generated": None, "bound": bound}
     entry.pop("stats", None)
     return entry

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from modelcheck.model.agreement import Agreement
+from modelcheck.model.reasons import Stopped
+from modelcheck.report.reasons import reason_text, stopped_by
 from modelcheck.text import plural
 
 
@@ -13,7 +15,14 @@ def remark(agreement: Agreement) -> str:
         parts.insert(0, f"by bounded search up to {plural(agreement.steps, 'step')}")
     said = f"cross-checked {' and '.join(parts)}" if parts else "not cross-checked"
     if agreement.reason is not None:
-        said += f"; bounded search: {agreement.reason}"
+        said += f"; bounded search: {why_no_further(agreement)}"
     if agreement.open:
         said += f"; the solver does not know of {', '.join(agreement.open)}"
     return said
+
+
+def why_no_further(agreement: Agreement) -> str:
+    """Why the bounded search ended before its bound; "" if it did not."""
+    if isinstance(agreement.reason, Stopped):
+        return stopped_by(agreement.reason.stops)
+    return reason_text(agreement.reason)

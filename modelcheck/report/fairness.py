@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.model.outcome import Found, Mark, Needs, Outcome, Verdict
+from modelcheck.report.reasons import reason_text
 from modelcheck.text import plural, visible
 
 _MARGIN = " " * 12
@@ -40,7 +41,11 @@ def _said(mark: Mark) -> str:
             word = "weak fairness is enough: " if mark.strong else "needed: "
             return f"{word}without it {_became(mark.dropped)}"
         case None:
-            return "not needed" if mark.undecided is None else f"not decided: {mark.undecided}"
+            return (
+                "not needed"
+                if mark.undecided is None
+                else f"not decided: {reason_text(mark.undecided)}"
+            )
 
 
 def _became(found: Found) -> str:
@@ -56,4 +61,6 @@ def _became(found: Found) -> str:
         case Verdict.BLOCKS:
             return f"blocks after {plural(found.steps or 0, 'step')}"
         case _:
-            return f"is {found.verdict.value}" + (f" ({found.reason})" if found.reason else "")
+            return f"is {found.verdict.value}" + (
+                f" ({reason_text(found.reason)})" if found.reason else ""
+            )

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from modelcheck.model.outcome import Grown, Sizes
+from modelcheck.model.outcome import Grown, Outcome, Sizes, Verdict
 from modelcheck.report import summary
+from modelcheck.report.reasons import reason_text
 from modelcheck.report.words import finding, surprises
 
 _MOST_SHOWN = 3
@@ -17,7 +18,8 @@ def grown_lines(grown: Grown) -> list[str]:
 
     said = [f"also holds for {shown(each, '<=')}" for each in grown.frontier[:_MOST_SHOWN]]
     said += (
-        f"no verdict from {shown(at, '=')} on: {why}" for at, why in grown.skipped[:_MOST_SHOWN]
+        f"no verdict from {shown(at, '=')} on: {_why_skipped(why)}"
+        for at, why in grown.skipped[:_MOST_SHOWN]
     )
     if grown.failed is not None:
         sizes, outcome = grown.failed
@@ -30,3 +32,10 @@ def grown_lines(grown: Grown) -> list[str]:
     if grown.left_alone:
         said.append(f"not raised: {', '.join(grown.left_alone)}; try other values with -D")
     return [" " * 12 + each for each in said]
+
+
+def _why_skipped(why: str | Outcome) -> str:
+    if isinstance(why, str):
+        return why
+    reasons = (each.reason for each in why.found if each.verdict is Verdict.UNDECIDED)
+    return f"{why.stats.distinct:,} states, and {reason_text(next(reasons, None))}"

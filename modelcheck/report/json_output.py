@@ -22,8 +22,10 @@ from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
 from modelcheck.report import summary, timeline
 from modelcheck.report.cells import member_name
+from modelcheck.report.cross_check import why_no_further
 from modelcheck.report.itf import encode, encode_state
 from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.unfinished import estimate_of
 from modelcheck.report.violation import explained, timeline_of
 from modelcheck.report.words import expectation, mismatch, surprises
@@ -97,9 +99,9 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "seconds": round(stats.seconds, 3),
         "cached": stats.cached,
         "stats": _stats(outcome),
-        "limits": list(outcome.limits),
+        "limits": list(stop_texts(outcome.limits)),
         "at_limits": dict(zip(model.limits, stats.at_limits[1:], strict=False)),
-        "warnings": list(outcome.warnings),
+        "warnings": [each.headline for each in outcome.warnings],
         "actions": [{"name": name, "enabled": enabled} for name, enabled in stats.enabled],
         "properties": [
             {**_found(model, found), "judged": matters(outcome.check, found.name)}
@@ -117,7 +119,7 @@ def _surprise(model: Model, found: Found) -> dict[str, Any]:
     """A violation that was not expected, as the text report heads and places it."""
     told = explained(model, found)
     at = told.at or next((each.span for each in told.marks if each.primary), None)
-    return {"headline": told.headline, "place": at and place(at), "notes": list(told.notes)}
+    return {"headline": told.headline, "place": at and place(at), "notes": list(told.all_notes)}
 
 
 def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:
@@ -131,7 +133,7 @@ def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:
         "steps": compared.steps if compared.steps >= 0 else None,
         "proofs": list(compared.proofs),
         "open": list(compared.open),
-        "reason": compared.reason,
+        "reason": why_no_further(compared) or None,
     }
 
 
@@ -202,7 +204,7 @@ def _found(model: Model, found: Found) -> dict[str, Any]:
         "triggered": found.triggered,
         "vacuous": _vacuous(model, found),
         "steps": found.steps,
-        "reason": found.reason if failure is None else failure.reason,
+        "reason": (reason_text(found.reason) or None) if failure is None else failure.reason,
         "place": None if failure is None or failure.span is None else place(failure.span),
         "binding": {name: show(type_, value) for name, type_, value in found.binding},
         "trace": None if trace is None else run_of(model, trace, abstract),

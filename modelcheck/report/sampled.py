@@ -19,6 +19,7 @@ from modelcheck.model.model import (
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.sample import Sampled
 from modelcheck.report import json_output
+from modelcheck.report.reasons import stopped_by
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import beside, expectation, finding, judged, settings
 from modelcheck.text import plural, visible, wrap
@@ -52,7 +53,7 @@ def told(sampled: Sampled) -> str:
     parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
-        parts.append(f"stopped by {', '.join(outcome.limits)}")
+        parts.append(stopped_by(outcome.limits))
     parts.append(walked(sampled))
     return "; ".join(parts)
 

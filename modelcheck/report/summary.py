@@ -16,6 +16,7 @@ from modelcheck.model.expectations import is_listed, wanted
 from modelcheck.model.fairness_instances import judges_liveness, promises, shown
 from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.report.reasons import stopped_by
 from modelcheck.report.words import beside, finding, judged, mismatch, settings, surprises
 from modelcheck.text import plural, visible, wrap
 
@@ -102,22 +103,27 @@ def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
     return "\n".join(lines).rstrip()
 
 
-def told(outcome: Outcome) -> str:
-    """The finding: counts for a check that holds, else what was violated or left open."""
+def told(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) -> str:
+    """The finding: counts for a check that holds, else what was violated or left open.
+
+    flagged      whether an unexpected result begins with `NOT AS EXPECTED`
+    with_others  whether violations that do not count for the check are named too
+    """
     parts: list[str] = []
     found = judged(outcome)
     surprise = unexpected(outcome)
     if surprise:
-        parts.append(f"NOT AS EXPECTED: {surprise}")
+        parts.append(f"NOT AS EXPECTED: {surprise}" if flagged else surprise)
     else:
         said = ", ".join(finding(each) for each in found if _is_told(each, outcome))
         if said:
             parts.append(said + (_AS_EXPECTED if outcome.as_expected else ""))
     if outcome.complete:
         parts += few([finding(f) for f in found if f.verdict is Verdict.UNDECIDED])
-    parts += also(outcome)
+    if with_others:
+        parts += also(outcome)
     if outcome.limits:
-        parts.append(f"stopped by {', '.join(outcome.limits)}")
+        parts.append(stopped_by(outcome.limits))
     parts.append(counts(outcome))
     return "; ".join(parts)
 
@@ -178,12 +184,12 @@ def counts(outcome: Outcome) -> str:
 def remarks(outcome: Outcome, known: Collection[str] = ()) -> list[str]:
     """What weakens or qualifies the verdict: a line each, to stand below the check's.
 
-    known  warnings that have been told
+    known  the ids of warnings that have been shown already
     """
     return [
-        f"            note: {visible(warning)}"
+        f"            note: {visible(warning.headline)}"
         for warning in outcome.warnings
-        if warning not in known
+        if warning.id not in known
     ]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from modelcheck.model.estimate import Estimate
 from modelcheck.model.expectations import judge
+from modelcheck.model.limits import StopReason
 from modelcheck.model.outcome import Outcome, Proposal, Smaller
 from modelcheck.report import summary
 from modelcheck.report.words import finding, surprises
@@ -37,7 +38,7 @@ def smaller_lines(first: Outcome, smaller: Smaller) -> list[str]:
     if fits := smaller.fits:
         does = "holds" if fits.outcome.verdict == "holds" else "fails as expected"
         cost = summary.counts(fits.outcome)
-        if not any(each.startswith("states") for each in first.limits):  # else the same every time
+        if StopReason.STATES not in first.stop_reasons:  # else the output is the same every time
             cost += f", {_seconds(fits.outcome):.1f} s"
         said += _proposed(fits, does, cost)
         said += (f"  note: {each}" for each in _notes(fits.outcome, first))

@@ -35,7 +35,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.terms import Term
-from modelcheck.model.trace import Trace
+from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import Value
 from modelcheck.referee.semantics import Semantics
 from modelcheck.report.cells import step_name
@@ -43,6 +43,7 @@ from modelcheck.report.disabled import only_faults, why_disabled
 from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.lanes import table
 from modelcheck.report.obligation import broken_promise, manner
+from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.timeline import time_line, why_unplaced
 from modelcheck.source import Span
@@ -63,6 +64,15 @@ class Explanation:
     marks: tuple[Mark, ...] = ()
     notes: tuple[str, ...] = ()
     hanging: bool = False
+    step: Step | None = None
+    """The step in which it happens, if the report is to name it."""
+
+    @property
+    def all_notes(self) -> tuple[str, ...]:
+        """The notes, after one that names the step."""
+        if self.step is None:
+            return self.notes
+        return (f"the step is {step_name(self.step)}", *self.notes)
 
 
 def report(
@@ -141,9 +151,9 @@ def violation(
 ) -> str:
     """The excerpt of a violation, without its trace; `headline` replaces the usual one."""
     told = explained(model, found)
-    footers = [("note", note) for note in told.notes]
+    footers = [("note", note) for note in told.all_notes]
     if found.reason:
-        footers.append(("note", found.reason))
+        footers.append(("note", reason_text(found.reason)))
     footers += [("note", note) for note in notes]
     if command:
         footers.append(("reproduce", command))
@@ -161,7 +171,9 @@ def _witness(found: Found) -> str:
     """Of a trace that shows no violation: what it is an example of."""
     if found.kind == "reachable" and found.steps is not None:
         return f"reachable: {found.name}, after {plural(found.steps, 'step')}"
-    return f"{found.verdict.value}: {found.name}" + (f" ({found.reason})" if found.reason else "")
+    return f"{found.verdict.value}: {found.name}" + (
+        f" ({reason_text(found.reason)})" if found.reason else ""
+    )
 
 
 def abstract_of(model: Model, name: str) -> Model | None:
@@ -211,8 +223,7 @@ def _property(model: Model, prop: Property, found: Found) -> Explanation:
                 trace.steps[-1].result,
             )
             told = _with_values(headline, found, parts, frame, whole)
-            step = f"the step is {step_name(trace.steps[-1])}"
-            return evolve(told, notes=(step, *told.notes))
+            return evolve(told, step=trace.steps[-1])
         case Reachable(name, parts):
             return _plain(f"violated[{kind}]: {name}, in no state reached", _span_of(parts, whole))
         case AlwaysPossible(name, parts):
@@ -331,11 +342,8 @@ def _failure(found: Found) -> Explanation:
     marks = [] if failure.span is None else [Mark(failure.span)]
     if failure.other is not None:
         marks.append(Mark(failure.other, "the other write", primary=False))
-    notes: tuple[str, ...] = ()
-    if not taken:
-        assert trace is not None
-        notes = (f"the step is {step_name(trace.steps[-1])}",)
-    return Explanation(headline, failure.span, tuple(marks), notes)
+    step = None if trace is None or taken else trace.steps[-1]
+    return Explanation(headline, failure.span, tuple(marks), step=step)
 
 
 # --- where in the trace --------------------------------------------------------------

@@ -79,7 +79,7 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
         case GuardFalse(guard, names):
             why = blame(guard.condition, Frame(state, dict(names)))
             told = told_by(headline, why, guard.condition.span)
-            notes = list(told.notes)
+            notes = list(told.all_notes)
             if len({_values(each, state) for each in group}) > 1:
                 of = call(action.name, action.binders, first.arguments)
                 notes.append(f"the values are those of {of}")

@@ -16,6 +16,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
 from modelcheck.model.settings import setting_text
+from modelcheck.report.reasons import reason_text
 from modelcheck.text import plural
 
 
@@ -45,7 +46,9 @@ def settings(pairs: Iterable[tuple[str, str]]) -> str:
 def finding(found: Found) -> str:
     """What became of a property: `NoLostUpdate fails after 9 steps`, `deadlock after 3 steps`."""
     if found.verdict is Verdict.UNDECIDED:
-        return f"{found.name} is undecided" + (f": {found.reason}" if found.reason else "")
+        return f"{found.name} is undecided" + (
+            f": {reason_text(found.reason)}" if found.reason else ""
+        )
     is_error = found.kind == found.name
     if is_error and found.verdict in VIOLATED:
         clause = found.name

@@ -153,18 +153,17 @@ def _majority(span: Span, of: core.Term) -> core.Term:
 
 
 BUILTINS = {
-    each.example.partition("(")[0]: each
-    for each in (
-        Builtin("size(network.writes)", [(_COLLECTION,)], _size),
-        Builtin("empty(network.writes)", [(_COLLECTION,)], lambda at, c: core.IsEmpty(c, span=at)),
-        Builtin("min(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "min")),
-        Builtin("max(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "max")),
-        Builtin("first(n.log)", [(_SEQUENCE,)], partial(_end, "first")),
-        Builtin("last(n.log)", [(_SEQUENCE,)], partial(_end, "last")),
-        Builtin("rest(n.log)", [(_SEQUENCE,)], _rest),
-        Builtin("prefix(n.log, k)", [(_SEQUENCE, _NUMBER)], _prefix),
-        Builtin("len(n.log)", [(_SEQUENCE,)], _size),
-        Builtin("majority(votes)", [(_VOTERS,)], _majority),
-    )
+    "size": Builtin("size(network.writes)", [(_COLLECTION,)], _size),
+    "empty": Builtin(
+        "empty(network.writes)", [(_COLLECTION,)], lambda at, c: core.IsEmpty(c, span=at)
+    ),
+    "min": Builtin("min(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "min")),
+    "max": Builtin("max(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "max")),
+    "first": Builtin("first(n.log)", [(_SEQUENCE,)], partial(_end, "first")),
+    "last": Builtin("last(n.log)", [(_SEQUENCE,)], partial(_end, "last")),
+    "rest": Builtin("rest(n.log)", [(_SEQUENCE,)], _rest),
+    "prefix": Builtin("prefix(n.log, k)", [(_SEQUENCE, _NUMBER)], _prefix),
+    "len": Builtin("len(n.log)", [(_SEQUENCE,)], _size),
+    "majority": Builtin("majority(votes)", [(_VOTERS,)], _majority),
 }
 """By name. Fields and variables may be called so, a `let` may not."""

@@ -256,6 +256,7 @@ class Closing:
                 span,
                 labels=(Label(entity.span, "declared here"),),
                 help=("set a value of the parameter's type, or widen the type",),
+                subject=outside[1],
             )
 
     def _refuse_unset_parameter(self, entity: ParameterEntity, own: bool) -> None:

@@ -404,6 +404,7 @@ class _Loader:
             f"`{declared.path}` has no `{name.name}` to import",
             name.span,
             notes=("types, `let`s, effects, templates, objects and protocols can be imported",),
+            subject=name.name,
             help=(
                 did_you_mean(name.name, names)
                 or (f"it has {listing(names[:8])}" if names else "it declares none of these"),

@@ -9,9 +9,10 @@ from attrs import evolve, field
 from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Diagnostic, Refused
 from modelcheck.model.capacities import SIZES, Inferred
+from modelcheck.model.exceeded import too_small
 from modelcheck.model.model import Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
-from modelcheck.model.types import Nothing, Sort
+from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
 from modelcheck.model.values import show
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms, judge_choices
@@ -78,10 +79,10 @@ def instantiate(
 
 
 def _make_room(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
-    """Whether there were capacities to raise, for which a constant may be too large."""
-    if error.id not in ("initial-range", "setting-range", "undefined-constant"):
+    """Raise the inferred bounds that a constant does not fit; return whether any was raised."""
+    if not isinstance(error.subject, Range | Set | Bag | Seq):
         return False
-    small = (each for each, size in capacities.items() if each.is_named(size, error.headline))
+    small = too_small(error.subject, capacities)
     larger = {each: size for each in small if (size := each.after(capacities[each]))}
     capacities |= larger
     return bool(larger)

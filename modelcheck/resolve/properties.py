@@ -253,6 +253,7 @@ class Properties:
                 "unknown-template",
                 f"no template `{use.template.name}`",
                 use.template.span,
+                subject=use.template.name,
                 help=(
                     did_you_mean(use.template.name, templates)
                     or 'import it: `import "exactly_once.model" (ExactlyOnce)`',

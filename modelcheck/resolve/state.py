@@ -386,6 +386,7 @@ class StateBlock:
                 span,
                 labels=(Label(declared.type.span, "its type"),),
                 help=("choose an initial value of the type, or widen the type",),
+                subject=outside[1],
             )
         return outside is None
 
@@ -432,10 +433,12 @@ def _evaluated(meaning: Meaning, collector: Collector, span: Span) -> Any:
     try:
         return meaning(Frame((), {}))
     except Failed as failed:
+        overflow = failed.failure.overflow
         collector.error(
             "undefined-constant",
             f"a constant without a value: {failed.failure.reason}",
             failed.failure.span or span,
             help=("make the term defined for the values that this check sets",),
+            subject=None if overflow is None else overflow.type,
         )
         return None

@@ -129,12 +129,11 @@ class TypeTable:
         if (capacities := self.capacities) is None:
             return type_
 
-        def size(kind: str) -> int:
-            return capacities.setdefault(Inferred(kind, owner, name), AMPLE[kind])
-
         match type_:
             case Int():
-                return Range(-size("range"), size("range") - 1)
+                numbers = Inferred("range", owner, name)
+                size = capacities.setdefault(numbers, AMPLE["range"])
+                return Range(-size, size - 1, inferred=numbers)
             case Option(item):
                 return Option(self.sized(item, owner, name))
             case Map(key, value):
@@ -142,9 +141,11 @@ class TypeTable:
             case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
                 inner = self.sized(element, owner, name)
                 few = is_finite(inner) and cardinality(inner) <= WIDEST_BIT_SET
-                if bound is None and not (isinstance(type_, Set) and few):
-                    bound = size("capacity")
-                return type(type_)(inner, bound)
+                if bound is not None or (isinstance(type_, Set) and few):
+                    return type(type_)(inner, bound)
+                elements = Inferred("capacity", owner, name)
+                size = capacities.setdefault(elements, AMPLE["capacity"])
+                return type(type_)(inner, size, inferred=elements)
         return type_
 
     def is_endless(self, type_: Type) -> bool:

@@ -18,6 +18,7 @@ import z3
 from attrs import Factory
 
 from modelcheck.classes import define, frozen
+from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
@@ -75,13 +76,13 @@ class Bounded:
     met       by the name of a property, `deadlock`, or a kind of error
     unsolved  names of which the solver did not know, with the number of steps and its reason: runs
               of fewer steps do not meet them
-    limits    what else ended the search, as clauses
+    limits    what else ended the search
     """
 
     steps: int
     met: dict[str, Witness]
     unsolved: dict[str, tuple[int, str]]
-    limits: tuple[str, ...] = ()
+    limits: tuple[Stop, ...] = ()
     seconds: float = 0.0
 
 
@@ -99,7 +100,7 @@ def search(
     """
     began = time.monotonic()
     deadline = None if seconds is None else began + seconds
-    late = () if seconds is None else (f"seconds: {round(seconds, 1):g}",)
+    late = () if seconds is None else (Stop(StopReason.SECONDS, round(seconds, 1)),)
     try:
         with building_until(deadline):
             formulas = Formulas.of(check.model)

@@ -9,6 +9,7 @@ from attrs import evolve
 from modelcheck.diagnostics import listing
 from modelcheck.model.expectations import matters
 from modelcheck.model.model import Model
+from modelcheck.model.notes import note
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.referee.semantics import Semantics
 
@@ -35,7 +36,9 @@ def with_edge(outcome: Outcome) -> Outcome:
     held = [e.name for e in outcome.found if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
         notes.append("liveness holds of the runs that the limits allow")
-    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+    return evolve(
+        outcome, warnings=(*outcome.warnings, *(note("at-limit", each) for each in notes))
+    )
 
 
 def _behind(found: Found, model: Model, reached: Collection[str]) -> list[str]:

@@ -15,6 +15,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.outcome import Outcome
 from modelcheck.referee.replay import replay
 from modelcheck.report import json_output, violation
+from modelcheck.report.reasons import reason_text
 from modelcheck.source import Source
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -210,5 +211,5 @@ check c
   expect Few fails
 """
     (stopped,) = run(text, tmp_path, progress=lambda so_far: so_far.judging is not None)
-    assert "interruption" in stopped["Consensus"].reason
+    assert "interruption" in reason_text(stopped["Consensus"].reason)
     assert run(text, tmp_path)[0]["Consensus"].steps == 2

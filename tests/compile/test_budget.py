@@ -12,6 +12,7 @@ from modelcheck.model.model import Check
 from modelcheck.model.outcome import Verdict
 from modelcheck.native import background_compile, budget
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.report.reasons import reason_text, stop_texts
 
 LONG = "".join(f"define i64 @f{n}(i64 %a) {{\n  ret i64 %a\n}}\n" for n in range(100_000))
 
@@ -40,21 +41,28 @@ def growing(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_nothing_is_decided_of_what_was_not_compiled(limits, clause, growing):
     check = doubling("invariant Low\n  l16(0)")
     outcome = api.check(check, limits)
-    assert (outcome.verdict, outcome.as_expected, outcome.limits) == ("unfinished", None, (clause,))
+    assert (outcome.verdict, outcome.as_expected, stop_texts(outcome.limits)) == (
+        "unfinished",
+        None,
+        (clause,),
+    )
     assert {found.verdict for found in outcome.found} == {Verdict.UNDECIDED}
     assert outcome.stats.measured is None, "the search has begun"
 
 
 def test_the_code_for_liveness_is_within_the_limits_too(growing):
     outcome = api.check(doubling("liveness Low\n  eventually l16(0)"), Limits(memory=64 << 20))
-    assert outcome["Low"].reason == "a limit stopped the search (memory: 64M)"
+    assert reason_text(outcome["Low"].reason) == "a limit stopped the search (memory: 64M)"
     assert outcome.as_expected is None
 
 
 def test_why_not_says_that_it_has_not_searched():
     check = doubling("stops when l16(0)")
     found = first_taken(check, check.model.actions[0], (), Limits(seconds=0))
-    assert (found.trace, found.why_open) == (None, "a limit stopped the search (seconds: 0)")
+    assert (found.trace, reason_text(found.why_open)) == (
+        None,
+        "a limit stopped the search (seconds: 0)",
+    )
 
 
 def test_llvm_is_ended_when_time_is_up():

@@ -15,6 +15,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.outcome import Verdict
 from modelcheck.referee.replay import replay
 from modelcheck.referee.semantics import Semantics
+from modelcheck.report.reasons import reason_text
 from modelcheck.why.fair_loop import treatment
 
 from .ask import call, outcome, told
@@ -125,7 +126,9 @@ def test_c06_the_warning_is_true_of_what_holds_without_fairness(tmp_path: Path) 
     assert out.count("no action is fair") == 1
     assert outcome(AT_ONCE).warnings == ()
     waits = AT_ONCE.replace("ANSWERS = true", "ANSWERS = false")
-    assert outcome(waits).warnings == ("`Answered`: no action is fair, so a run may stop anywhere",)
+    assert [each.headline for each in outcome(waits).warnings] == [
+        "`Answered`: no action is fair, so a run may stop anywhere"
+    ]
 
 
 def test_c06_even_of_a_search_that_never_ends(
@@ -157,7 +160,7 @@ def test_c07_a_search_that_was_cut_never_says_that_it_holds(limits: Limits, engi
     result = outcome(text, limits=limits, engine=engine)
     found = result["Leaves"]
     assert found.verdict is Verdict.UNDECIDED
-    assert found.reason is not None and "a limit stopped the search" in found.reason
+    assert found.reason is not None and "a limit stopped the search" in reason_text(found.reason)
     assert result.verdict == "unfinished" and result.as_expected is None
 
 

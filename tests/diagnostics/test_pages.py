@@ -30,6 +30,8 @@ from .documents import (
 )
 
 IDS = sorted(page.stem for page in PAGES.glob("*.md"))
+ONLY_NOTES = ("at-limit", "within-constraint")
+"""Ids of warnings that are printed only as notes below a result, where no id is shown."""
 
 
 # --- which ids there are -------------------------------------------------------------
@@ -52,7 +54,7 @@ def ids_in_the_code() -> set[str]:
 
 def _makes_diagnostic(function: ast.expr) -> bool:
     name = function.attr if isinstance(function, ast.Attribute) else ast.unparse(function)
-    return name in ("Diagnostic", "error", "report", "_refused", "twice")
+    return name in ("Diagnostic", "note", "error", "report", "_refused", "twice")
 
 
 def _slugs(argument: ast.expr) -> Iterator[str]:
@@ -114,7 +116,7 @@ def test_the_output_on_a_page_is_what_the_tool_prints(id: str, here: Path, accep
             assert [each.id for each in judged.diagnostics] == [id]
             made = made.replace(block, judged.text)
     assert outputs
-    assert f"[{id}]" in str(made)
+    assert f"[{id}]" in str(made) or (id in ONLY_NOTES and " note: " in str(made))
     compare_or_accept(path, str(shown), str(made), accept)
 
 

@@ -14,6 +14,7 @@ from modelcheck.model.model import Check
 from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.engine import Run
 from modelcheck.native.search.settings import SearchSettings
+from modelcheck.report.reasons import stop_texts
 from tests.outcomes import differences
 
 MODELS = Path(__file__).parents[2] / "benchmarks/models"
@@ -71,7 +72,7 @@ def test_threads_share_dictionaries_that_grow(name: str, check: str) -> None:
 
 def test_dictionaries_count_for_the_limit_of_memory() -> None:
     run = Run(api.load(MODELS / "mutex.model")["c8"], Limits(memory=8 << 20))
-    assert run.explored.limits == ("memory: 8M",)
+    assert stop_texts(run.explored.limits) == ("memory: 8M",)
     assert run.explored.bytes <= 8 << 20
     assert all(run.index(code) >= 0 for code in run.codes(5))
 

@@ -13,6 +13,7 @@ from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.model.progress import Snapshot
 from modelcheck.native.budget import OutOfTime
 from modelcheck.native.graph.liveness import FairRuns, Obligations
+from modelcheck.report.reasons import reason_text
 
 WIDE = """protocol Wide
 
@@ -217,7 +218,7 @@ def test_errors_that_no_state_can_have_stay_decided_without_time(
     outcome = api.check(lively("it.at == 6"), Limits(seconds=1000))
     assert outcome.complete and outcome.as_expected is None
     assert outcome["First"].verdict is Verdict.UNDECIDED
-    assert outcome["First"].reason == "a limit stopped the search (seconds: 1000)"
+    assert reason_text(outcome["First"].reason) == "a limit stopped the search (seconds: 1000)"
     for name in ("Low", "deadlock", "range", "capacity", "undefined", "two-writes"):
         assert outcome[name].verdict is Verdict.HOLDS, name
 
@@ -246,7 +247,7 @@ def test_liveness_tells_how_far_it_is_and_can_be_ended() -> None:
     assert next(each.judging for each in told if each.judging) == "First"
     assert outcome.complete and outcome.as_expected is not True
     assert outcome["Second"].verdict is Verdict.UNDECIDED
-    assert outcome["Second"].reason == f"a limit stopped the search ({INTERRUPTION})"
+    assert reason_text(outcome["Second"].reason) == "a limit stopped the search (an interruption)"
     assert outcome["First"].verdict is Verdict.LIVELOCKS
 
 

@@ -22,6 +22,7 @@ from modelcheck.native.graph.deadline import Deadline
 from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.referee import engine
+from modelcheck.report.reasons import reason_text
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -168,7 +169,7 @@ def test_an_error_is_shown_where_it_is_met_first() -> None:
         outcome = agree(file.check(name))
         assert outcome["undefined"].verdict is Verdict.FAILS
         if verdict is not None:
-            assert outcome["undefined"].reason == f"in `{verdict}`"
+            assert reason_text(outcome["undefined"].reason) == f"in `{verdict}`"
         assert outcome["Sometimes"].verdict is Verdict.UNDECIDED
 
 
@@ -274,12 +275,14 @@ def found_in_watch(kind: int) -> Found:
 
 def test_each_way_to_be_wrong_is_met() -> None:
     assert found_in_watch(0).verdict is Verdict.HOLDS
-    assert found_in_watch(1).reason == "not a step of `Clock`"
-    assert found_in_watch(2).reason is not None and "would be" in found_in_watch(2).reason
-    assert found_in_watch(4).reason == "not a step of `Clock`"
+    assert reason_text(found_in_watch(1).reason) == "not a step of `Clock`"
+    assert found_in_watch(2).reason is not None and "would be" in reason_text(
+        found_in_watch(2).reason
+    )
+    assert reason_text(found_in_watch(4).reason) == "not a step of `Clock`"
     assert found_in_watch(5).steps == 6
     assert found_in_watch(6).verdict is Verdict.UNDECIDED
-    assert (found_in_watch(7).reason, found_in_watch(7).steps) == (
+    assert (reason_text(found_in_watch(7).reason), found_in_watch(7).steps) == (
         "not an initial state of `Clock`",
         0,
     )
@@ -336,7 +339,7 @@ def open_reasons(check: Check, limits: Limits) -> list[str]:
     assert found
     assert {f.verdict for f in found} == {Verdict.UNDECIDED}
     assert all(f.verdict is not Verdict.HOLDS for f in outcome.found if f.kind == "undefined")
-    return [f.reason or "" for f in found]
+    return [reason_text(f.reason) for f in found]
 
 
 @pytest.mark.parametrize(

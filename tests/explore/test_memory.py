@@ -12,12 +12,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from modelcheck import api
-from modelcheck.model.limits import Limits
+from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.native import memory
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.memory import Region, available_memory
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.search.searcher import memory_clause
+from modelcheck.report.reasons import stop_texts
 
 from .models import depth_of
 
@@ -89,10 +89,10 @@ def test_memory_that_nobody_has_is_refused() -> None:
 
 
 def test_a_limit_of_memory_is_written_as_people_do() -> None:
-    assert memory_clause(50 * MIB) == "memory: 50M"
-    assert memory_clause(8 << 30) == "memory: 8G"
-    assert memory_clause(1536 * MIB) == "memory: 1.5G"
-    assert memory_clause(100) == "memory: 100"
+    assert stop_texts([Stop(StopReason.MEMORY, 50 * MIB)]) == ("memory: 50M",)
+    assert stop_texts([Stop(StopReason.MEMORY, 8 << 30)]) == ("memory: 8G",)
+    assert stop_texts([Stop(StopReason.MEMORY, 1536 * MIB)]) == ("memory: 1.5G",)
+    assert stop_texts([Stop(StopReason.MEMORY, 100)]) == ("memory: 100",)
 
 
 @given(

@@ -19,6 +19,7 @@ from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Expl
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import SearchCode, Store
 from modelcheck.native.threads import ThreadPool
+from modelcheck.report.reasons import stop_texts
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
 from .plain import Plain, combinations_of, search
@@ -176,7 +177,7 @@ def test_an_event_of_an_initial_state_is_known_before_any_step() -> None:
 @pytest.mark.parametrize("depth", [0, 1, 4, 10])
 def test_a_limit_of_depth_ends_it_between_levels(depth: int, threads: int) -> None:
     found = explored(two_phase(4), SMALL, threads, Limits(depth=depth))
-    assert found.limits == (f"depth: {depth}",)
+    assert stop_texts(found.limits) == (f"depth: {depth}",)
     assert not found.complete
     assert_same(found, search(two_phase(4), depth=depth))
 
@@ -191,11 +192,11 @@ def test_a_limit_of_states_ends_it_after_the_level_that_reaches_it(
     found = explored(model, SMALL, threads, Limits(states=states))
     if states == 0:
         assert found.counts.distinct == found.counts.generated == 0
-        assert found.limits == ("states: 0",)
+        assert stop_texts(found.limits) == ("states: 0",)
         return
     depth = next(d for d in range(99) if search(model, depth=d).distinct >= states)
     assert_same(found, search(model, depth=depth))
-    assert found.limits == (f"states: {states}",)
+    assert stop_texts(found.limits) == (f"states: {states}",)
 
 
 @pytest.mark.parametrize("tuning", ["default", "small", "sanity"])
@@ -208,7 +209,7 @@ def test_a_limit_of_states_ends_the_search_for_initial_ones(states: int, tuning:
     assert found.counts.distinct == states
     # The one that is one too many is not counted.
     assert found.counts.generated == 2 * states - 1
-    assert found.limits == (f"states: {states}",)
+    assert stop_texts(found.limits) == (f"states: {states}",)
     assert found.partial
 
 
@@ -233,7 +234,7 @@ def test_a_limit_of_time_ends_it_in_the_middle_of_anything() -> None:
         program(model, PLAIN)
         for threads in (1, 2):
             found = explored(model, PLAIN, threads, Limits(seconds=0.3))
-            assert found.limits == ("seconds: 0.3",)
+            assert stop_texts(found.limits) == ("seconds: 0.3",)
             assert found.partial
             assert not found.complete
             assert found.exact.distinct <= found.counts.distinct
@@ -255,7 +256,7 @@ def test_a_limit_of_memory_ends_it_before_more_is_taken(tuning: str, threads: in
     memory = 50 << 20
     model = two_phase(9)
     found = explored(model, TUNINGS[tuning], threads, Limits(memory=memory))
-    assert found.limits == ("memory: 50M",)
+    assert stop_texts(found.limits) == ("memory: 50M",)
     assert found.partial
     assert memory * 0.6 < found.bytes <= memory
     assert found.counts.distinct > 1_000_000
@@ -291,7 +292,7 @@ def test_a_table_that_cannot_grow_in_its_place_moves(
 def test_too_little_memory_for_anything_is_said_so(memory: int) -> None:
     found = explored(two_phase(9), limits=Limits(memory=memory))
     assert len(found.limits) == 1
-    assert found.limits[0].startswith("memory: ")
+    assert stop_texts(found.limits)[0].startswith("memory: ")
     assert not found.complete
 
 

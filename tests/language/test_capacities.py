@@ -76,7 +76,7 @@ def test_what_lacks_room_beyond_the_longest_trace_gets_it(
 def test_an_error_without_a_trace_is_not_grown_away(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(engine, "MOST_STEPS", 0)
     outcome = api.check(load(fills(1, "holds", "action over\n  s.small += 1"))["c"])
-    assert outcome.as_expected is None and "has no trace" in outcome.warnings[-1]
+    assert outcome.as_expected is None and "has no trace" in outcome.warnings[-1].headline
 
 
 @pytest.mark.parametrize("value", [3, 4, 1023, 1024, -5000])
@@ -125,13 +125,15 @@ def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 def test_a_search_that_was_still_growing_has_no_estimate() -> None:
     text = "state\n  s\n    n: int = 0\naction up\n  s.n += 1\ncheck c\n  expect holds\n"
     outcome = api.check(load(text)["c"], api.Limits(states=100))
-    assert "still growing" in outcome.warnings[-1] and outcome.stats.measured.estimate is None
+    assert (
+        "still growing" in outcome.warnings[-1].headline and outcome.stats.measured.estimate is None
+    )
 
 
 def test_a_violation_is_shown_although_a_number_never_ends() -> None:
     text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ninvariant Low\n  s.n < 3\n"
     outcome = api.check(load(f"{text}check c\n  expect holds\n")["c"])
-    assert outcome["Low"].steps == 2 and "still growing" in outcome.warnings[-1]
+    assert outcome["Low"].steps == 2 and "still growing" in outcome.warnings[-1].headline
 
 
 @pytest.mark.parametrize("kind", ["seq of Node = []", "bag of Node = {}"])

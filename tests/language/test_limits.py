@@ -53,7 +53,7 @@ def test_the_states_at_each_limit_are_counted() -> None:
     calm, crashing = (api.check(load(EPOCHS)[name]) for name in ("calm", "crashing"))
     assert calm.stats.at_limits == (3**5 - 2**5, 3**5 - 2**5, 0)
     assert crashing.stats.at_limits == (2, 1, 2)
-    assert calm.warnings == (
+    assert tuple(each.headline for each in calm.warnings) == (
         "211 states lie at a limit: `next <= MAX`",
         "`Far` may fail only because of the limit `next <= MAX`",
     )
@@ -61,7 +61,9 @@ def test_the_states_at_each_limit_are_counted() -> None:
 
 def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:
     outcome = api.check(load(EPOCHS).instance("crashing", [("MAX", "3")]))
-    assert outcome["Far"].steps == 1 and not any("Far" in each for each in outcome.warnings)
+    assert outcome["Far"].steps == 1 and not any(
+        "Far" in each.headline for each in outcome.warnings
+    )
 
 
 def test_a_simulation_ends_at_the_edge() -> None:

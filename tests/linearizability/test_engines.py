@@ -214,7 +214,7 @@ def test_both_come_to_the_same_outcome(make, threads: int) -> None:
     wanted = engine.check(make(), DEPTH, keep_going=True)
     # Another model, so that nothing is known yet.
     found = api.check(make(), DEPTH, keep_going=True, threads=threads)
-    assert not found.warnings or "slow" not in found.warnings[0]
+    assert not found.warnings or "slow" not in found.warnings[0].headline
     assert said(found) == said(wanted)
 
 

@@ -12,6 +12,7 @@ from modelcheck import api
 from modelcheck.histories.numbering import Tracker
 from modelcheck.model.types import INT
 from modelcheck.native.histories import Histories, histories_of
+from modelcheck.report.reasons import stop_texts
 
 from .texts import cell
 
@@ -64,5 +65,5 @@ def test_histories_count_as_memory_since_there_may_be_no_end_of_them() -> None:
     forever = "fault give_up(c in Client)\n  when c.work != Idle\n  c.work := Idle\n  abandon c\n"
     outcome = api.check(cell(forever)["only"], api.Limits(memory=16_000_000))
     assert outcome.verdict == "unfinished"
-    assert outcome.limits == ("memory: 15.3M",)
+    assert stop_texts(outcome.limits) == ("memory: 15.3M",)
     assert outcome["cell"].verdict.value == "undecided"

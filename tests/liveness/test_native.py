@@ -14,7 +14,8 @@ from modelcheck.combine.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.native.graph import components, pending, properties, stored_graph
+from modelcheck.model.reasons import TraceTooLong
+from modelcheck.native.graph import components, pending, stored_graph
 from modelcheck.native.kernel.shape import SANITY
 from modelcheck.native.search.settings import SearchSettings
 
@@ -388,7 +389,7 @@ def test_a_loop_that_is_too_long_livelocks_all_the_same(
     monkeypatch.setattr(stored_graph, "MOST_STATES", 1)
     found = run(tmp_path, text, "all")["Both"]
     assert (found.verdict, found.steps, found.trace) == (Verdict.LIVELOCKS, None, None)
-    assert found.reason == properties.NO_SHORT_LOOP
+    assert found.reason == TraceTooLong(None)
 
 
 def test_a_way_that_is_too_long_is_told_by_its_steps(

@@ -20,6 +20,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.referee.replay import replay
+from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.solver import bounded
 from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
@@ -169,9 +170,9 @@ def test_a_bounded_search_never_says_that_something_holds() -> None:
     assert not outcome.complete
     assert outcome.as_expected is False  # of the deadlock
     below = outcome["Below"]
-    assert (below.verdict, below.reason) == (Verdict.UNDECIDED, "bounded 6")
+    assert (below.verdict, reason_text(below.reason)) == (Verdict.UNDECIDED, "bounded 6")
     assert outcome["Zero"].verdict is Verdict.UNDECIDED
-    assert outcome["Zero"].reason == "a bounded search says nothing of it"
+    assert reason_text(outcome["Zero"].reason) == "a bounded search says nothing of it"
 
 
 def test_traces_are_runs_and_end_where_the_property_does() -> None:
@@ -189,13 +190,13 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
     monkeypatch.setattr(bounded._Unrolling, "_any_of", unknown)
     outcome = bounding.check(counter("long"), 5)
     assert {each.verdict for each in outcome.found} == {Verdict.UNDECIDED}
-    assert "no reason" in (outcome["Below"].reason or "")
+    assert "no reason" in reason_text(outcome["Below"].reason)
     assert outcome.as_expected is None
 
 
 def test_the_time_may_be_up() -> None:
     found = bounded.search(counter("long"), 5, Settings(), seconds=0.0)
-    assert found.limits == ("seconds: 0",)
+    assert stop_texts(found.limits) == ("seconds: 0",)
     with pytest.raises(TimeoutError):  # which counts for writing the formulas too
         bounded.Formulas.of(counter("long").model, deadline=0.0)
     assert found.steps == -1
@@ -205,7 +206,7 @@ def test_a_history_has_no_formula() -> None:
     file = api.load("registers/quorum_register")
     outcome = bounding.check(file[next(iter(file))], 3)
     assert {each.verdict for each in outcome.found} == {Verdict.UNDECIDED}
-    assert "no formula" in (outcome.found[0].reason or "")
+    assert "no formula" in reason_text(outcome.found[0].reason)
 
 
 def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:

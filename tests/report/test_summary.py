@@ -5,6 +5,7 @@ from __future__ import annotations
 from attrs import evolve
 from fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 
+from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     Action,
     Check,
@@ -15,6 +16,7 @@ from modelcheck.model.model import (
     ExpectProperty,
 )
 from modelcheck.model.outcome import Coverage, Found, Outcome, Stats, Verdict
+from modelcheck.model.reasons import Undecided
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
@@ -25,7 +27,7 @@ from modelcheck.why.vacuity import file_warnings
 SMALL = evolve(MODEL, settings=(("Node", "2"),))
 STATS = Stats(1080, 4101, 15, ())
 NO_LOST_UPDATE = Found("NoLostUpdate", "step", Verdict.FAILS, 9, TRACE)
-OPEN = Found("CounterFull", "reachable", Verdict.UNDECIDED, reason="the search ended")
+OPEN = Found("CounterFull", "reachable", Verdict.UNDECIDED, reason=Undecided.ENDED_EARLY)
 HOLDS = ExpectHolds()
 FAILS = ExpectProperty("NoLostUpdate", "fails")
 
@@ -93,7 +95,9 @@ def test_causes_come_first() -> None:
 
 
 def test_a_limit_is_told_and_counts_are_lower_bounds() -> None:
-    result = outcome(OPEN, complete=False, limits=("states: 1000",), as_expected=None)
+    result = outcome(
+        OPEN, complete=False, limits=(Stop(StopReason.STATES, 1000),), as_expected=None
+    )
     assert line(result) == (
         "unfinished  small              "
         "stopped by states: 1000; at least 1,080 states, depth at least 15  Node = 2"
@@ -101,11 +105,11 @@ def test_a_limit_is_told_and_counts_are_lower_bounds() -> None:
 
 
 def test_what_is_undecided_in_a_complete_search_is_told() -> None:
-    undecided = Found("Reg", "linearizable", Verdict.UNDECIDED, reason="no engine decides it yet")
+    undecided = Found("Reg", "linearizable", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     result = outcome(undecided, as_expected=None)
     assert result.verdict == "unfinished"
     assert summary.told(result) == (
-        "Reg is undecided: no engine decides it yet; 1,080 states, depth 15"
+        "Reg is undecided: it has no value in some reachable state; 1,080 states, depth 15"
     )
 
 
@@ -232,4 +236,4 @@ def test_a_property_whose_trigger_never_came_up_is_vacuous() -> None:
 
 def test_a_search_that_hit_a_limit_says_nothing_about_the_file() -> None:
     idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Coverage(False, False, True),))
-    assert not file_warnings([outcome(idle, limits=("states: 10",))])
+    assert not file_warnings([outcome(idle, limits=(Stop(StopReason.STATES, 10),))])

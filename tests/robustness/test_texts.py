@@ -6,6 +6,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.limits import Limits
+from modelcheck.report.reasons import stop_texts
 
 from .answers import answer, constant, model, patience
 
@@ -240,7 +241,7 @@ def test_a_limit_leaves_true_counts() -> None:
         outcome = api.check(check, Limits(states=100))
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == (100, 100, 1)
     assert (outcome.complete, outcome.as_expected) == (False, None)
-    assert outcome.limits == ("states: 100",)
+    assert stop_texts(outcome.limits) == ("states: 100",)
 
 
 # --- strange characters -----------------------------------------------------------------

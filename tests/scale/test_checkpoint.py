@@ -21,9 +21,10 @@ from click.testing import CliRunner
 from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.diagnostics import Refused
-from modelcheck.model.limits import Limits
+from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.native.search import breadth_first, checkpoint, packets
 from modelcheck.native.search.breadth_first import Search
+from modelcheck.report.reasons import stop_texts
 from modelcheck.source import Source
 
 from .same import KINDS, ROOT, check_of, said, timeless
@@ -165,7 +166,7 @@ def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: 
     check = api.load(ROOT / "benchmarks/models/twophase.model")["n8"]
     for memory in (16, 12):  # the second has no room for what the first has written
         cut = api.check(check, Limits(memory=memory << 20), symmetry=False, checkpoint=tmp_path)
-        assert (cut.verdict, cut.limits) == ("unfinished", (f"memory: {memory}M",))
+        assert (cut.verdict, stop_texts(cut.limits)) == ("unfinished", (f"memory: {memory}M",))
     reached = expansions[-1]
     expansions.clear()
     assert api.check(check, symmetry=False, checkpoint=tmp_path).as_expected
@@ -176,7 +177,9 @@ def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[
     """The search looks at the clock whenever its table grows, so amid many small levels."""
 
     def ending(search: Search) -> str | None:
-        return "seconds: 1" if search.store and search.store.inserted > 5_000 else None
+        return (
+            Stop(StopReason.SECONDS, 1) if search.store and search.store.inserted > 5_000 else None
+        )
 
     check = api.load(ROOT / "benchmarks/models/window.model")["l50000"]
     with patch.object(Search, "_ending", ending):

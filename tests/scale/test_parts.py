@@ -27,6 +27,7 @@ from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search import breadth_first, marks, packets
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.report import json_output, summary, violation
+from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.source import Source
 from tests import declared
 from tests.explore.test_outcomes import drawn
@@ -263,7 +264,9 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
     check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
     parts = Hanging()
     outcome = api.check(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
-    assert outcome.as_expected is None and "interruption" in str(outcome["Consensus"].reason)
+    assert outcome.as_expected is None and "interruption" in reason_text(
+        outcome["Consensus"].reason
+    )
 
 
 # --- losses ---
@@ -293,7 +296,9 @@ def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path)
 
 def test_losses_without_end_leave_the_check_unfinished() -> None:
     outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
-    assert outcome.as_expected is None and outcome.limits == ("10 losses of a machine in a row",)
+    assert outcome.as_expected is None and stop_texts(outcome.limits) == (
+        "10 losses of a machine in a row",
+    )
 
 
 @pytest.mark.parametrize("method", ["go_on", "end_level", "cut_level"])
@@ -318,7 +323,10 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
     outcome = api.check(
         two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
     )
-    assert parts.fatal and (outcome.verdict, outcome.limits) == ("unfinished", ("an interruption",))
+    assert parts.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
+        "unfinished",
+        ("an interruption",),
+    )
 
 
 @pytest.mark.parametrize(
@@ -423,7 +431,7 @@ def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
     check, parts = two_phase("n9"), InProcess(2, memory=memory << 20)
     outcome = api.check(check, symmetry=False, cluster=parts, hand_over=1000)
     assert outcome.verdict == "unfinished" and outcome.as_expected is None
-    assert outcome.limits[0].startswith(f"memory: {memory}M on part ")
+    assert stop_texts(outcome.limits)[0].startswith(f"memory: {memory}M on part ")
     assert 1000 < outcome.stats.distinct < 10**6
 
 
@@ -442,7 +450,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
         progress=lambda so_far: so_far.distinct > (before + 9 * whole) // 10,
     )
     found = outcome["Consistent"]
-    assert outcome.limits == ("an interruption",) and before < outcome.stats.distinct
+    assert stop_texts(outcome.limits) == ("an interruption",) and before < outcome.stats.distinct
     assert found.trace is not None and len(found.trace.steps) == found.steps == 13
 
 
@@ -452,7 +460,10 @@ def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
     outcome = api.check(check, Limits(memory=24 << 20), symmetry=False, cluster=InProcess(4))
     assert outcome.complete and outcome["NoOlderAfterNewer"].verdict.value == "holds"
     assert outcome["AckArrives"].verdict.value == "undecided" and not outcome.as_expected
-    assert outcome["AckArrives"].reason == "it needs all states on one machine (memory: 24M)"
+    assert (
+        reason_text(outcome["AckArrives"].reason)
+        == "it needs all states on one machine (memory: 24M)"
+    )
 
 
 def test_progress_and_statistics_tell_of_the_machines() -> None:

@@ -96,4 +96,4 @@ def test_without_fair_delivery_a_leader_waits_for_ever():
     found = outcome["NoLeaderWaitsForever"]
     assert found.verdict is Verdict.LIVELOCKS
     assert found.steps == 3 and found.trace.loop == 3
-    assert any("no action is fair" in warning for warning in outcome.warnings)
+    assert any(warning.id == "no-fairness" for warning in outcome.warnings)

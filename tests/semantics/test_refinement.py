@@ -6,6 +6,7 @@ from modelcheck.model.model import ExpectProperty, Initial, Liveness, Obligation
 from modelcheck.model.outcome import Verdict
 from modelcheck.model.terms import Arithmetic, If
 from modelcheck.model.types import INT, Range
+from modelcheck.report.reasons import reason_text
 
 from .build import (
     NODE,
@@ -62,14 +63,14 @@ def test_a_step_that_the_abstract_model_does_not_have_is_shown():
     outcome = run(seconds(leaps=True), ExpectProperty("Clock", "fails", 4))
     found = outcome["Clock"]
     assert outcome.as_expected
-    assert found.reason == "not a step of `Clock`"
+    assert reason_text(found.reason) == "not a step of `Clock`"
     assert found.trace.mapped == ((0,), (0,), (1,), (1,), (0,))
 
 
 def test_an_initial_state_must_be_seen_as_one():
     found = run(seconds(start=2))["Clock"]
     assert (found.verdict, found.steps) == (Verdict.FAILS, 0)
-    assert found.reason == "not an initial state of `Clock`"
+    assert reason_text(found.reason) == "not an initial state of `Clock`"
     assert found.trace.mapped == ((1,),)
 
 
@@ -79,7 +80,7 @@ def test_a_mapped_value_must_fit():
     b.action("up", when(less(read(x), 5)), add(x, 1))
     found = run(b.model(Refinement("Clock", clock(), ((None, read(x)),))))["Clock"]
     assert (found.verdict, found.steps) == (Verdict.FAILS, 3)
-    assert found.reason == "`s.hour` of `Clock` would be 3, outside 0..2"
+    assert reason_text(found.reason) == "`s.hour` of `Clock` would be 3, outside 0..2"
 
 
 def test_a_mapping_without_a_value_is_undefined():
@@ -88,7 +89,7 @@ def test_a_mapping_without_a_value_is_undefined():
     seen = Arithmetic("div", lit(0), read(x), type=INT)
     outcome = run(b.model(Refinement("Clock", clock(), ((None, seen),))))
     assert outcome["Clock"].verdict is Verdict.UNDECIDED
-    assert outcome["undefined"].reason == "in the mapping of `Clock`"
+    assert reason_text(outcome["undefined"].reason) == "in the mapping of `Clock`"
 
 
 def test_the_abstract_liveness_is_claimed_only_if_asked():
@@ -96,7 +97,7 @@ def test_the_abstract_liveness_is_claimed_only_if_asked():
     assert run(seconds(liveness=True)).as_expected
     found = run(seconds(fair=False, liveness=True))["Clock"]
     assert found.verdict is Verdict.LIVELOCKS
-    assert found.reason == "`Clock.Midnight` livelocks"
+    assert reason_text(found.reason) == "`Clock.Midnight` livelocks"
     assert found.trace.mapped[-1] == (1,)
 
 

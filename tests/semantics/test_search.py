@@ -18,6 +18,7 @@ from modelcheck.model.terms import Arithmetic, Next, Or, SeqOf, Values
 from modelcheck.model.types import INT, Seq
 from modelcheck.referee.replay import replay
 from modelcheck.referee.semantics import Semantics
+from modelcheck.report.reasons import reason_text, stop_texts
 
 from .build import (
     NODE,
@@ -171,7 +172,7 @@ def test_an_undefined_guard_is_reported_and_not_enabled():
     assert outcome.stats.enabled == (("down", 2), ("try_it", 1))
     assert (found.steps, len(found.trace.states)) == (1, 2)
     assert found.failure.reason == "`div` by 0"
-    assert found.reason == "in a guard of `try_it(0)`"
+    assert reason_text(found.reason) == "in a guard of `try_it(0)`"
 
 
 def test_guards_stop_at_the_first_that_is_false():
@@ -187,7 +188,7 @@ def test_a_let_between_guards_is_evaluated_in_its_place():
     b.action("skip", when(ne(read(x), 0)), Bind("y", one_over(x)), when(eq(name("y"), 1)))
     b.action("stumble", Bind("y", one_over(x)), when(eq(name("y"), 1)))
     outcome = run(b.model(), ExpectError("undefined"))
-    assert outcome["undefined"].reason == "in a guard of `stumble`"
+    assert reason_text(outcome["undefined"].reason) == "in a guard of `stumble`"
 
 
 def test_a_let_after_the_guards_is_part_of_the_step():
@@ -204,7 +205,7 @@ def test_a_property_without_a_value_is_undefined_and_undecided():
         return (Invariant("P", (eq(one_over(x), 1),)),)
 
     outcome = run(counter(1, stops_at=1, properties=properties))
-    assert outcome["undefined"].reason == "in `P`"
+    assert reason_text(outcome["undefined"].reason) == "in `P`"
     assert outcome["P"].verdict is Verdict.UNDECIDED
     assert outcome.as_expected is False
 
@@ -213,7 +214,10 @@ def test_an_init_without_a_value_is_undefined():
     b = Building()
     x = b.number("x", 0, 1)
     outcome = run(b.model(init=(eq(one_over(x), 1),)))
-    assert (outcome["undefined"].steps, outcome["undefined"].reason) == (0, "in `init`")
+    assert (outcome["undefined"].steps, reason_text(outcome["undefined"].reason)) == (
+        0,
+        "in `init`",
+    )
 
 
 # --- when the search ends ----------------------------------------------------------
@@ -247,14 +251,14 @@ def test_a_wrong_number_of_steps_is_not_as_expected():
 def test_a_state_limit_ends_at_a_level_with_true_counts():
     outcome = run(counter(9, stops_at=9, properties=below(20)), states=4)
     assert (outcome.stats.distinct, outcome.stats.depth) == (4, 4)
-    assert outcome.limits == ("states: 4",)
+    assert stop_texts(outcome.limits) == ("states: 4",)
     assert outcome.verdict == "unfinished" and outcome.as_expected is None
     assert outcome["Below"].verdict is Verdict.UNDECIDED
 
 
 def test_a_depth_limit_counts_steps():
     outcome = run(counter(9, stops_at=9), depth=3)
-    assert (outcome.stats.distinct, outcome.limits) == (4, ("depth: 3",))
+    assert (outcome.stats.distinct, stop_texts(outcome.limits)) == (4, ("depth: 3",))
 
 
 def test_a_violation_found_before_a_limit_stays_found():
@@ -265,7 +269,7 @@ def test_a_violation_found_before_a_limit_stays_found():
 
 def test_no_time_is_unfinished():
     outcome = run(counter(9, stops_at=9), seconds=-1.0)
-    assert outcome.verdict == "unfinished" and outcome.limits == ("seconds: -1",)
+    assert outcome.verdict == "unfinished" and stop_texts(outcome.limits) == ("seconds: -1",)
 
 
 def test_a_limit_that_is_not_met_is_no_limit():
@@ -306,12 +310,14 @@ def test_what_violates_the_constraint_is_judged_and_not_counted():
     assert outcome["Four"].steps == 4
     assert outcome["Five"].verdict is Verdict.FAILS
     assert outcome["ToThree"].steps == 4
-    assert outcome.warnings == ("verdicts are for states within the constraint; it cut 1 state",)
+    assert [each.headline for each in outcome.warnings] == [
+        "verdicts are for states within the constraint; it cut 1 state"
+    ]
 
 
 def test_a_constraint_that_cuts_nothing_is_pointed_out():
     outcome = run(counter(3, stops_at=3, constraint=lambda x: less(read(x), 9)))
-    assert outcome.warnings == ("the constraint cut nothing",)
+    assert [each.headline for each in outcome.warnings] == ["the constraint cut nothing"]
 
 
 # --- properties --------------------------------------------------------------------

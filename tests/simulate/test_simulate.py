@@ -14,6 +14,7 @@ from modelcheck.model.sample import Sampled
 from modelcheck.native.simulation.simulate import Settings
 from modelcheck.referee import engine
 from modelcheck.referee.replay import replay
+from modelcheck.report.reasons import reason_text, stop_texts
 
 from . import texts
 
@@ -171,7 +172,7 @@ def test_errors_and_deadlocks_are_met(setting: str, kind: str, where: str | None
     found = sampled.outcome[kind]
     assert sampled.outcome.as_expected is False
     assert found.verdict is Verdict.FAILS
-    assert found.reason == where
+    assert reason_text(found.reason) == (where or "")
     exact = engine.check(check, keep_going=True)[kind]
     if setting == "INIT":
         assert found.trace is not None and not found.trace.steps
@@ -217,7 +218,7 @@ def test_runs_without_an_initial_state_are_no_runs(monkeypatch: pytest.MonkeyPat
     sampled = simulate(texts.check_of(texts.RARE), Settings(20))
     assert (sampled.runs, sampled.lost) == (0, 20)
     assert sampled.outcome.as_expected is None
-    assert "20 runs found no combination" in sampled.outcome.warnings[0]
+    assert "20 runs found no combination" in sampled.outcome.warnings[0].headline
 
 
 def test_no_initial_state_is_noticed() -> None:
@@ -254,7 +255,7 @@ def test_a_state_with_a_million_successors() -> None:
 def test_time_is_a_limit() -> None:
     check = load("fencing/fenced_leader")["fenced"]
     sampled = simulate(check, Settings(seconds=0.5, threads=2))
-    assert sampled.outcome.limits == ("seconds: 0.5",)
+    assert stop_texts(sampled.outcome.limits) == ("seconds: 0.5",)
     assert sampled.runs > 0
     assert sampled.wanted is None
     assert sampled.outcome.as_expected is None
@@ -281,7 +282,7 @@ def test_an_interruption_ends_it_and_nothing_is_lost() -> None:
     assert sampled.interrupted
     assert sampled.runs > 1000
     assert sampled.steps >= sampled.runs
-    assert sampled.outcome.limits == ("an interruption",)
+    assert stop_texts(sampled.outcome.limits) == ("an interruption",)
     assert sampled.outcome.as_expected is None
 
 

@@ -24,10 +24,11 @@ from typing import Any, TypeVar
 
 from attrs import evolve
 
-from modelcheck.model.conclude import why_open
+from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import AlwaysPossible, Liveness, Refinement
 from modelcheck.model.outcome import Machines
 from modelcheck.model.progress import Snapshot
+from modelcheck.model.reasons import NeedsOneMachine, Reason, Stopped
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
@@ -39,7 +40,7 @@ from modelcheck.native.search.breadth_first import NEVER, Explored, Search
 from modelcheck.native.search.checkpoint import Extent, NoCheckpoint, Record, damage
 from modelcheck.native.search.marks import Goal, Marked, StatesLost, joined
 from modelcheck.native.search.prepare import Prepared
-from modelcheck.native.search.searcher import Counts, memory_clause
+from modelcheck.native.search.searcher import Counts
 
 T = TypeVar("T")
 
@@ -52,7 +53,7 @@ GRACE_SECONDS = 5.0
 UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
 """A part with so many times its share shows that the learned bits were the wrong ones."""
 
-_LOST = "the loss of a machine"
+_LOST = Stop(StopReason.MACHINE_LOST)
 _STATES_TO_TELL = 10_000
 _PACKETS_A_TURN = 32
 _TABLE_BYTES = 9
@@ -80,7 +81,8 @@ class ClusterSearch(Search):
     def __init__(self, prepared: Prepared, cluster: Exchange | str, hand_over: int, *how: Any):
         self.exchange = _on_ray(cluster) if isinstance(cluster, str) else cluster
         self.code, self.hand_over, self.model = Code(prepared), hand_over, prepared.lowered.model
-        self.first, self.reason = 0, ""
+        self.first = 0
+        self.reason: Reason | None = None
         """See `Elsewhere`. While everything is here, `first` is 0."""
         self.records: list[Record] = []
         """Of the levels that the parts have found."""
@@ -114,7 +116,7 @@ class ClusterSearch(Search):
             if self.levels.size(len(self.levels) - 1) < self.hand_over:
                 if super()._advance():
                     return True
-                if self.cut != (memory_clause(self.budget),):
+                if self.cut != (Stop(StopReason.MEMORY, self.budget),):
                     return False
                 self._forget_level()
                 self._outgrown, self.cut = True, ()
@@ -158,7 +160,7 @@ class ClusterSearch(Search):
                 self._learns = False
             self._ready, self.between_levels = False, True
             if losses == MOST_LOSSES:
-                self.cut += (f"{losses} losses of a machine in a row",)
+                self.cut += (Stop(StopReason.MACHINE_LOST, losses),)
                 raise _Ended
 
     def _what_follows(self) -> str:
@@ -275,7 +277,7 @@ class ClusterSearch(Search):
             raise _Ended
 
     def _end_full(self, part: int) -> None:
-        self.cut += (f"{memory_clause(self._sizes[part][1])} on {self._names[part]}",)
+        self.cut += (Stop(StopReason.MEMORY, self._sizes[part][1], self._names[part]),)
         raise _Ended
 
     def _is_uneven(self, factor: float) -> bool:
@@ -311,7 +313,7 @@ class ClusterSearch(Search):
 
     # --- progress ---
 
-    def _ending(self) -> str | None:
+    def _ending(self) -> Stop | None:
         return None if self._over and self._ready else super()._ending()
 
     def _so_far(self) -> Counts:
@@ -401,7 +403,7 @@ class ClusterSearch(Search):
         if self.limits.memory is None:  # a part may have taken what was free
             room = store.bytes + int(SHARE * available_memory())
             self.budget = store.budget = min(self.budget, room)
-        self.reason = f"it needs all states on one machine ({memory_clause(self.budget)})"
+        self.reason = NeedsOneMachine(self.budget)
         if self._outgrown or self._ends[-1] * (store.shape.stride + _TABLE_BYTES) > self.budget:
             return False
         try:
@@ -410,8 +412,8 @@ class ClusterSearch(Search):
                 if not self._restore(record, (each for some in packets for each in some)):
                     raise _Ended
         except _Ended:
-            if (clause := self.cut[0]) != memory_clause(self.budget):
-                self.reason = why_open(False, (clause,)) or ""
+            if (stop := self.cut[0]) != Stop(StopReason.MEMORY, self.budget):
+                self.reason = Stopped((stop,))
             return False
         finally:
             self.cut = ()

@@ -7,7 +7,7 @@ import time
 from attrs import evolve, field
 
 from modelcheck.classes import define
-from modelcheck.model.limits import INTERRUPTION
+from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.progress import Reports, Snapshot
 from modelcheck.native.budget import OutOfTime
 
@@ -17,7 +17,7 @@ class Deadline:
     """A moment; and whoever waits may end it before.
 
     so_far   what the search has counted
-    seconds  the limit that was given, for the clause
+    seconds  the limit that was given, for `stop`
     at       on the monotonic clock; None is never
     about    the property that is judged
     done     states that have been gone through for it, of `total`; by one pass or walk
@@ -38,9 +38,9 @@ class Deadline:
         return None if self.at is None else max(0.0, self.at - time.monotonic())
 
     @property
-    def clause(self) -> str:
-        """What ended it, as a clause beside those of the limits."""
-        return INTERRUPTION if self.reports.ended else f"seconds: {self.seconds:g}"
+    def stop(self) -> Stop:
+        """What ended it: an interruption, or the time limit."""
+        return INTERRUPTION if self.reports.ended else Stop(StopReason.SECONDS, self.seconds)
 
     def is_over(self) -> bool:
         """Whether to end; who waits is told how far it is."""

@@ -11,7 +11,8 @@ from itertools import chain
 from attrs import evolve
 
 from modelcheck.classes import frozen
-from modelcheck.model.conclude import ENDED_EARLY, NO_VALUE, why_open
+from modelcheck.model import reasons
+from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -22,13 +23,24 @@ from modelcheck.model.model import (
     Refinement,
 )
 from modelcheck.model.obligations import (
-    CONSTRAINED,
     Broken,
     liveness_found,
     refined_liveness_found,
 )
 from modelcheck.model.outcome import KINDS, VIOLATED, Failure, Found, Verdict
 from modelcheck.model.progress import ANY_VIOLATION, Reports
+from modelcheck.model.reasons import (
+    IN_INIT,
+    AbstractLiveness,
+    Evaluated,
+    NoTrace,
+    Reason,
+    TraceLost,
+    TraceTooLong,
+    Undecided,
+    Where,
+    in_property,
+)
 from modelcheck.model.trace import Trace
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
@@ -46,10 +58,9 @@ from modelcheck.native.graph.possible import PossibilityChecker, as_invariant
 from modelcheck.native.graph.refinement import RefinementChecker
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
-from modelcheck.native.search.engine import TRACE_LOST, Run, too_long
+from modelcheck.native.search.engine import Run
 from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
-from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Stopped
 from modelcheck.native.search.trace import Backtracker, ShortestPath
@@ -60,8 +71,6 @@ _LEAST_SECONDS = 0.3
 _HURRY_SECONDS = 5
 _MANY_STATES = 200_000
 """For so many, faster code is worth the time that it takes to make; not with little time left."""
-
-NO_SHORT_LOOP = "a fair loop was found, but it is too long to be put together"
 
 
 @frozen(eq=False)
@@ -103,13 +112,13 @@ class GraphChecker:
         self.found: dict[str, GraphFinding] = {}
         self.errors: dict[ErrorKind, int] = {}
         """How far away an error was met here, for the kinds that were."""
-        self.cut: str | None = None
+        self.cut: Reason | None = None
         """Why something was not judged to its end."""
         self._unseen: dict[str, frozenset[ErrorKind]] = {}
         """What was not evaluated in every state, by a property's name: the errors it may meet."""
         self._broken: set[str] = set()
         """The liveness properties that are violated, as soon as that is known."""
-        self._judged: list[tuple[Predicate, str]] = []
+        self._judged: list[tuple[Predicate, Where]] = []
         self._mappings: list[str] = []
         self._whole_stepper: Stepper | None = None
         began, end = time.monotonic(), None
@@ -146,21 +155,21 @@ class GraphChecker:
                 case AlwaysPossible() if self._lacks_graph():
                     pass
                 case AlwaysPossible():
-                    self._judged.append((Predicate(as_invariant(each)), f"in `{each.name}`"))
+                    self._judged.append((Predicate(as_invariant(each)), in_property(each.name)))
                 case Refinement() if self._is_enough():
-                    self._undecided(each, ENDED_EARLY)
+                    self._undecided(each, Undecided.ENDED_EARLY)
                     self._unseen[each.name] = frozenset(ERROR_KINDS)
-                    self.cut = ENDED_EARLY
+                    self.cut = Undecided.ENDED_EARLY
                 case Refinement():
-                    where = f"in the mapping of `{each.name}`"
+                    where = Where(Evaluated.MAPPING, each.name)
                     self._judged.append((Predicate(evaluated(each)), where))
                     self._mappings.append(each.name)
                     self._refined(each)
                     self._its_liveness(each)
                 case Liveness():
-                    self._judged += [(p, f"in `{each.name}`") for p in lively.get(each.name, ())]
+                    self._judged += [(p, in_property(each.name)) for p in lively.get(each.name, ())]
 
-    def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: str) -> None:
+    def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: Reason) -> None:
         found = Found(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
         self.found[each.name] = GraphFinding(found)
 
@@ -187,7 +196,7 @@ class GraphChecker:
             return True
         return name in self.found and self.found[name].found.verdict in VIOLATED
 
-    def _within_limits(self, about: str, judge: Callable[[], None]) -> str | None:
+    def _within_limits(self, about: str, judge: Callable[[], None]) -> Reason | None:
         """Judge the property, or several of which it is one; why that ended early, if it did.
 
         While code is compiled nobody is told how far it is, and whoever has had enough may
@@ -200,16 +209,16 @@ class GraphChecker:
                 judge()
             return None
         except (OutOfTime, Stopped):
-            clause = self._deadline.clause
+            stop = self._deadline.stop
         except OutOfMemory:
-            clause = memory_clause(self.run.store.budget)
+            stop = Stop(StopReason.MEMORY, self.run.store.budget)
         except StatesLost as lost:
-            clause = self._deadline.clause if self._deadline.is_over() else str(lost)
+            stop = self._deadline.stop if self._deadline.is_over() else lost.stop
         except KeyboardInterrupt:
             if not self._deadline.reports.ask(self._deadline.snapshot):
                 raise
-            clause = self._deadline.clause
-        self.cut = why_open(False, (clause,))
+            stop = self._deadline.stop
+        self.cut = reasons.Stopped((stop,))
         return self.cut
 
     def _in_passes(self, places: list[Pass], judge: Callable[[Passes], None]) -> None:
@@ -234,11 +243,11 @@ class GraphChecker:
             possible = code.judge(run.explored, truths, passes)
             for number, each in enumerate(properties):
                 if number in truths.unclear:
-                    self._undecided(each, NO_VALUE)
+                    self._undecided(each, Undecided.NO_VALUE)
                     continue
                 goal = possible.failures[number]
                 if goal is None and run.explored.counts.outside:
-                    self._undecided(each, CONSTRAINED)
+                    self._undecided(each, Undecided.CONSTRAINED)
                     continue
                 found = Found(each.name, "always possible", Verdict.HOLDS)
                 if goal is not None:
@@ -274,7 +283,7 @@ class GraphChecker:
             refined = code.judge(run.explored, passes)
             self._met(each.name, refined.errors)
             if refined.unclear:
-                self._undecided(each, NO_VALUE)
+                self._undecided(each, Undecided.NO_VALUE)
             elif refined.initial is not None:
                 state = run.unpack(run.explored.initial_state(refined.initial))
                 found = Found(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
@@ -284,7 +293,7 @@ class GraphChecker:
                 found = Found(each.name, "refines", Verdict.FAILS, refined.goal.steps)
                 self.found[each.name] = (
                     GraphFinding(evolve(found, reason=way))
-                    if isinstance(way, str)
+                    if isinstance(way, NoTrace)
                     else GraphFinding(
                         evolve(found, trace=way.trace), "step" if way.end else "state"
                     )
@@ -304,7 +313,7 @@ class GraphChecker:
         """Judge them all; the predicates of each, by its name."""
         if self.run.explored.counts.outside:
             for each in properties:
-                self._undecided(each, CONSTRAINED)
+                self._undecided(each, Undecided.CONSTRAINED)
             return {}
         if self._lacks_graph(*properties):
             return {}
@@ -317,7 +326,7 @@ class GraphChecker:
             if answer is not None:
                 self.found[each.name] = GraphFinding(_liveness_found(each, answer))
             else:
-                self._undecided(each, reason or ENDED_EARLY)
+                self._undecided(each, reason or Undecided.ENDED_EARLY)
         return predicates
 
     def _its_liveness(self, each: Refinement) -> None:
@@ -326,7 +335,7 @@ class GraphChecker:
         if not each.liveness or late is None or late.found.verdict is not Verdict.HOLDS:
             return
         if self.run.explored.counts.outside:
-            self._undecided(each, CONSTRAINED)
+            self._undecided(each, Undecided.CONSTRAINED)
             return
         if self._lacks_graph(each):
             return
@@ -339,18 +348,18 @@ class GraphChecker:
         ]
         answers, reason, predicates = self._oblige(asked)
         for name, own in predicates.items():
-            self._judged += [(predicate, f"in `{name}`") for predicate in own]
+            self._judged += [(predicate, in_property(name)) for predicate in own]
         if reason is not None:
             self._undecided(each, reason)
             return
         if any(answer.unclear for answer in answers.values()):
-            self._undecided(each, NO_VALUE)
+            self._undecided(each, Undecided.NO_VALUE)
             return
         broken = [(name, a.broken) for name, a in answers.items() if a.broken is not None]
         first = min(broken, key=lambda named: order(named[1]), default=None)
         if first is not None and isinstance(first[1], TraceOmitted):
             name, untold = first
-            reason = f"`{name}` {untold.verdict.value}, with a trace too long to be put together"
+            reason = AbstractLiveness(name, untold.verdict, has_trace=False)
             found = Found(each.name, "refines", untold.verdict, untold.steps, reason=reason)
         else:
             told = [(name, b) for name, b in broken if isinstance(b, Broken)]
@@ -359,7 +368,7 @@ class GraphChecker:
 
     def _oblige(
         self, asked: Sequence[NamedObligations]
-    ) -> tuple[dict[str, LivenessResult], str | None, dict[str, list[Predicate]]]:
+    ) -> tuple[dict[str, LivenessResult], Reason | None, dict[str, list[Predicate]]]:
         """The answers, why there are not more of them, and what the predicates of each are."""
         predicates, own = list[Predicate](), dict[str, list[Predicate]]()
         claims = dict[str, tuple[BoundObligation, ...]]()
@@ -400,7 +409,7 @@ class GraphChecker:
         late, early = self.errors.get(kind), found.steps
         if late is None or (early is not None and early < late):
             return self.unless_cut(found)
-        if early == late and found.reason == "in `init`":
+        if early == late and found.reason == IN_INIT:
             return found
         stepper = self._stepper()
         goal = self._error_goal(kind, late, stepper, met_early=early == late)
@@ -410,7 +419,7 @@ class GraphChecker:
         try:
             way = backtracker.way(goal)
         except StatesLost:
-            return Found(kind, kind, Verdict.FAILS, late, reason=TRACE_LOST)
+            return Found(kind, kind, Verdict.FAILS, late, reason=TraceLost())
         failure, where = self._explain(kind, way, expanded=goal.expanding is not None)
         return Found(kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where)
 
@@ -443,10 +452,10 @@ class GraphChecker:
 
     def _explain(
         self, kind: ErrorKind, way: ShortestPath, *, expanded: bool
-    ) -> tuple[Failure, str | None]:
+    ) -> tuple[Failure, Where | None]:
         if way.end is not None:
             return self.run.explain_step(kind, way)
-        seen: list[tuple[Record, str]] = list(self.run.failures_at(way.last, expanded=expanded))
+        seen: list[tuple[Record, Where]] = list(self.run.failures_at(way.last, expanded=expanded))
         own = len(self.model.properties)
         seen += [
             (each, self._judged[each.number - own][1])
@@ -461,9 +470,8 @@ class GraphChecker:
 
 def _liveness_found(each: Liveness, answer: LivenessResult) -> Found:
     if answer.unclear:
-        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=NO_VALUE)
+        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     if isinstance(answer.broken, TraceOmitted):
         verdict, steps = answer.broken.verdict, answer.broken.steps
-        reason = NO_SHORT_LOOP if steps is None else too_long(steps)
-        return Found(each.name, "liveness", verdict, steps, reason=reason)
+        return Found(each.name, "liveness", verdict, steps, reason=TraceTooLong(steps))
     return liveness_found(each, answer.broken, answer.said)

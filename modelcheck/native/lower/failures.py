@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from typing import Any, Literal
 
 from modelcheck.model.error_text import (
-    misfit_clause,
     no_key_clause,
+    overflow_failure,
 )
+from modelcheck.model.outcome import Failure
 from modelcheck.model.types import (
     INT,
     Type,
@@ -55,9 +56,9 @@ def checked_value(
     """The value in the type; else the clause says that `what` `verb` something outside."""
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
-        def describe(shown: Sequence[Any]) -> str:
+        def describe(shown: Sequence[Any]) -> Failure:
             part, found = explain(shown[0])
-            return misfit_clause(kind, what, verb, to, part, found)
+            return overflow_failure(what, verb, to, part, found)
 
         fail_here(c, scope, kind, describe, span, [Word(INT, number)])
 

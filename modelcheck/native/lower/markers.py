@@ -14,6 +14,7 @@ from attrs import evolve
 from modelcheck.histories.numbering import BITS
 from modelcheck.model.error_text import RETURNS_TWICE
 from modelcheck.model.model import ERROR_KINDS
+from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.terms import Term
 from modelcheck.model.types import INT, Int, Range
@@ -154,8 +155,8 @@ def _fail(
 ) -> None:
     f = c.f
 
-    def describe(shown: Sequence[Any]) -> str:
-        return histories.reason(shown[0])
+    def describe(shown: Sequence[Any]) -> Failure:
+        return histories.failure(shown[0])
 
     number = f.urem(f.xor(answer, -1), len(ERROR_KINDS))
     for position, kind in enumerate(ERROR_KINDS):

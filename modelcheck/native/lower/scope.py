@@ -13,6 +13,7 @@ from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.model.model import ErrorKind
+from modelcheck.model.outcome import Failure
 from modelcheck.model.types import Bool, Nothing, Type
 from modelcheck.native.ir import Flag, Operand
 from modelcheck.source import Span
@@ -54,8 +55,8 @@ class Memory:
 
 Value = Word | Memory
 
-Describe: TypeAlias = Callable[[Sequence[Any]], str]
-"""From the plain values shown to the clause for people."""
+Describe: TypeAlias = Callable[[Sequence[Any]], str | Failure]
+"""From the recorded values to the message, or to a whole failure if that has more details."""
 
 
 @frozen(eq=False)
@@ -78,6 +79,14 @@ class Site:
     span: Span | OneOf | None
     other: Span | None
     shown: tuple[Type, ...]
+
+    def failure(self, values: Sequence[Any]) -> Failure:
+        """The failure here, from the values that were recorded for `shown`."""
+        assert not isinstance(self.span, OneOf), "each place has a site of its own"
+        described = self.describe(values)
+        if isinstance(described, str):
+            return Failure(self.kind, described, self.span, self.other)
+        return evolve(described, kind=self.kind, span=self.span, other=self.other)
 
 
 Fail: TypeAlias = Callable[[Site, "Sequence[Value]"], None]

@@ -21,7 +21,7 @@ from attrs import evolve, field
 
 from modelcheck.classes import frozen
 from modelcheck.model.estimate import Estimate, estimate
-from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.members import Member
 from modelcheck.model.outcome import Machines
 from modelcheck.model.progress import Progress, Reports, Snapshot
@@ -81,7 +81,7 @@ class Explored:
     levels: Levels
     complete: bool
     partial: bool
-    limits: tuple[str, ...]
+    limits: tuple[Stop, ...]
     seconds: float
     bytes: int
     load: float
@@ -234,7 +234,7 @@ class Search(Searcher):
         finished = self._run([partial(self._kernel, "initial", first, tables.c.address)])
         self._note_hits(self._hits(), INITIAL)
         if finished and tables.c.limited:
-            self.cut += (f"states: {self.most_inside}",)
+            self.cut += (Stop(StopReason.STATES, self.most_inside),)
         elif finished:
             self._end_level()
         return self.between_levels
@@ -242,9 +242,9 @@ class Search(Searcher):
     def _stop_between_levels(self) -> None:
         states, steps = self.limits.states, self.limits.depth
         if states is not None and self.exact.distinct >= states:
-            self.cut += (f"states: {states}",)
+            self.cut += (Stop(StopReason.STATES, states),)
         if steps is not None and self.finished - 1 >= steps:
-            self.cut += (f"depth: {steps}",)
+            self.cut += (Stop(StopReason.DEPTH, steps),)
 
     def _advance(self) -> bool:
         """Whether there was room and time for the next level, and perhaps some after it."""
@@ -382,13 +382,13 @@ class Search(Searcher):
         growth = 1 if guess is None else min(max(1, guess.factor / 2), _TRUSTED_GROWTH)
         return super()._expected_seconds() * growth
 
-    def _ending(self) -> str | None:
+    def _ending(self) -> Stop | None:
         """Time is up, or whoever waits has had enough."""
         if self.reports.tell(self._snapshot):
             return INTERRUPTION
         seconds = self.limits.seconds
         if seconds is not None and time.monotonic() - self.started + self.spent > seconds:
-            return f"seconds: {seconds:g}"
+            return Stop(StopReason.SECONDS, seconds)
         return None
 
     def _snapshot(self) -> Snapshot:

@@ -13,9 +13,9 @@ from contextlib import ExitStack, closing
 from copy import copy
 from typing import TypeAlias
 
-from modelcheck.model.conclude import NO_VALUE, why_open
+from modelcheck.model.conclude import why_open
 from modelcheck.model.expectations import all_decided, foresees, matters
-from modelcheck.model.limits import Limits
+from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.model.members import Member
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -41,6 +41,19 @@ from modelcheck.model.outcome import (
 )
 from modelcheck.model.possible_errors import errors_that_hide_each_other
 from modelcheck.model.progress import Progress, Watch
+from modelcheck.model.reasons import (
+    IN_CONSTRAINT,
+    IN_INIT,
+    IN_STOPS,
+    Evaluated,
+    NoTrace,
+    Reason,
+    TraceLost,
+    TraceTooLong,
+    Undecided,
+    Where,
+    in_property,
+)
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State
@@ -61,7 +74,6 @@ from modelcheck.native.search.breadth_first import (
 from modelcheck.native.search.checkpoint import Checkpoint
 from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
-from modelcheck.native.search.searcher import memory_clause
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
@@ -73,8 +85,6 @@ _MANY_STEPS = 4_000_000
 MOST_STEPS = 200_000
 """Of a trace: nobody reads a longer one, and it would take minutes to put together."""
 
-TRACE_LOST = "the states of its trace were lost with a machine"
-
 
 class TooLong(Exception):
     """A trace has more steps than anybody reads; None if it is not known how many."""
@@ -85,9 +95,9 @@ class TooLong(Exception):
 
 
 class NotCompiled(Exception):
-    """A limit ended the compiler, so nothing was searched; `limit` is its clause."""
+    """A limit ended the compiler, so nothing was searched; `limit` says which."""
 
-    def __init__(self, limit: str) -> None:
+    def __init__(self, limit: Stop) -> None:
         super().__init__(limit)
         self.limit = limit
 
@@ -125,9 +135,9 @@ class Run:
             with Budget(limits.seconds, memory).applied():
                 self.prepared = prepare(self.model, self.settings.tuning, symmetry)
         except OutOfTime:
-            raise NotCompiled(f"seconds: {limits.seconds:g}") from None
+            raise NotCompiled(Stop(StopReason.SECONDS, limits.seconds)) from None
         except OutOfMemory:
-            raise NotCompiled(memory_clause(memory)) from None
+            raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
         self.events: Events = self.prepared.lowered.events
         self._stepper: Stepper | None = None
         keep_going, until = self.settings.keep_going, self.settings.until
@@ -282,7 +292,7 @@ class Run:
             way = self.way_or_reason(Goal(steps, stepping=number))
         else:
             way = self.way_or_reason(Goal(steps, judging=number))
-        if isinstance(way, str):
+        if isinstance(way, NoTrace):
             return Found(each.name, kind, Verdict.FAILS, steps, reason=way, said=said)
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
         part = self._broken_line(number, parts, way)
@@ -305,7 +315,7 @@ class Run:
             return Found(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
             way = self.way_or_reason(Goal(steps, judging=number))
-            if isinstance(way, str):
+            if isinstance(way, NoTrace):
                 return Found(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
             return Found(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
         reason = self._why_undecided(number)
@@ -321,8 +331,8 @@ class Run:
             return all_decided(self.check, self.is_seen)
         return foresees(self.check, name, steps)
 
-    def _why_undecided(self, number: int) -> str | None:
-        return NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
+    def _why_undecided(self, number: int) -> Reason | None:
+        return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
 
     def what_was_said(self, number: int) -> tuple[Coverage, ...]:
         """What came up of the lines of a property."""
@@ -339,7 +349,7 @@ class Run:
         if self._is_foreseen("deadlock", steps):
             return Found("deadlock", "deadlock", Verdict.FAILS, steps)
         way = self.way_or_reason(Goal(steps, expanding=self.events.deadlock))
-        if isinstance(way, str):
+        if isinstance(way, NoTrace):
             return Found("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
         return Found("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
 
@@ -349,12 +359,12 @@ class Run:
         if self._was_hit(self.events.initial + number):
             state, failure = self._no_initial(kind)
             trace = Trace((state,), ())
-            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason="in `init`")
+            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
         way = self.way_or_reason(self.error_goal(kind, steps))
-        if isinstance(way, str):
+        if isinstance(way, NoTrace):
             return Found(kind, kind, Verdict.FAILS, steps, reason=way)
         failure, where = self._explain(kind, way, steps)
         return Found(kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where)
@@ -428,18 +438,18 @@ class Run:
         """The one trace to a goal. Raises StatesLost."""
         return Backtracker(self.stepper, self.explored, least=self.settings.least).way(goal)
 
-    def way_or_reason(self, goal: Goal) -> ShortestPath | str:
+    def way_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
         """The same, or why there is none."""
         if goal.steps > MOST_STEPS:
-            return too_long(goal.steps)
+            return TraceTooLong(goal.steps)
         try:
             return self.way(goal)
         except StatesLost:
-            return TRACE_LOST
+            return TraceLost()
 
     def _explain(
         self, kind: ErrorKind, way: ShortestPath, steps: int
-    ) -> tuple[Failure, str | None]:
+    ) -> tuple[Failure, Where | None]:
         """The failure at the end of a way, and where it is if the trace does not show it."""
         if way.end is not None:
             return self.explain_step(kind, way)
@@ -448,7 +458,7 @@ class Run:
                 return seen.failure, where
         raise AssertionError("the last state has the failure that was seen there")
 
-    def explain_step(self, kind: ErrorKind, way: ShortestPath) -> tuple[Failure, str | None]:
+    def explain_step(self, kind: ErrorKind, way: ShortestPath) -> tuple[Failure, Where | None]:
         """The failure of the step that a way ends with, or of a property of it, and where it is."""
         assert way.end is not None
         if way.end.failure is not None:
@@ -462,23 +472,23 @@ class Run:
                 for each in step_failures(events, number):
                     if each.failure is not None and each.failure.kind == kind:
                         assert each.property is not None
-                        return each.failure, f"in `{self.model.properties[each.property].name}`"
+                        return each.failure, in_property(self.model.properties[each.property].name)
         raise AssertionError("the last step has the failure that was seen there")
 
-    def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, str]]:
+    def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
         """The failures that a state itself has, in the order in which they are met."""
         for seen in self.stepper.judge(state):
             if seen.what == record.CONSTRAINT:
-                yield seen, "in `constraint`"
+                yield seen, IN_CONSTRAINT
             else:
-                yield seen, f"in `{self.model.properties[seen.number].name}`"
+                yield seen, in_property(self.model.properties[seen.number].name)
         if expanded and self.stepper.inside(state):
             for seen in self.stepper.steps(state):
                 if seen.what == record.GUARD:
                     action = self.model.actions[seen.number]
-                    yield seen, f"in a guard of `{action.call(seen.arguments)}`"
+                    yield seen, Where(Evaluated.GUARD, action.call(seen.arguments))
                 elif seen.what == record.STOPS:
-                    yield seen, "in `stops when`"
+                    yield seen, IN_STOPS
 
     def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
         """The first combination of which `init` does not say whether it is initial."""
@@ -494,10 +504,6 @@ class Run:
                 if each.failure is not None and each.failure.kind == kind:
                     return self.unpack(self.stepper.code), each.failure
         raise AssertionError("some combination has the failure that was seen")
-
-
-def too_long(steps: int) -> str:
-    return f"a trace of {steps:,} steps is not put together"
 
 
 def _at(expansion: int, later: int) -> int | None:

@@ -13,6 +13,8 @@ from attrs import Factory
 
 from modelcheck.classes import define, frozen
 from modelcheck.model.collective import is_collective
+from modelcheck.model.limits import Stop
+from modelcheck.model.reasons import Reason
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.memory import as_bytes, state_words
@@ -79,7 +81,11 @@ class Marked:
 
 
 class StatesLost(Exception):
-    """Other machines had them, and a limit keeps them from finding them again: its clause."""
+    """Other machines had them, and a limit (`stop`) keeps them from finding them again."""
+
+    def __init__(self, stop: Stop) -> None:
+        super().__init__(stop)
+        self.stop = stop
 
 
 class Elsewhere(Protocol):
@@ -91,7 +97,7 @@ class Elsewhere(Protocol):
     """
 
     first: int
-    reason: str
+    reason: Reason | None
 
     @property
     def finished(self) -> int: ...

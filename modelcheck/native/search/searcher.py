@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 
 from modelcheck.classes import frozen
+from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.members import Member
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status
@@ -56,14 +57,6 @@ class Counts:
         )
 
 
-def memory_clause(size: int) -> str:
-    """A limit of memory as it is written: "memory: 50M"."""
-    for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
-        if size >= 1 << exponent:
-            return f"memory: {size / (1 << exponent):.1f}".removesuffix(".0") + unit
-    return f"memory: {size}"
-
-
 class Searcher:
     """Finds states, level by level. A subclass says which, and when to end.
 
@@ -81,7 +74,7 @@ class Searcher:
         self.store: Store | None = None
         self.levels, self.packers = Levels(), Packers(program.shape.words)
         self.job = job_of([], 1)
-        self.cut: tuple[str, ...] = ()
+        self.cut: tuple[Stop, ...] = ()
         self.growing = False
         self._blocks: list[Range] = []
         self._unreserved = 0
@@ -229,18 +222,18 @@ class Searcher:
         """How long the whole search takes at least."""
         return time.monotonic() - self.started
 
-    def _ending(self) -> str | None:
-        """Why the search is to end now, as a clause."""
+    def _ending(self) -> Stop | None:
+        """Why the search must end now; None if it may go on."""
         return None
 
     def _must_end(self) -> bool:
-        clause = self._ending()
-        if clause is not None and clause not in self.cut:
-            self.cut += (clause,)
-        return clause is not None
+        stop = self._ending()
+        if stop is not None and stop not in self.cut:
+            self.cut += (stop,)
+        return stop is not None
 
     def _is_full(self) -> bool:
         return self.store is not None and self.store.bytes + self.beside() > self.budget
 
     def _out_of_memory(self) -> None:
-        self.cut += (memory_clause(self.budget),)
+        self.cut += (Stop(StopReason.MEMORY, self.budget),)

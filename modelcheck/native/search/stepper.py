@@ -25,7 +25,6 @@ from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.layout import Layout
 from modelcheck.native.lower.program import Program, lower
-from modelcheck.native.lower.scope import OneOf
 from modelcheck.native.memory import as_bytes
 from modelcheck.native.record import joined, value_at
 from modelcheck.native.search.prepare import shape_of
@@ -222,8 +221,7 @@ class Stepper:
         for type_ in site.shown:
             values.append(value_at(type_, words, at))
             at += record.words_of(type_)
-        assert not isinstance(site.span, OneOf), "each place has a site of its own"
-        return Failure(site.kind, site.describe(values), site.span, site.other)
+        return site.failure(values)
 
     def _arguments(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
         bound, known = words[record.BOUND], self._known_arguments[number]

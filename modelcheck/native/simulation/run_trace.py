@@ -9,6 +9,7 @@ from attrs import field
 from modelcheck.classes import frozen
 from modelcheck.model.model import ERROR_KINDS, Model, StepProperty
 from modelcheck.model.outcome import Failure
+from modelcheck.model.reasons import IN_CONSTRAINT, IN_INIT, IN_STOPS, Evaluated, Where, in_property
 from modelcheck.model.trace import Step, Trace
 from modelcheck.native import record
 from modelcheck.native.lower.events import Events
@@ -43,7 +44,7 @@ class RunTrace:
 
     trace: Trace = field(repr=False)
     failure: Failure | None = None
-    reason: str | None = None
+    reason: Where | None = None
 
 
 class TraceBuilder:
@@ -58,7 +59,7 @@ class TraceBuilder:
         """Of a combination for which `init` has no value."""
         packed = state.to_bytes(8 * self.replayer.program.layout.words, "little")
         seen = self.replayer.culprit(packed, (record.INIT,), kind=event - self.events.initial)
-        return RunTrace(Trace((self.replayer.unpack(packed),), ()), seen.failure, "in `init`")
+        return RunTrace(Trace((self.replayer.unpack(packed),), ()), seen.failure, IN_INIT)
 
     def path(self, walk: Sequence[tuple[int, bytes]]) -> Path:
         """A walk without its loops, and with its steps by name.
@@ -95,31 +96,30 @@ class TraceBuilder:
     def _step(self, seen: Record) -> Step:
         return Step(self.model.actions[seen.number], seen.arguments, seen.process, seen.result)
 
-    def _end(self, event: int, state: bytes) -> tuple[Record | None, Failure | None, str | None]:
+    def _end(self, event: int, state: bytes) -> tuple[Record | None, Failure | None, Where | None]:
         """The step that a trace ends with, if it is not a state; what failed, and where."""
         events, replayer = self.events, self.replayer
         if events.judging <= event < events.judging + len(ERROR_KINDS):
             seen = replayer.culprit(
                 state, (record.JUDGED, record.CONSTRAINT), kind=event - events.judging
             )
-            where = "constraint"
-            if seen.what == record.JUDGED:
-                where = self.model.properties[seen.number].name
-            return None, seen.failure, f"in `{where}`"
+            if seen.what == record.CONSTRAINT:
+                return None, seen.failure, IN_CONSTRAINT
+            return None, seen.failure, in_property(self.model.properties[seen.number].name)
         if events.expanding <= event < events.expanding + len(ERROR_KINDS):
             whats = (record.GUARD, record.STOPS)
             seen = replayer.culprit(state, whats, kind=event - events.expanding)
             if seen.what == record.STOPS:
-                return None, seen.failure, "in `stops when`"
+                return None, seen.failure, IN_STOPS
             call = self.model.actions[seen.number].call(seen.arguments)
-            return None, seen.failure, f"in a guard of `{call}`"
+            return None, seen.failure, Where(Evaluated.GUARD, call)
         if events.stepping <= event < events.stepping + len(ERROR_KINDS):
             whats = (record.NOT_TAKEN, record.STEP_PROPERTY)
             seen = replayer.culprit(state, whats, kind=event - events.stepping)
             if seen.property is None:
                 return seen, seen.failure, None
             where = self.model.properties[seen.property].name
-            return seen, seen.failure, f"in `{where}`"
+            return seen, seen.failure, in_property(where)
         if event < events.judging and self._is_of_steps(event):
             return replayer.culprit(state, (record.TAKEN,), hit=event), None, None
         return None, None, None

@@ -18,8 +18,9 @@ from typing import TypeAlias
 from attrs import Factory, evolve
 
 from modelcheck.classes import define, frozen
+from modelcheck.diagnostics import Diagnostic
 from modelcheck.model.expectations import all_decided, judge, matters
-from modelcheck.model.limits import INTERRUPTION
+from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -33,7 +34,9 @@ from modelcheck.model.model import (
     Reachable,
     Refinement,
 )
+from modelcheck.model.notes import note
 from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.model.reasons import NotInRuns, Undecided
 from modelcheck.model.sample import Origin, Sampled
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import C, Status
@@ -119,7 +122,7 @@ class _Simulation:
     walks: Walks = Factory(lambda self: compile_walks(self.check.model), takes_self=True)
     met: dict[int, Occurrence] = Factory(dict)
     end: Occurrence | None = None
-    limits: tuple[str, ...] = ()
+    limits: tuple[Stop, ...] = ()
     interrupted: bool = False
     empty: bool = False
     started: float = Factory(time.monotonic)
@@ -228,7 +231,7 @@ class _Simulation:
         seconds = self.settings.seconds
         if seconds is not None and now - self.started > seconds and not self._stopping:
             self._stopping = True
-            self.limits = (f"seconds: {seconds:g}",)
+            self.limits = (Stop(StopReason.SECONDS, seconds),)
             for each in walkers:
                 each.stop()
         if self.progress is not None and now - self._reported > 2 * _TICK_SECONDS:
@@ -398,14 +401,17 @@ class _Verdicts:
             self.interrupted,
         )  # fmt: skip
 
-    def _warnings(self) -> list[str]:
+    def _warnings(self) -> list[Diagnostic]:
         warnings = []
         lost = self.simulation.tally.lost
         if lost:
             runs = "1 run" if lost == 1 else f"{lost} runs"
-            warnings.append(f"{runs} found no combination of first values that `init` lets pass")
+            headline = f"{runs} found no combination of first values that `init` lets pass"
+            warnings.append(note("no-initial-state", headline))
         if self.model.constraint is not None:
-            warnings.append("a run ends in a state outside the constraint")
+            warnings.append(
+                note("within-constraint", "a run ends in a state outside the constraint")
+            )
         return warnings
 
     # --- findings ---
@@ -413,13 +419,12 @@ class _Verdicts:
     def _of_property(self, number: int, each: Property) -> Found:
         kind = KINDS[type(each)]
         if isinstance(each, AlwaysPossible | Liveness | Refinement):
-            reason = "random runs do not judge it"
-            return Found(each.name, kind, Verdict.UNDECIDED, reason=reason)
+            return Found(each.name, kind, Verdict.UNDECIDED, reason=Undecided.BEYOND_SIMULATION)
         met = self.met.get(number)
         if isinstance(each, Reachable):
             if met is not None:
                 return Found(each.name, kind, Verdict.HOLDS, met.step)
-            reason = f"not reached in {_runs(self.simulation.tally.runs)}"
+            reason = NotInRuns(self.simulation.tally.runs, is_goal=True)
             return Found(each.name, kind, Verdict.UNDECIDED, reason=reason)
         found = self._of_event(each.name, kind, [number])
         if met is not None:  # the runs that were counted may end before it
@@ -432,7 +437,7 @@ class _Verdicts:
         """Of what is violated as soon as one of the events was met."""
         met = [(self.met[event].place, event) for event in events if event in self.met]
         if not met:
-            reason = f"not met in {_runs(self.simulation.tally.runs)}"
+            reason = NotInRuns(self.simulation.tally.runs)
             return Found(name, kind, Verdict.UNDECIDED, reason=reason)
         event = min(met)[1]
         place = self.met[event]
@@ -466,10 +471,6 @@ class _Verdicts:
             self.interrupted = True
         told = teller.tell(event, shortener.path)
         return told, met.step + len(told.trace.steps) - len(shortener.path)
-
-
-def _runs(count: int) -> str:
-    return "1 run" if count == 1 else f"{count:,} runs"
 
 
 def _judge(

@@ -18,6 +18,7 @@ from modelcheck.report import proof, rank, snippet, summary, violation, words
 from modelcheck.report.picture.data import Picture
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.mermaid import mermaid
+from modelcheck.report.reasons import reason_text
 from modelcheck.source import Span
 from modelcheck.text import plural
 from modelcheck.why.blame import quoted
@@ -137,8 +138,10 @@ def of_proof(path: str, at: Span, proved: Proved, status: Status, command: str) 
 def _violated(case: Case, model: Model, found: Found, command: str) -> Problem:
     told, headline = violation.explained(model, found), words.finding(found)
     values = tuple(Label(m.span, f"{quoted(m.span)}: {m.text}") for m in told.marks if m.text)
-    reasons = filter(None, (found.failure.reason if found.failure else None, found.reason))
-    lines = [f"{case.name}: {headline}", *reasons, *(each.text for each in values), *told.notes]
+    reasons = filter(
+        None, (found.failure.reason if found.failure else None, reason_text(found.reason))
+    )
+    lines = [f"{case.name}: {headline}", *reasons, *(each.text for each in values), *told.all_notes]
     message, at = "\n".join([*lines, f"reproduce: {command}"]), _in_file(case, told.at)
     title = found.name if found.kind == found.name else f"{found.name} is violated"
     problem = Problem(f"violated/{found.name}", title, message, at, values)

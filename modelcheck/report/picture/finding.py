@@ -13,6 +13,7 @@ from modelcheck.report import timeline, words
 from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.data import Column, Finding, Operation, Picture, SourceLine
+from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark
 from modelcheck.report.violation import abstract_of, explained, timeline_of
 from modelcheck.source import Source
@@ -52,9 +53,9 @@ def _finding(model: Model, found: Found) -> Finding:
         return Finding(words.finding(found), False, doc)
     told = explained(model, found)
     lines, inner = _lines(told.marks)
-    reasons = found.failure.reason if found.failure else None, found.reason
+    reasons = found.failure.reason if found.failure else None, reason_text(found.reason)
     notes = [*filter(None, reasons), *inner, *told.notes]
-    kept = tuple(visible(note) for note in notes if not note.startswith("the step is "))
+    kept = tuple(visible(note) for note in notes)
     return Finding(words.finding(found), True, doc, lines, kept, tuple(fair_loop(found, most=24)))
 
 

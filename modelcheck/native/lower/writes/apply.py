@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from typing import Any, Literal
 
 from modelcheck.model.error_text import (
-    misfit_clause,
+    overflow_failure,
 )
+from modelcheck.model.outcome import Failure
 from modelcheck.model.types import (
     INT,
     Bag,
@@ -64,10 +65,10 @@ def apply_group(
     parts = name_parts(c, write)
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
-        def describe(shown: Sequence[Any]) -> str:
+        def describe(shown: Sequence[Any]) -> Failure:
             part, found = explain(shown[0])
             what = f"`{place_name(c, write, shown[1:])}`"
-            return misfit_clause(kind, what, "would become", target.type, part, found)
+            return overflow_failure(what, "would become", target.type, part, found)
 
         shown = [Word(INT, number), *parts]
         defer_failure(c, write.order, kind, describe, write.span, shown, step)

@@ -6,7 +6,7 @@ updates are done: the first of them, in the order of the meaning, is the step's 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Any, Literal
 
 from attrs import Factory
@@ -41,7 +41,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.parts import length_of, tag_of
 from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.reporting import record_failure
-from modelcheck.native.lower.scope import Site, Value, Word
+from modelcheck.native.lower.scope import Describe, Site, Value, Word
 from modelcheck.native.lower.values import Explain, bail_out_if, coerce
 from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
 from modelcheck.native.lower.writes.plan import Plan
@@ -216,7 +216,7 @@ def defer_failure(
     c: Context,
     order: Operand,
     kind: Literal["range", "capacity", "undefined", "two-writes"],
-    describe: Callable[[Sequence[Any]], str],
+    describe: Describe,
     span: Any,
     shown: Sequence[Value],
     step: Step,
@@ -249,7 +249,7 @@ def _note_if(
     wrong: Flag,
     order: Operand,
     kind: Literal["range", "capacity", "undefined", "two-writes"],
-    describe: Callable[[Sequence[Any]], str],
+    describe: Describe,
     span: Any,
     shown: Sequence[Value],
     step: Step,

@@ -1,0 +1,29 @@
+"""Which inferred bounds to raise when a value does not fit a type."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from modelcheck.model.capacities import Inferred
+from modelcheck.model.types import Bag, Range, Seq, Set, Type
+
+
+def too_small(exceeded: Type, sizes: Mapping[Inferred, int]) -> list[Inferred]:
+    """The inferred bounds to raise after a value did not fit `exceeded`; [] if the file is wrong.
+
+    sizes  the current size of each inferred bound
+
+    Types are equal whether or not their bound was inferred, so a cache may hand out one for the
+    other. A type without the mark therefore counts as written only once no inferred bound equals
+    it. Raising a bound needlessly costs a search; missing one would report a false error.
+    """
+    equal = [each for each, size in sizes.items() if _has_bound(exceeded, each.kind, size)]
+    if isinstance(exceeded, Range | Set | Bag | Seq) and exceeded.inferred in equal:
+        return [exceeded.inferred]
+    return [each for each in equal if each.after(sizes[each])]
+
+
+def _has_bound(type_: Type, kind: str, size: int) -> bool:
+    if kind == "range":
+        return type_ == Range(-size, size - 1)
+    return isinstance(type_, Set | Bag | Seq) and type_.bound == size

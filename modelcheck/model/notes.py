@@ -1,0 +1,10 @@
+"""The warnings of an outcome: diagnostics that qualify its verdict, printed as notes below it."""
+
+from __future__ import annotations
+
+from modelcheck.diagnostics import Diagnostic, Severity
+
+
+def note(id: str, headline: str) -> Diagnostic:
+    """A warning for `Outcome.warnings`. Like every id, `id` has a page in `report/explain/`."""
+    return Diagnostic(id, headline, severity=Severity.WARNING)

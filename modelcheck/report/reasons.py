@@ -1,0 +1,115 @@
+"""The sentences for the values of `model/reasons.py`, and for what stops a search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import assert_never
+
+from modelcheck.model import reasons
+from modelcheck.model.limits import Stop, StopReason
+from modelcheck.model.reasons import Evaluated, Reason, Undecided
+from modelcheck.text import plural
+
+_UNDECIDED = {
+    Undecided.ENDED_EARLY: "the search ended when what was asked for was decided",
+    Undecided.NO_VALUE: "it has no value in some reachable state",
+    Undecided.CONSTRAINED: (
+        "the constraint cut runs off, and nothing is known of what comes later in them"
+    ),
+    Undecided.CAPACITY_TOO_SMALL: "a limit stopped the search (capacities)",
+    Undecided.CAPACITY_UNKNOWN: (
+        "an error may hide that a collection or a number needs more room; write its bound"
+    ),
+    Undecided.BEYOND_BOUNDED: "a bounded search says nothing of it",
+    Undecided.BEYOND_SIMULATION: "random runs do not judge it",
+    Undecided.NO_TIME: "the time was up",
+    Undecided.ONLY_SOME_RUNS: "only some runs were taken",
+}
+
+_WHERE = {
+    Evaluated.INIT: "in `init`",
+    Evaluated.CONSTRAINT: "in `constraint`",
+    Evaluated.STOPS: "in `stops when`",
+    Evaluated.GUARD: "in a guard of `{}`",
+    Evaluated.PROPERTY: "in `{}`",
+    Evaluated.MAPPING: "in the mapping of `{}`",
+}
+
+
+def reason_text(reason: Reason | None) -> str:
+    """A lower-case phrase without a full stop; "" for None."""
+    match reason:
+        case None:
+            return ""
+        case Undecided():
+            return _UNDECIDED[reason]
+        case reasons.Stopped(stops):
+            return f"a limit stopped the search ({', '.join(stop_texts(stops))})"
+        case reasons.NeedsOneMachine(memory):
+            return f"it needs all states on one machine (memory: {_size(memory)})"
+        case reasons.NotWithinSteps(steps):
+            return f"bounded {steps}"
+        case reasons.SolverGaveUp(steps, message):
+            return f"of runs of {steps} steps nothing is known: {message}"
+        case reasons.NoFormula(what):
+            return f"the encoding has no formula for {what}"
+        case reasons.NotInRuns(runs, is_goal):
+            return f"not {'reached' if is_goal else 'met'} in {plural(runs, 'run')}"
+        case reasons.TraceTooLong(steps):
+            if steps is None:
+                return "a fair loop was found, but it is too long to be put together"
+            return f"a trace of {steps:,} steps is not put together"
+        case reasons.TraceLost():
+            return "the states of its trace were lost with a machine"
+        case reasons.Where(part, name):
+            return _WHERE[part].format(name)
+        case reasons.NotInitial(abstract):
+            return f"not an initial state of `{abstract}`"
+        case reasons.NotAStep(abstract):
+            return f"not a step of `{abstract}`"
+        case reasons.MappedOutside(failure):
+            return failure.reason
+        case reasons.AbstractLiveness(name, verdict, has_trace):
+            omitted = "" if has_trace else ", with a trace too long to be put together"
+            return f"`{name}` {verdict.value}{omitted}"
+        case _:
+            assert_never(reason)
+
+
+def stopped_by(stops: Iterable[Stop]) -> str:
+    """The phrase for a result line: `stopped by states: 1000, depth: 5`."""
+    return f"stopped by {', '.join(stop_texts(stops))}"
+
+
+def stop_texts(stops: Iterable[Stop]) -> tuple[str, ...]:
+    """A phrase for each stop: `states: 1000`, `memory: 50M`, `an interruption`."""
+    return tuple(_stop_text(each) for each in stops)
+
+
+def _stop_text(stop: Stop) -> str:
+    match stop.reason:
+        case StopReason.STATES:
+            return f"states: {stop.amount}"
+        case StopReason.DEPTH:
+            return f"depth: {stop.amount}"
+        case StopReason.SECONDS:
+            return f"seconds: {stop.amount:g}"
+        case StopReason.MEMORY:
+            machine = "" if stop.machine is None else f" on {stop.machine}"
+            return f"memory: {_size(int(stop.amount or 0))}{machine}"
+        case StopReason.INTERRUPTED:
+            return "an interruption"
+        case StopReason.MACHINE_LOST:
+            if stop.amount is None:
+                return "the loss of a machine"
+            return f"{stop.amount} losses of a machine in a row"
+        case _:
+            assert_never(stop.reason)
+
+
+def _size(size: int) -> str:
+    """A number of bytes as `--memory` takes it: `50M`."""
+    for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
+        if size >= 1 << exponent:
+            return f"{size / (1 << exponent):.1f}".removesuffix(".0") + unit
+    return str(size)

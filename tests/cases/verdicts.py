@@ -1,0 +1,76 @@
+"""Everything that the tool decides about a case, without any of its messages.
+
+`python -m tests.cases.verdicts FILE...` prints it as JSON, with all messages scrambled.
+The package is imported inside the functions, because the import hook must come first.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from tests.cases import scramble
+
+if TYPE_CHECKING:
+    from modelcheck import Check, Outcome
+
+
+def verdicts(path: Path) -> dict[str, Any]:
+    """For each check and each proof of the file, by name, what is decided."""
+    from modelcheck import Refused, api
+    from modelcheck.solver.queries import Settings
+
+    file = api.load_file(path)
+    decided: dict[str, Any] = {}
+    for name in file:
+        try:
+            decided[f"check {name}"] = _of_check(file[name])
+        except Refused as refused:
+            decided[f"check {name}"] = [each.id for each in refused.diagnostics]
+    for proof in file.proofs:
+        try:
+            (proved,) = api.prove(file, proof.name, Settings(suggest=False))
+            lines = [each.standing.name for each in proved.concluded]
+            decided[f"proof {proof.name}"] = [proved.standing.name, *lines]
+        except Refused as refused:
+            decided[f"proof {proof.name}"] = [each.id for each in refused.diagnostics]
+    return decided
+
+
+def _of_check(check: Check) -> dict[str, Any]:
+    from modelcheck import Limits, api
+    from modelcheck.combine.shrink import is_too_large
+
+    limited = api.check(check, Limits(states=2), engine="referee")
+    return {
+        "native": _of_outcome(api.check(check)),
+        "reference": _of_outcome(api.check(check, engine="referee")),
+        "limited": _of_outcome(limited),
+        "too large": is_too_large(limited),
+    }
+
+
+def _of_outcome(outcome: Outcome) -> dict[str, Any]:
+    return {
+        "verdict": outcome.verdict,
+        "as expected": outcome.as_expected,
+        "states": outcome.stats.distinct,
+        "found": {each.name: [each.verdict.name, each.steps] for each in outcome.found},
+    }
+
+
+def messages() -> list[str]:
+    """One message each from several parts of the package, to see that they are scrambled."""
+    from modelcheck.diagnostics import there_are
+    from modelcheck.model.error_text import division_clause
+    from modelcheck.report.refusals import no_proofs
+
+    return [there_are(["a"]), division_clause("div", 0), no_proofs("a.model").headline]
+
+
+if __name__ == "__main__":
+    scramble.install()
+    files = {Path(each).stem: verdicts(Path(each)) for each in sys.argv[1:]}
+    json.dump({"messages": messages(), "files": files}, sys.stdout)
