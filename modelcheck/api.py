@@ -537,7 +537,10 @@ def bounded(
     from modelcheck.combine import bounded
     from modelcheck.combine.capacities import with_enough_room
 
-    return with_enough_room(check, lambda sized: bounded.check(sized, steps, settings, progress))
+    def search(sized: Check, most: int | None = None) -> Outcome:
+        return bounded.check(sized, steps if most is None else most, settings, progress)
+
+    return with_enough_room(check, search, probe=search)
 
 
 @_refusing_long_chains()

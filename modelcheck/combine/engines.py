@@ -28,7 +28,9 @@ def search(
     tries = list[float]()
     told = None if progress is None else LatestProgress(progress)
 
-    def by_engine(sized: Check) -> Outcome:
+    def by_engine(
+        sized: Check, limits: Limits, how: SearchSettings, told: Progress | None
+    ) -> Outcome:
         if engine == "referee":
             from modelcheck.referee import engine as referee
 
@@ -38,17 +40,28 @@ def search(
         tries.append(time.monotonic())
         return native(sized, limits, evolve(how, spent=tries[-1] - tries[0]), told)
 
-    def look_up(sized: Check) -> Outcome:
+    def look_up(
+        sized: Check,
+        limits: Limits = limits,
+        how: SearchSettings = how,
+        told: Progress | None = told,
+    ) -> Outcome:
         if cache is None:
-            return by_engine(sized)
+            return by_engine(sized, limits, how, told)
         from modelcheck.combine.verdict_cache import cached_search
 
         ends = limits.states, limits.depth, how.keep_going, how.until
         options = repr((engine, ends, how.least, how.surprises, how.symmetry))
-        return cached_search(cache, sized, options, lambda: by_engine(sized))
+        return cached_search(cache, sized, options, lambda: by_engine(sized, limits, how, told))
+
+    def probe(sized: Check, depth: int | None) -> Outcome:
+        within = limits if depth is None else evolve(limits, depth=depth)
+        # A probe reports errors under other kinds, so the user is not shown what it finds.
+        counts = None if told is None else lambda so_far: told(evolve(so_far, violated=()))
+        return look_up(sized, within, evolve(how, keep_going=True, until=()), counts)
 
     try:
-        return with_enough_room(check, look_up)
+        return with_enough_room(check, look_up, probe)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise

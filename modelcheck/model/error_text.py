@@ -22,7 +22,7 @@ def overflow_failure(
     number       the value that is outside a range; how many elements a collection would have
     """
     assert isinstance(part, Range | Set | Bag | Seq)
-    overflow = Overflow(place, part, number)
+    overflow = Overflow(place, whole, part, number)
     if isinstance(part, Range):
         if part is not whole:
             verb = "would hold"

@@ -1,10 +1,12 @@
-"""Which inferred bounds to raise when a value does not fit a type."""
+"""Tells the overflow of an inferred bound from an error of the protocol."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
 from modelcheck.model.capacities import Inferred
+from modelcheck.model.members import types_in
+from modelcheck.model.model import ErrorKind, Probed
 from modelcheck.model.types import Bag, Range, Seq, Set, Type
 
 
@@ -21,6 +23,21 @@ def too_small(exceeded: Type, sizes: Mapping[Inferred, int]) -> list[Inferred]:
     if isinstance(exceeded, Range | Set | Bag | Seq) and exceeded.inferred in equal:
         return [exceeded.inferred]
     return [each for each in equal if each.after(sizes[each])]
+
+
+def reported_kind(kind: ErrorKind, place_type: Type, probed: Probed) -> ErrorKind:
+    """The kind under which an engine reports that a value does not fit a place of this type.
+
+    That is `kind` itself, except in a probe. A probe looks for overflows of inferred bounds, and
+    the first error of a kind hides all later ones. So it reports an error that can only come from
+    a written bound as `undefined`. The step is not taken either way, so the states are the same.
+    """
+    if not probed:
+        return kind
+    sizes = [size for each, size in probed if each.kind == kind]
+    if any(_has_bound(part, kind, size) for part in types_in(place_type) for size in sizes):
+        return kind
+    return "undefined"
 
 
 def _has_bound(type_: Type, kind: str, size: int) -> bool:

@@ -152,8 +152,11 @@ def _property(expected: ExpectProperty, found: Found) -> tuple[bool | None, str]
     same = found.verdict.value == expected.verdict
     if expected.verdict == "fails":
         same = found.verdict in VIOLATED
-    in_time = expected.steps is None or expected.steps == found.steps
-    return same and in_time, clause(found)
+    if not same or expected.steps is None:
+        return same, clause(found)
+    if not found.shortest and found.steps is not None and found.steps >= expected.steps:
+        return None, clause(found)  # the shortest trace may or may not have the expected length
+    return expected.steps == found.steps, clause(found)
 
 
 def _occurs(found: Found) -> tuple[bool | None, str]:

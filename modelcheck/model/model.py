@@ -271,6 +271,7 @@ class Model:
     equations   follow from `init`: these variables are computed, in this order, and not chosen. One
                 whose value is undefined or does not fit has the least value of its type
     inferred    the capacities that are only a guess: a search ends when one may be too small
+    probed      in a probe, the size of each inferred bound; else (). See `exceeded.reported_kind`
     """
 
     name: str
@@ -287,6 +288,7 @@ class Model:
     shown: tuple[tuple[str, Term], ...] = field(default=(), repr=False)
     equations: tuple[Equation, ...] = field(default=(), repr=False)
     inferred: tuple[Inferred, ...] = field(default=(), repr=False)
+    probed: Probed = field(default=(), repr=False)
 
     @property
     def history_position(self) -> int:
@@ -324,6 +326,8 @@ class Model:
 
 
 # --- checks ------------------------------------------------------------------------
+
+Probed: TypeAlias = tuple[tuple[Inferred, int], ...]
 
 ErrorKind: TypeAlias = Literal["range", "capacity", "undefined", "two-writes"]
 

@@ -84,12 +84,14 @@ KINDS: dict[type, FoundKind] = {
 class Overflow:
     """A value that exceeds a bound: the details of a `range` or `capacity` error.
 
-    place   where the value was to go, as the message names it
-    type    the range or collection type whose bound is exceeded; it may be a part of the place's
-    number  the value outside the range, or the number of elements
+    place       where the value was to go, as the message names it
+    place_type  the type of that place
+    type        the range or collection type whose bound is exceeded: `place_type` or a part of it
+    number      the value outside the range, or the number of elements
     """
 
     place: str
+    place_type: Type
     type: Range | Set | Bag | Seq
     number: int
 
@@ -177,6 +179,8 @@ class Found:
     """What came up of each line, in the order of the file; () if there is nothing to be asked."""
     treatment: tuple[LoopFairness, ...] = field(default=(), repr=False)
     """Of a livelock: how its loop is fair; filled in by whoever has checked that it is."""
+    shortest: bool = True
+    """False if a trace with fewer than `steps` steps may exist, as after random runs."""
 
     @property
     def triggered(self) -> bool:

@@ -9,8 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from attrs import evolve
+
 from modelcheck.classes import define
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.model.exceeded import reported_kind
 from modelcheck.model.graph import NOT_TAKEN, Edge, Graph
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -18,11 +21,13 @@ from modelcheck.model.model import (
     Event,
     Invariant,
     Linearizable,
+    Probed,
     Property,
     Reachable,
     SequentiallyConsistent,
     StepProperty,
 )
+from modelcheck.model.outcome import Failure
 from modelcheck.model.reasons import IN_CONSTRAINT, IN_STOPS, Evaluated, Where, in_property
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value
@@ -32,18 +37,27 @@ from modelcheck.referee.targets import Target, Targets
 
 @define(eq=False)
 class Errors:
-    """Where each of the four errors was found."""
+    """Where each kind of runtime error was found; `probed` is that of the model."""
 
     kinds: dict[str, Targets]
+    probed: Probed = ()
 
     @classmethod
-    def none(cls) -> Errors:
-        return cls({kind: Targets() for kind in ERROR_KINDS})
+    def none(cls, probed: Probed = ()) -> Errors:
+        return cls({kind: Targets() for kind in ERROR_KINDS}, probed)
 
     def add(self, depth: int, target: Target) -> None:
         """A target that has a failure, at a state of this depth."""
         assert target.failure is not None
-        self.kinds[target.failure.kind].add(depth, target)
+        failure = self.as_reported(target.failure)
+        self.kinds[failure.kind].add(depth, evolve(target, failure=failure))
+
+    def as_reported(self, failure: Failure) -> Failure:
+        """The failure with the kind under which it is counted; only a probe changes that."""
+        if failure.overflow is None:
+            return failure
+        kind = reported_kind(failure.kind, failure.overflow.place_type, self.probed)
+        return evolve(failure, kind=kind)
 
     def ask(
         self,
@@ -71,7 +85,7 @@ class Safety:
     """
 
     def __init__(self, semantics: Semantics) -> None:
-        self.errors = Errors.none()
+        self.errors = Errors.none(semantics.model.probed)
         self.deadlocks = Targets()
         self.unclear: set[str] = set()
         self.violated: dict[str, Targets] = {}

@@ -128,7 +128,8 @@ def _of_deadlock(case: Case) -> Found:
 
 
 def _of_error(case: Case, kind: ErrorKind) -> Found:
-    for state, failure in case.run.no_initial:
+    for state, raised in case.run.no_initial:
+        failure = case.run.safety.errors.as_reported(raised)
         if failure.kind == kind:
             trace = Trace((state,), ())
             return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)

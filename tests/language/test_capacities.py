@@ -61,8 +61,8 @@ def test_a_violation_behind_the_first_capacity_is_found() -> None:
 def test_a_written_bound_is_a_claim_and_hides_nothing(small: str, kind: str) -> None:
     more = "action over\n  s.small += 1\ninvariant Few\n  s.n < 9"
     outcome = api.check(load(fills(10, f"holds, {kind}", more, small))["c"])
-    assert outcome[kind].steps == 1 and outcome["Few"].verdict.value != "holds"
-    assert not outcome.as_expected
+    assert outcome[kind].steps == 1 and outcome["Few"].steps == 9
+    assert outcome.as_expected is False
 
 
 @pytest.mark.parametrize("most", [0, 3, 4, 8])

@@ -9,6 +9,8 @@ from modelcheck.model.error_text import (
     no_key_clause,
     overflow_failure,
 )
+from modelcheck.model.exceeded import reported_kind
+from modelcheck.model.model import ErrorKind
 from modelcheck.model.outcome import Failure
 from modelcheck.model.types import (
     INT,
@@ -27,7 +29,7 @@ from modelcheck.source import Span
 def fail_here(
     c: Context,
     scope: Scope,
-    kind: Literal["range", "capacity", "undefined"],
+    kind: ErrorKind,
     describe: Describe,
     span: Span | None,
     shown: Sequence[Value] = (),
@@ -60,7 +62,8 @@ def checked_value(
             part, found = explain(shown[0])
             return overflow_failure(what, verb, to, part, found)
 
-        fail_here(c, scope, kind, describe, span, [Word(INT, number)])
+        reported = reported_kind(kind, to, c.model.probed)
+        fail_here(c, scope, reported, describe, span, [Word(INT, number)])
 
     return coerce(c, value, to, misfit)
 

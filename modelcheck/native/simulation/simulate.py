@@ -25,7 +25,6 @@ from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
     Check,
-    Expectation,
     ExpectError,
     ExpectProperty,
     Liveness,
@@ -62,8 +61,6 @@ _SHORT_SECONDS = 0.05
 _LONG_SECONDS = 0.2
 _NO_END = 1 << 62
 _MOST_STARTS = 64
-
-_VIOLATED = frozenset({Verdict.FAILS, Verdict.BLOCKS, Verdict.LIVELOCKS})
 
 
 @frozen
@@ -375,7 +372,8 @@ class _Verdicts:
         for number, kind in enumerate(ERROR_KINDS):
             firsts = (events.initial, events.judging, events.expanding, events.stepping)
             found.append(self._of_event(kind, kind, [first + number for first in firsts]))
-        as_expected, unmet = _judge(self.check, found)
+        found = [evolve(each, shortest=each.steps is None) for each in found]
+        as_expected, unmet = judge(self.check, found, Stats(0, 0, 0, ()), complete=False)
         actions = [action.name for action in self.model.actions]
         stats = Stats(
             0,
@@ -471,27 +469,6 @@ class _Verdicts:
             self.interrupted = True
         told = teller.tell(event, shortener.path)
         return told, met.step + len(told.trace.steps) - len(shortener.path)
-
-
-def _judge(
-    check: Check, found: Sequence[Found]
-) -> tuple[bool | None, tuple[tuple[Expectation, str], ...]]:
-    """As `judge`; but that a trace is not the shortest does not mean that there is none shorter."""
-    steps = {each.name: each.steps for each in found if each.verdict in _VIOLATED}
-
-    def left(expected: Expectation) -> Expectation:
-        """Without the number of steps, where that is still open."""
-        if not isinstance(expected, ExpectProperty) or expected.steps is None:
-            return expected
-        seen = steps.get(expected.name)
-        is_open = seen is not None and seen >= expected.steps
-        return evolve(expected, steps=None) if is_open else expected
-
-    listed = evolve(check, expectations=tuple(left(each) for each in check.expectations))
-    as_expected, unmet = judge(listed, found, Stats(0, 0, 0, ()), complete=False)
-    if as_expected and listed.expectations != check.expectations:
-        as_expected = None
-    return as_expected, unmet
 
 
 def _may_need_room(check: Check, error: str) -> bool:

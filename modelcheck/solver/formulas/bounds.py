@@ -7,6 +7,8 @@ from typing import assert_never
 
 from attrs import evolve
 
+from modelcheck.model.exceeded import reported_kind
+from modelcheck.model.model import ErrorKind
 from modelcheck.model.subtypes import covers
 from modelcheck.model.types import (
     Bag,
@@ -47,6 +49,13 @@ from modelcheck.solver.formulas.unknowns import has_unseen_capacity, typed
 
 def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
     """Notes the failure of a value, of a term of type `source`, that does not fit."""
+    kinds: tuple[ErrorKind, ...] = ("range", "capacity")
+    reported = {kind: reported_kind(kind, type_, frame.space.probed) for kind in kinds}
+    with frame.reach.reporting(reported):
+        _judge_value(type_, sym, source, frame)
+
+
+def _judge_value(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
     if covers(type_, source):
         return
     reach = frame.reach
@@ -76,7 +85,7 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             if isinstance(sym, Slots):
                 for i, each in enumerate(sym.slots):
                     with reach.under(less(i, sym.length)):
-                        judge(element, each, source.element, frame)
+                        _judge_value(element, each, source.element, frame)
             elif not covers(element, source.element):
                 position, inside = position_in(sym)
                 wrong = negated(fits(element, sym.at(position), frame))
@@ -86,7 +95,7 @@ def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             assert isinstance(sym, Entries) and isinstance(source, Map)
             if is_small(key):
                 for each in sym.table.values():
-                    judge(item, each, source.value, frame)
+                    _judge_value(item, each, source.value, frame)
                 return
             for shape in shapes(key, "k"):
                 entry = fits(item, sym.at(shape.value), frame)
@@ -131,7 +140,7 @@ def _judge_forms(
             continue
         with frame.reach.under(sym.is_form(number)):
             for type_, source, value in zip(form, other, fields, strict=True):
-                judge(type_, value, source, frame)
+                _judge_value(type_, value, source, frame)
 
 
 def _judge_members(element: Type, sym: Members, source: Type, frame: Frame) -> None:

@@ -46,6 +46,7 @@ class PathCondition:
     assumed: bool = False
     _domains: tuple[Expr, ...] = ()
     """Of the quantifiers around."""
+    _reported: dict[ErrorKind, ErrorKind] = Factory(dict)
 
     def fail(self, kind: ErrorKind, condition: Expr) -> None:
         """Here something is wrong, if the condition holds."""
@@ -55,7 +56,17 @@ class PathCondition:
             return
         here = both(*self.path, self.fine(), condition)
         if here is not False:
+            kind = self._reported.get(kind, kind)
             self.failed[kind] = either(self.failed.get(kind, False), here)
+
+    @contextmanager
+    def reporting(self, kinds: dict[ErrorKind, ErrorKind]) -> Iterator[None]:
+        """Inside, a failure of a kind among the keys is noted under the kind that it maps to."""
+        before, self._reported = self._reported, kinds
+        try:
+            yield
+        finally:
+            self._reported = before
 
     def fine(self) -> Expr:
         """That nothing has failed so far."""

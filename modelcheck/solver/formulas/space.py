@@ -8,6 +8,7 @@ from typing import Any
 from attrs import Factory, evolve
 
 from modelcheck.classes import define
+from modelcheck.model.model import Probed
 from modelcheck.model.types import Int, Range, Sort, Type
 from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
@@ -36,10 +37,12 @@ class Space:
     """
     is_open  whether the state has something of any size
     sets     those of any size whose size, majority or greatest member was asked for
+    probed   that of the model
     """
 
     is_open: bool = False
     sets: FiniteSets = Factory(FiniteSets)
+    probed: Probed = ()
 
     def copy(self) -> Space:
         """One that goes on from here."""

@@ -93,7 +93,9 @@ class System:
 
     model: Model
     strict: bool = True
-    space: Space = Factory(lambda self: Space(_is_open(self.model)), takes_self=True)
+    space: Space = Factory(
+        lambda self: Space(_is_open(self.model), probed=self.model.probed), takes_self=True
+    )
     binds: bool = False
 
     # --- states ---

@@ -8,6 +8,7 @@ from typing import Any, Literal
 from modelcheck.model.error_text import (
     overflow_failure,
 )
+from modelcheck.model.exceeded import reported_kind
 from modelcheck.model.outcome import Failure
 from modelcheck.model.types import (
     INT,
@@ -71,7 +72,8 @@ def apply_group(
             return overflow_failure(what, "would become", target.type, part, found)
 
         shown = [Word(INT, number), *parts]
-        defer_failure(c, write.order, kind, describe, write.span, shown, step)
+        reported = reported_kind(kind, target.type, c.model.probed)
+        defer_failure(c, write.order, reported, describe, write.span, shown, step)
         c.f.jump(end)
 
     if write.operator == ":=":
