@@ -140,7 +140,7 @@ def test_a_part_imports_only_parts_above_it() -> None:
     [
         ("model.terms", "from modelcheck.parse import tree"),
         ("model.terms", "import lark"),
-        ("model.terms", "def f():\n    import modelcheck.diagnostics"),
+        ("model.terms", "def f():\n    import modelcheck.report"),
         ("resolve.types", "from modelcheck.parse.parser import parse"),
         ("resolve.types", "from ..parse import parser"),
         ("report.table", "from modelcheck.api import check"),

@@ -62,5 +62,5 @@ def refined_liveness_found(each: Refinement, broken: Sequence[tuple[str, Broken]
         worst.trace,
         worst.obligation,
         worst.binding,
-        reason=AbstractLiveness(name, worst.verdict),
+        reason=AbstractLiveness(name, worst.verdict is Verdict.BLOCKS),
     )

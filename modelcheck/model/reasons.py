@@ -6,13 +6,10 @@ Code decides by these values. Only `report/reasons.py` turns them into sentences
 from __future__ import annotations
 
 from enum import Enum, auto
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from modelcheck.classes import frozen
 from modelcheck.model.limits import Stop
-
-if TYPE_CHECKING:
-    from modelcheck.model.outcome import Failure, Verdict
 
 # --- why a property is undecided -----------------------------------------------------
 
@@ -155,17 +152,17 @@ class NotAStep:
 
 @frozen
 class MappedOutside:
-    """A mapped value does not fit the type of its abstract variable."""
+    """A mapped value does not fit the type of its abstract variable, as `message` explains."""
 
-    failure: Failure
+    message: str
 
 
 @frozen
 class AbstractLiveness:
-    """The liveness property `name` of the abstract protocol is violated."""
+    """The liveness property `name` of the abstract protocol blocks, or else livelocks."""
 
     name: str
-    verdict: Verdict
+    blocks: bool
     has_trace: bool = True
 
 

@@ -106,7 +106,7 @@ def mapped_misfit(abstract: Model, state: State) -> MappedOutside | None:
             what = f"`{owner}.{variable.name}` of `{abstract.name}`"
             failure = misfit_failure(variable.type, copy, what, "would be", None)
             if failure is not None:
-                return MappedOutside(failure)
+                return MappedOutside(failure.reason)
     return None
 
 

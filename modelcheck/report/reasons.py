@@ -67,11 +67,11 @@ def reason_text(reason: Reason | None) -> str:
             return f"not an initial state of `{abstract}`"
         case reasons.NotAStep(abstract):
             return f"not a step of `{abstract}`"
-        case reasons.MappedOutside(failure):
-            return failure.reason
-        case reasons.AbstractLiveness(name, verdict, has_trace):
+        case reasons.MappedOutside(message):
+            return message
+        case reasons.AbstractLiveness(name, blocks, has_trace):
             omitted = "" if has_trace else ", with a trace too long to be put together"
-            return f"`{name}` {verdict.value}{omitted}"
+            return f"`{name}` {'blocks' if blocks else 'livelocks'}{omitted}"
         case _:
             assert_never(reason)
 

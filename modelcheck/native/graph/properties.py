@@ -359,7 +359,7 @@ class GraphChecker:
         first = min(broken, key=lambda named: order(named[1]), default=None)
         if first is not None and isinstance(first[1], TraceOmitted):
             name, untold = first
-            reason = AbstractLiveness(name, untold.verdict, has_trace=False)
+            reason = AbstractLiveness(name, untold.verdict is Verdict.BLOCKS, has_trace=False)
             found = Found(each.name, "refines", untold.verdict, untold.steps, reason=reason)
         else:
             told = [(name, b) for name, b in broken if isinstance(b, Broken)]
