@@ -434,6 +434,7 @@ def check(
         raise ValueError("checkpoints and clusters are for the native engine")
     from modelcheck.combine.engines import search
     from modelcheck.native.search.settings import SearchSettings
+    from modelcheck.why.after_error import with_possible_causes
     from modelcheck.why.edge import with_edge
     from modelcheck.why.empty_check import nothing_to_judge
     from modelcheck.why.fair_loop import with_treatment
@@ -448,7 +449,7 @@ def check(
     nothing = nothing_to_judge(outcome)
     if nothing is not None:
         raise Refused([nothing])
-    return with_edge(with_treatment(outcome))
+    return with_possible_causes(with_edge(with_treatment(outcome)))
 
 
 @_refusing_long_chains()

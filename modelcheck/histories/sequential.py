@@ -6,6 +6,8 @@ from collections.abc import Iterator
 from itertools import product
 from typing import TypeAlias
 
+from attrs import evolve
+
 from modelcheck.interpreter.bounds import judge
 from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
@@ -109,4 +111,4 @@ def _as_called(failed: Failed, operation: str, claim: str) -> Failure:
     """A failure inside an operation, as one of the step whose call or return led to it."""
     failure = failed.failure
     message = f"{failure.reason}, in `{operation}` of `{claim}`"
-    return Failure(failure.kind, message, overflow=failure.overflow)
+    return evolve(failure, reason=message, span=None, other=None)

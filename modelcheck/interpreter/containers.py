@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeAlias, assert_never
 
-from modelcheck.interpreter.frame import Frame, Meaning, Of, no_key, undefined
-from modelcheck.model.error_text import empty_clause, outside_clause
+from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, no_key, undefined
+from modelcheck.model.error_text import empty_clause, index_failure
 from modelcheck.model.terms import (
     AsBag,
     At,
@@ -165,7 +165,7 @@ def _at(term: At, of: Of) -> Meaning:
     def at(frame: Frame) -> Any:
         elements, position = sequence(frame), index(frame)
         if not 1 <= position <= len(elements):
-            raise undefined(outside_clause(position, len(elements)), span)
+            raise Failed(index_failure(position, len(elements), span))
         return elements[position - 1]
 
     return at

@@ -22,7 +22,7 @@ from attrs import Factory
 from modelcheck.classes import define
 from modelcheck.interpreter.bounds import Fits, misfit_failure
 from modelcheck.interpreter.frame import Failed, Frame, slot, undefined
-from modelcheck.model.error_text import no_field_clause, outside_clause, twice_clause
+from modelcheck.model.error_text import index_failure, no_field_clause, twice_clause
 from modelcheck.model.events import Event
 from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import AtField, Place
@@ -123,7 +123,7 @@ def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -
         return slot(type_.key, key, key_type, span), type_.value
     assert isinstance(type_, Seq) and isinstance(key, int)
     if not 1 <= key <= len(value):
-        raise undefined(outside_clause(key, len(value)), span)
+        raise Failed(index_failure(key, len(value), span))
     return key - 1, type_.element
 
 

@@ -40,11 +40,15 @@ def no_key_clause(keys: Type, index: Value, index_type: Type) -> str:
     return f"{shown} is not one of the keys"
 
 
-def outside_clause(position: int, length: int) -> str:
-    """Of a position (from 1) that a sequence of this length does not have."""
+def index_failure(position: int, length: int, span: Span | None = None) -> Failure:
+    """The error of a position (from 1) that a sequence of this length does not have."""
+    message = f"index {position} is outside 1..{length}"
     if not length:
-        return f"index {position} of an empty sequence"
-    return f"index {position} is outside 1..{length}"
+        message = f"index {position} of an empty sequence"
+    if position != 0:
+        return Failure("undefined", message, span)
+    help = "positions count from 1; write `first(...)` or `[1]` for the first element"
+    return Failure("undefined", message, span, help=help)
 
 
 def no_field_clause(name: str, form: str) -> str:

@@ -108,6 +108,7 @@ class Failure:
     kind      range, capacity, undefined, two-writes
     reason    the message, only for display: "`store.value` would become 3, outside 0..2"
     overflow  the details of a `range` or `capacity` error; None for the other kinds
+    help      advice for a common mistake; "" if there is none
     """
 
     kind: ErrorKind
@@ -115,6 +116,7 @@ class Failure:
     span: Span | None = field(default=None, eq=False)
     other: Span | None = field(default=None, eq=False)
     overflow: Overflow | None = field(default=None, eq=False, repr=False)
+    help: str = field(default="", repr=False)
 
 
 class Vacuity(Enum):
@@ -183,6 +185,13 @@ class Found:
     """False if a trace with fewer than `steps` steps may exist, as after random runs."""
 
     @property
+    def misses_a_goal(self) -> bool:
+        """Whether it is violated because a goal is not reached, which further steps could mend."""
+        if self.kind in ("reachable", "always possible"):
+            return self.verdict in VIOLATED
+        return self.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS)
+
+    @property
     def triggered(self) -> bool:
         """False if what the property speaks of never came up in any line: it holds vacuously."""
         return not self.said or any(line.triggered for line in self.said)
@@ -208,8 +217,7 @@ def _cause(found: Found) -> int:
         return _ERROR
     if found.kind == "deadlock":
         return _DEADLOCK
-    late = found.kind in ("reachable", "always possible") or found.verdict is not Verdict.FAILS
-    return _LIVENESS if late else _SAFETY
+    return _LIVENESS if found.misses_a_goal else _SAFETY
 
 
 @frozen

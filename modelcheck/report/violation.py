@@ -48,6 +48,7 @@ from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.timeline import time_line, why_unplaced
 from modelcheck.source import Span
 from modelcheck.text import WIDTH, plural
+from modelcheck.why.after_error import possible_cause
 from modelcheck.why.blame import Blame, blame, quoted
 from modelcheck.why.timeline import Timeline, timeline
 
@@ -113,6 +114,8 @@ def report(
     if line is not None:
         parts.append(time_line(line, width))
     if found.verdict in VIOLATED:
+        if (cause := possible_cause(outcome, found)) is not None:
+            notes = (*notes, cause)
         parts.append(violation(model, found, command, width, notes))
     else:
         parts.append(_witness(found))
@@ -155,6 +158,8 @@ def violation(
     if found.reason:
         footers.append(("note", reason_text(found.reason)))
     footers += [("note", note) for note in notes]
+    if found.failure is not None and found.failure.help:
+        footers.append(("help", found.failure.help))
     if command:
         footers.append(("reproduce", command))
     return excerpt(

@@ -438,7 +438,9 @@ def _evaluated(meaning: Meaning, collector: Collector, span: Span) -> Any:
             "undefined-constant",
             f"a constant without a value: {failed.failure.reason}",
             failed.failure.span or span,
-            help=("make the term defined for the values that this check sets",),
+            help=(
+                failed.failure.help or "make the term defined for the values that this check sets",
+            ),
             subject=None if overflow is None else overflow.type,
         )
         return None

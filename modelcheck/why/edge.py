@@ -10,7 +10,7 @@ from modelcheck.diagnostics import listing
 from modelcheck.model.expectations import matters
 from modelcheck.model.model import Model
 from modelcheck.model.notes import note
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.model.outcome import Found, Outcome, Verdict
 from modelcheck.referee.semantics import Semantics
 
 _MOST_STATES = 300
@@ -43,10 +43,7 @@ def with_edge(outcome: Outcome) -> Outcome:
 
 def _behind(found: Found, model: Model, reached: Collection[str]) -> list[str]:
     """The limits that may be why a goal is not reached. In doubt, all that the search has met."""
-    about_goal = (
-        found.kind in ("reachable", "always possible") or found.verdict is not Verdict.FAILS
-    )
-    if found.verdict not in VIOLATED or not about_goal:
+    if not found.misses_a_goal:
         return []
     if found.trace is None:
         return list(reached)

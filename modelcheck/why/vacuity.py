@@ -27,6 +27,7 @@ from modelcheck.model.model import (
 from modelcheck.model.outcome import VIOLATED, Coverage, Found, Outcome, Vacuity, Verdict
 from modelcheck.model.terms import Exists, Let, Term
 from modelcheck.source import Span, one_line
+from modelcheck.why.after_error import unexpected_errors
 from modelcheck.why.lint import always_disabled
 
 _SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
@@ -36,17 +37,19 @@ _SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
 def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[Diagnostic]:
     """What never came up in any of the checks; nothing is said if a limit has stopped one.
 
+    After an unexpected runtime error nothing is said about what never came up either: it may lie
+    behind the step that was not taken.
+
     error  what no longer search could refute is not let pass
     """
     if not outcomes or any(outcome.limits for outcome in outcomes):
         return []
     faults = _withheld(outcomes)
-    found = [
-        *always_disabled(outcomes, {action.name for action in faults}),
-        *_vacuous(outcomes),
-        *((each, True) for each in _without_faults(faults)),
-        *((each, True) for each in _cuts_nothing(outcomes)),
-    ]
+    found = [(each, True) for each in _without_faults(faults)]
+    if not any(unexpected_errors(outcome) for outcome in outcomes):
+        found += always_disabled(outcomes, {action.name for action in faults})
+        found += _vacuous(outcomes)
+        found += ((each, True) for each in _cuts_nothing(outcomes))
     told = [
         evolve(warning, severity=Severity.ERROR) if error and certain else warning
         for warning, certain in found

@@ -7,7 +7,7 @@ from typing import Any, assert_never
 
 from modelcheck.model.error_text import (
     empty_clause,
-    outside_clause,
+    index_failure,
 )
 from modelcheck.model.terms import (
     AsBag,
@@ -257,7 +257,7 @@ def _at(c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | 
         c,
         outside,
         scope,
-        lambda shown: outside_clause(shown[0], shown[1]),
+        lambda shown: index_failure(shown[0], shown[1]),
         span,
         [Word(INT, index), Word(INT, length)],
     )

@@ -13,9 +13,9 @@ from attrs import Factory
 
 from modelcheck.classes import define, frozen
 from modelcheck.model.error_text import (
+    index_failure,
     no_field_clause,
     no_key_clause,
-    outside_clause,
 )
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.statements import AtField
@@ -191,7 +191,7 @@ def _key_place(
     length = length_of(c, here)
     index = f.sub(key.operand, 1)
     _note_if(c, f.icmp("uge", index, length), write.order, "undefined",
-        lambda shown: outside_clause(shown[0], shown[1]), span,
+        lambda shown: index_failure(shown[0], shown[1]), span,
         (Word(INT, key.operand), Word(INT, length)), step, missing,
     )  # fmt: skip
     return index, element_bit(c, type_, index), type_.element
