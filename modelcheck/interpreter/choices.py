@@ -8,13 +8,13 @@ puts the names into the frame and yields. A binder's name is followed by its
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import combinations
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, undefined
 from modelcheck.model.error_text import the_clause
 from modelcheck.model.members import is_unordered
 from modelcheck.model.outcome import Failure
+from modelcheck.model.stopping import poll, polling
 from modelcheck.model.terms import (
     Binder,
     Collect,
@@ -34,12 +34,30 @@ from modelcheck.model.values import Value, make_set, show
 Choices: TypeAlias = Callable[[Frame], Iterator[None]]
 Quantified: TypeAlias = Collect | Forall | Exists | Count | Sum | The
 
+_FEW_VALUES = 32
+
 
 def domain_values(domain: Domain, of: Of, *, occurrences: bool = False) -> Meaning:
-    """What a domain goes through, in its order.
+    """What a domain goes through, in its order: an iterable that may be used only once.
+
+    Every loop over a model's choices uses this, so here evaluation can be stopped: the meaning and
+    the iterable raise OutOfTime.
 
     occurrences  whether equal elements of a bag or sequence come as often as they are there
     """
+    values_of = _domain_values(domain, of, occurrences)
+
+    def values(frame: Frame) -> Iterable[Value]:
+        poll()
+        found: Iterable[Value] = values_of(frame)
+        # One poll is enough for a few values. A slice, since `len` fails for a very long range.
+        is_short = isinstance(found, tuple | range) and not found[_FEW_VALUES : _FEW_VALUES + 1]
+        return found if is_short else polling(found)
+
+    return values
+
+
+def _domain_values(domain: Domain, of: Of, occurrences: bool) -> Meaning:
     match domain:
         case Values(term):
             repeats = isinstance(term.type, Bag | Seq) and not occurrences
@@ -58,10 +76,12 @@ def _distinct(collection: Meaning) -> Meaning:
     return lambda frame: dict.fromkeys(collection(frame))
 
 
-def subsets(members: tuple[Value, ...]) -> list[tuple[Value, ...]]:
-    """All subsets of a set, in canonical order."""
-    sizes = range(len(members) + 1)
-    return sorted(chosen for size in sizes for chosen in combinations(members, size))
+def subsets(members: tuple[Value, ...]) -> Iterator[tuple[Value, ...]]:
+    """All subsets of a set, in canonical order, one at a time: they may not fit in memory."""
+    yield ()
+    for position, least in enumerate(members):
+        for rest in subsets(members[position + 1 :]):
+            yield (least, *rest)
 
 
 def choices(binders: Sequence[Binder], of: Of, *, occurrences: bool = False) -> Choices:

@@ -10,6 +10,7 @@ from typing import Any, TypeAlias, assert_never
 
 from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, no_key, undefined
 from modelcheck.model.error_text import empty_clause, index_failure
+from modelcheck.model.stopping import polling
 from modelcheck.model.terms import (
     AsBag,
     At,
@@ -81,7 +82,7 @@ def _map(term: MapOf, body: Meaning) -> Meaning:
 
     def each(frame: Frame) -> Any:
         values = []
-        for key in keys:
+        for key in polling(keys):
             frame.names[name] = key
             values.append(body(frame))
         return tuple(values)

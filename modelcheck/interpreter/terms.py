@@ -20,6 +20,7 @@ from modelcheck.interpreter.choices import quantified_meaning
 from modelcheck.interpreter.containers import container_meaning
 from modelcheck.interpreter.frame import Frame, Meaning, Of, no_key, undefined
 from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_clause, no_field_clause
+from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Absent,
     And,
@@ -250,6 +251,7 @@ def _call(term: Call, of: Of, body: Meaning) -> Meaning:
     ]
 
     def call(frame: Frame) -> Any:
+        poll()  # a chain of `let`s may double the work with each link
         names = {}
         for name, argument, fit in parameters:
             names[name] = value = argument(frame)

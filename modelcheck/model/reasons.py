@@ -96,7 +96,12 @@ class TraceLost:
     """The states of the trace were lost with a machine of the cluster."""
 
 
-NoTrace: TypeAlias = TraceTooLong | TraceLost
+@frozen
+class NoTimeForTrace:
+    """The time was up, or an interruption came, before the trace was built."""
+
+
+NoTrace: TypeAlias = TraceTooLong | TraceLost | NoTimeForTrace
 
 # --- where a runtime error happened --------------------------------------------------
 

@@ -30,6 +30,7 @@ from itertools import combinations, combinations_with_replacement, product
 from math import comb
 from typing import Literal, TypeAlias, assert_never
 
+from modelcheck.model.stopping import polling
 from modelcheck.model.types import (
     Bag,
     Bool,
@@ -172,7 +173,7 @@ def values_of(type_: Type) -> tuple[Value, ...]:
         case Bool():
             return (False, True)
         case Range(low, high):
-            return tuple(range(low, high + 1))
+            return tuple(polling(range(low, high + 1)))
         case Sort():
             assert type_.size is not None, "the sort's size is set by a check"
             return tuple(range(type_.size))
@@ -180,34 +181,36 @@ def values_of(type_: Type) -> tuple[Value, ...]:
             return tuple(
                 (index, *fields)
                 for index, form in enumerate(forms)
-                for fields in product(*(values_of(f.type) for f in form.fields))
+                for fields in polling(product(*(values_of(f.type) for f in form.fields)))
             )
         case Option(item):
             return (NONE, *((value,) for value in values_of(item)))
         case Set(element, bound):
             members = values_of(element)
             most = len(members) if bound is None else min(bound, len(members))
-            return tuple(sorted(c for k in range(most + 1) for c in combinations(members, k)))
+            return _ascending(c for k in range(most + 1) for c in combinations(members, k))
         case Bag(element, bound):
             assert bound is not None
             members = values_of(element)
-            return tuple(
-                sorted(
-                    c for k in range(bound + 1) for c in combinations_with_replacement(members, k)
-                )
+            return _ascending(
+                c for k in range(bound + 1) for c in combinations_with_replacement(members, k)
             )
         case Seq(element, bound):
             assert bound is not None
             members = values_of(element)
-            return tuple(sorted(c for k in range(bound + 1) for c in product(members, repeat=k)))
+            return _ascending(c for k in range(bound + 1) for c in product(members, repeat=k))
         case Map(key, value):
-            return tuple(product(values_of(value), repeat=cardinality(key)))
+            return tuple(polling(product(values_of(value), repeat=cardinality(key))))
         case Int():
             raise ValueError("a type without bounds cannot be enumerated")
         case Nothing():
             return ()
         case _:
             assert_never(type_)
+
+
+def _ascending(values: Iterable[tuple[Value, ...]]) -> tuple[Value, ...]:
+    return tuple(sorted(polling(values)))
 
 
 @lru_cache(maxsize=4096)

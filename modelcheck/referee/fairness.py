@@ -14,6 +14,7 @@ from modelcheck.classes import frozen
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.lasso import FairInstance, Taken
 from modelcheck.model.model import Action, fair_number
+from modelcheck.model.stopping import poll, polling
 
 
 @frozen(eq=False)
@@ -42,7 +43,7 @@ def with_fairness(graph: Graph, actions: Sequence[Action]) -> FairGraph:
     """The graph with the fairness of its actions."""
     numbers: dict[FairInstance, int] = {}
     edges = []
-    for source, steps in enumerate(graph.edges):
+    for source, steps in polling(enumerate(graph.edges)):
         ordered = sorted(steps, key=lambda edge: (edge.action, edge.arguments))
         edges.append([(edge, _instance(graph, actions, numbers, source, edge)) for edge in ordered])
     enabled = [frozenset(i for _, i in steps if i is not None) for steps in edges]
@@ -114,6 +115,7 @@ def strong_components(fair: FairGraph, states: Sequence[int]) -> list[list[int]]
             continue
         calls = [(root, 0)]
         while calls:
+            poll()
             state, position = calls.pop()
             if position == 0:
                 order[state] = lowest[state] = len(order)

@@ -20,6 +20,7 @@ from modelcheck.model.model import Liveness, Obligation
 from modelcheck.model.obligations import Binding, Broken, liveness_found
 from modelcheck.model.outcome import Found, Verdict
 from modelcheck.model.reasons import Reason, Undecided, Where, in_property
+from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, Value
@@ -118,7 +119,7 @@ def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) ->
     """The predicate's value in every state; None, and an error, if it has none somewhere."""
     holds, graph = view.of(term), run.graph
     truth: list[bool] = []
-    for number, state in enumerate(view.states):
+    for number, state in polling(enumerate(view.states)):
         frame = Frame(state, names)
         answer = run.safety.errors.ask(holds, frame, graph, number, view.where)
         if answer is not None:
@@ -170,7 +171,7 @@ def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
     for component in components:
         home |= dict.fromkeys(component, frozenset(component))
     targets = Targets()
-    for state in sorted(home):
+    for state in polling(sorted(home)):
         targets.add(owed.graph.depths[state], Target(state))
     stem = shortest_path(owed.graph, targets)
     entry = stem.states[-1]

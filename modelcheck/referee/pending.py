@@ -12,6 +12,7 @@ from collections.abc import Callable, Sequence
 from modelcheck.classes import frozen
 from modelcheck.model.graph import Graph
 from modelcheck.model.model import Obligation
+from modelcheck.model.stopping import polling
 
 
 @frozen(eq=False)
@@ -61,7 +62,7 @@ def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) ->
             number(state, arrive(first, state), 0)
     at = 0
     while at < len(base):  # grows as it goes
-        for edge in graph.edges[base[at]]:
+        for edge in polling(graph.edges[base[at]]):
             target = number(edge.target, arrive(owed[at], edge.target), product.depths[at] + 1)
             product.edges[at].append(edge._replace(target=target))
         at += 1

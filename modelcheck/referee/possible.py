@@ -9,6 +9,7 @@ from modelcheck.model.graph import Graph
 from modelcheck.model.model import AlwaysPossible
 from modelcheck.model.outcome import Found, Verdict
 from modelcheck.model.reasons import Reason, Undecided, in_property
+from modelcheck.model.stopping import polling
 from modelcheck.referee.safety import all_of
 from modelcheck.referee.search import Exploration
 from modelcheck.referee.shortest import shortest_path, trace_of
@@ -24,7 +25,7 @@ def judge_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reas
         return Found(each.name, "always possible", Verdict.UNDECIDED, reason=why_open)
     graph, holds = run.graph, all_of(each.parts, run.semantics)
     goals, everywhere = [], True
-    for number, state in enumerate(graph.states):
+    for number, state in polling(enumerate(graph.states)):
         frame = Frame(state, {})
         answer = run.safety.errors.ask(holds, frame, graph, number, in_property(each.name))
         everywhere = everywhere and answer is not None
@@ -48,7 +49,7 @@ def judge_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reas
 def can_reach(graph: Graph, goals: Iterable[int]) -> set[int]:
     """The states from which a path of actions, without faults, leads to one of the goals."""
     before: list[list[int]] = [[] for _ in graph.states]
-    for source, edges in enumerate(graph.edges):
+    for source, edges in polling(enumerate(graph.edges)):
         for edge in edges:
             if not edge.fault:
                 before[edge.target].append(source)

@@ -169,7 +169,7 @@ class _Initial:
         if begins.value is not None:
             return (of(begins.value)(nowhere),)
         assert begins.choice is not None
-        return domain_values(begins.choice, of)(nowhere)
+        return tuple(domain_values(begins.choice, of)(nowhere))
 
 
 # --- liveness ----------------------------------------------------------------------

@@ -15,9 +15,10 @@ from attrs import Factory
 from modelcheck.classes import define
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.graph import Edge, Graph
-from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.model.outcome import Failure, Stats
 from modelcheck.model.progress import Progress, Reports, Snapshot
+from modelcheck.model.stopping import OutOfTime, TimeLimit, stopping_when
 from modelcheck.model.values import State
 from modelcheck.referee.safety import Safety
 from modelcheck.referee.semantics import Semantics
@@ -29,6 +30,8 @@ class Exploration:
 
     depth       how many levels have states within the constraint
     outside     how many of the graph's states violate it
+    unchecked   how many were found, but a limit came before they were checked: 0 or 1. Such a
+                state is not `inside`, and counts nowhere
     no_initial  states of which `init` does not say whether they are initial, and why
     complete    every state was expanded
     limits      the limits that stopped it, as clauses
@@ -40,6 +43,7 @@ class Exploration:
     generated: int = 0
     depth: int = 0
     outside: int = 0
+    unchecked: int = 0
     no_initial: list[tuple[State, Failure]] = Factory(list)
     enabled: list[int] = Factory(list)
     at_limits: list[int] = Factory(list)
@@ -49,7 +53,7 @@ class Exploration:
 
     @property
     def distinct(self) -> int:
-        return len(self.graph.states) - self.outside
+        return len(self.graph.states) - self.outside - self.unchecked
 
     @property
     def stats(self) -> Stats:
@@ -70,15 +74,25 @@ def explore(
     limits: Limits,
     decided: Callable[[Exploration], bool],
     progress: Progress | None = None,
+    spent: float = 0.0,
 ) -> Exploration:
     """The states reachable within the limits, judged; up to the level in which `decided` says so.
 
     decided  asked after every level: whether all that was asked for is known
+    spent    seconds of the limit that are already used
+
+    A limit may end it in the middle of a state. That state has only some of its edges, and is not
+    checked for deadlock; the exploration is then not `complete`.
     """
     safety = Safety(semantics)
     found = Exploration(semantics, Graph(), safety, enabled=[0] * len(semantics.model.actions))
     found.at_limits = [0] * semantics.model.limit_counts
-    _Search(found, limits, decided, progress).run()
+    search = _Search(found, limits, decided, progress, spent)
+    try:
+        with stopping_when(search.time_limit.is_over):
+            search.run()
+    except OutOfTime:
+        found.limits += (search.time_limit.reason,)
     return found
 
 
@@ -89,11 +103,13 @@ class _Search:
         limits: Limits,
         decided: Callable[[Exploration], bool],
         progress: Progress | None,
+        spent: float,
     ) -> None:
         self.found = found
         self.limits = limits
         self.decided = decided
-        self.reports = Reports(progress)
+        reports = Reports(progress)
+        self.time_limit = TimeLimit(limits.seconds, lambda: reports.tell(self._snapshot), spent)
         self.level = range(0)
         self.expanded = 0
         self.numbers: dict[State, int] = {}
@@ -133,6 +149,7 @@ class _Search:
                 self.found.limits += (Stop(StopReason.STATES, most),)
                 return False
             self._discover(state, 0)
+            self._end_if_unchecked()
             self.found.generated += 1
         return True
 
@@ -155,12 +172,8 @@ class _Search:
 
     def _must_end(self) -> bool:
         """Whether time is up, or whoever waits has had enough."""
-        if self.reports.tell(self._snapshot):
-            self.found.limits += (INTERRUPTION,)
-            return True
-        seconds = self.limits.seconds
-        if seconds is not None and time.monotonic() - self.found.started > seconds:
-            self.found.limits += (Stop(StopReason.SECONDS, seconds),)
+        if self.time_limit.is_over():
+            self.found.limits += (self.time_limit.reason,)
             return True
         return False
 
@@ -207,22 +220,38 @@ class _Search:
                 instance.collective,
             )
             edges.append(edge)
+            self._end_if_unchecked()  # only now: the trace of a violation there needs the edge
             rests = rests and (instance.action.fault or target == number)
             found.safety.see_step(graph, number, instance.action.name, edge)
         if rests:
             found.safety.see_rest(graph, number)
+
+    def _end_if_unchecked(self) -> None:
+        if self.found.unchecked:
+            raise OutOfTime
 
     def _discover(self, state: State, depth: int) -> int:
         """The state's number; it is judged if it is new."""
         known = self.numbers.get(state)
         if known is not None:
             return known
-        graph, safety = self.found.graph, self.found.safety
+        graph = self.found.graph
         number = self.numbers[state] = graph.add(state, depth)
-        if not safety.see_constraint(graph, number):
+        try:
+            self._check(number)
+        except OutOfTime:
             graph.inside[number] = False
-            self.found.outside += 1
+            self.found.unchecked = 1
+            return number
         if graph.inside[number]:
             self.found.depth = depth + 1
-        safety.see_state(graph, number)
+        else:
+            self.found.outside += 1
         return number
+
+    def _check(self, number: int) -> None:
+        """Evaluate the constraint and the properties of states in a new state."""
+        graph, safety = self.found.graph, self.found.safety
+        if not safety.see_constraint(graph, number):
+            graph.inside[number] = False
+        safety.see_state(graph, number)

@@ -31,6 +31,7 @@ from modelcheck.model.events import Event
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import Guard
+from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Process, Step
 from modelcheck.model.values import State, Value, cardinality, key_positions, misfit
@@ -93,7 +94,7 @@ class Semantics:
         slots: list[list[Value]] = []
         for values, count in zip(self._initial, copies, strict=True):
             slots += [values] if count is None else [values] * count
-        for chosen in product(*slots):
+        for chosen in polling(product(*slots)):
             rest = iter(chosen)
             entries = (next(rest) if n is None else tuple(islice(rest, n)) for n in copies)
             yield self.solved((*entries, *counters, *history))

@@ -18,6 +18,7 @@ from typing import TypeAlias
 from modelcheck.classes import frozen
 from modelcheck.model.graph import NOT_TAKEN, Edge, Graph
 from modelcheck.model.model import Action
+from modelcheck.model.stopping import polling
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.referee.targets import Target, Targets
 
@@ -67,7 +68,7 @@ def _costs(
         for edge, _ in final:
             _offer(costs, state, edge, (0, 0))
     for depth in range(len(levels) - 2, -1, -1):
-        for state in levels[depth]:
+        for state in polling(levels[depth]):
             for edge in graph.edges[state]:
                 if graph.depths[edge.target] == depth + 1 and edge.target in costs:
                     _offer(costs, state, edge, _rest(costs[edge.target], edge.actor))

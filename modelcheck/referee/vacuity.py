@@ -16,6 +16,7 @@ from modelcheck.model.antecedent import Line, lines_of
 from modelcheck.model.graph import Edge
 from modelcheck.model.model import Event, Property, StepProperty
 from modelcheck.model.outcome import Coverage
+from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.referee.safety import step_frame
 from modelcheck.referee.search import Exploration
@@ -47,7 +48,7 @@ def _said(run: Exploration, line: Line, frames: _Frames) -> Coverage:
 def _ever(run: Exploration, term: Term, wanted: bool, frames: _Frames) -> bool:
     """Whether it had the wanted value somewhere; to have none is not to be true."""
     holds = run.semantics.meanings.of(term)
-    for frame in frames():
+    for frame in polling(frames()):
         try:
             value = bool(holds(frame))
         except Failed:

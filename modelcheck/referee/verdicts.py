@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
+from functools import partial
 from typing import assert_never
 
 from modelcheck.classes import frozen
 from modelcheck.interpreter.frame import Frame
+from modelcheck.model.conclude import why_open
+from modelcheck.model.limits import Stop
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -20,8 +24,9 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.outcome import Coverage, Found, FoundKind, Verdict
-from modelcheck.model.reasons import IN_INIT, Reason, Undecided
+from modelcheck.model.outcome import KINDS, Coverage, Found, FoundKind, Verdict
+from modelcheck.model.reasons import IN_INIT, NoTimeForTrace, Reason, Undecided
+from modelcheck.model.stopping import OutOfTime, TimeLimit
 from modelcheck.model.trace import Trace
 from modelcheck.referee.liveness import judge_liveness
 from modelcheck.referee.possible import judge_always_possible
@@ -47,10 +52,46 @@ class Case:
 
 
 def find_all(case: Case) -> tuple[Found, ...]:
-    """A finding for every property, for deadlock, and for the four errors."""
-    found = [_of_property(case, each) for each in case.run.semantics.model.properties]
-    # Errors last: judging the properties may have come upon some too.
-    return (*found, _of_deadlock(case), *(_of_error(case, kind) for kind in ERROR_KINDS))
+    """A finding for every property, for deadlock, and for the runtime errors. Raises OutOfTime."""
+    return tuple(find(case) for _, _, find in _finders(case))
+
+
+def _finders(case: Case) -> Iterator[tuple[str, FoundKind, Callable[[Case], Found]]]:
+    for each in case.run.semantics.model.properties:
+        yield each.name, KINDS[type(each)], partial(_of_property, each=each)
+    yield "deadlock", "deadlock", _of_deadlock
+    # Errors last: checking the properties may have come upon some too.
+    for kind in ERROR_KINDS:
+        yield kind, kind, partial(_of_error, kind=kind)
+
+
+def find_in_time(case: Case, time_limit: TimeLimit) -> tuple[tuple[Found, ...], tuple[Stop, ...]]:
+    """As `find_all`, but where `poll` raises, the finding is undecided or lacks its trace.
+
+    The second result is then the reason of the time limit, as `Outcome.limits` has it.
+    """
+    found: list[Found] = []
+    cut: tuple[Stop, ...] = ()
+    for name, kind, find in _finders(case):
+        try:
+            found.append(find(case))
+        except OutOfTime:
+            cut = (time_limit.reason,)
+            # What was not evaluated may hide a runtime error, so nothing more is known to hold.
+            case = Case(case.run, case.why_open or why_open(False, cut))
+            found.append(_without_time(case, name, kind))
+    return tuple(found), cut
+
+
+def _without_time(case: Case, name: str, kind: FoundKind) -> Found:
+    """What the search itself has seen, without a trace."""
+    steps = None
+    if kind not in ("always possible", "liveness", "refines"):
+        steps = case.run.safety.steps(name)
+    if steps is None:
+        return Found(name, kind, Verdict.UNDECIDED, reason=case.why_open)
+    verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
+    return Found(name, kind, verdict, steps, reason=NoTimeForTrace())
 
 
 def _of_property(case: Case, each: Property) -> Found:

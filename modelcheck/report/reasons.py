@@ -61,6 +61,8 @@ def reason_text(reason: Reason | None) -> str:
             return f"a trace of {steps:,} steps is not put together"
         case reasons.TraceLost():
             return "the states of its trace were lost with a machine"
+        case reasons.NoTimeForTrace():
+            return "no time was left to build its trace"
         case reasons.Where(part, name):
             return _WHERE[part].format(name)
         case reasons.NotInitial(abstract):

@@ -139,7 +139,7 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
         return bool(so_far.violated)
 
     monkeypatch.setattr("modelcheck.native.search.engine.Backtracker", interrupt)
-    monkeypatch.setattr("modelcheck.referee.engine.find_all", interrupt)
+    monkeypatch.setattr("modelcheck.referee.engine.find_in_time", interrupt)
     outcome = api.check(wide(), engine=engine, progress=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
