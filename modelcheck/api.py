@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import os
 import sys
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from math import prod
@@ -445,11 +446,15 @@ def check(
     how = evolve(how, checkpoint=None if checkpoint is None else Path(checkpoint))
     how = evolve(how, cluster=cluster, hand_over=hand_over or how.hand_over)
     folder = None if cache is None else Path(cache)
-    outcome = search(check, limits or Limits(), engine, how, folder, progress)
+
+    def annotate(outcome: Outcome) -> Outcome:
+        return with_edge(with_treatment(outcome))
+
+    outcome = search(check, limits or Limits(), engine, how, folder, progress, annotate)
     nothing = nothing_to_judge(outcome)
     if nothing is not None:
         raise Refused([nothing])
-    return with_possible_causes(with_edge(with_treatment(outcome)))
+    return with_possible_causes(outcome)
 
 
 @_refusing_long_chains()
@@ -470,10 +475,10 @@ def simulate(
     from modelcheck.combine.search import refusing_uncompiled
     from modelcheck.native.simulation import simulate as engine
 
-    tries = []
+    tries, began = [], time.monotonic()
 
     def walk(sized: Check) -> Outcome:
-        tries.append(engine.simulate(sized, settings, progress))
+        tries.append(engine.simulate(sized, settings, progress, time.monotonic() - began))
         return tries[-1].outcome
 
     with refusing_uncompiled():

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
 from attrs import evolve
@@ -12,7 +14,8 @@ from modelcheck.model.conclude import broken_off
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.model.outcome import Outcome
-from modelcheck.model.progress import LatestProgress, Progress
+from modelcheck.model.progress import NOTHING, LatestProgress, Progress
+from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, TimeLimit, stopping_when
 from modelcheck.native.search.settings import SearchSettings
 
 
@@ -23,22 +26,30 @@ def search(
     how: SearchSettings,
     cache: Path | None,
     progress: Progress | None,
+    annotate: Callable[[Outcome], Outcome] = lambda outcome: outcome,
 ) -> Outcome:
-    """See `api.check`. Raises Refused."""
-    tries = list[float]()
+    """See `api.check`. Raises Refused.
+
+    annotate  adds explanations to the outcome; they are left out if the time limit ends it
+    """
     told = None if progress is None else LatestProgress(progress)
+    time_limit = TimeLimit(limits.seconds, lambda: told is not None and told(told.last))
+    first_try: float | None = None
 
     def by_engine(
         sized: Check, limits: Limits, how: SearchSettings, told: Progress | None
     ) -> Outcome:
+        nonlocal first_try
+        if first_try is None:
+            first_try = time.monotonic()
+        spent = time.monotonic() - first_try
         if engine == "referee":
             from modelcheck.referee import engine as referee
 
-            return referee.check(sized, limits, how.keep_going, told, how.until)
+            return referee.check(sized, limits, how.keep_going, told, how.until, spent)
         from modelcheck.combine.search import native
 
-        tries.append(time.monotonic())
-        return native(sized, limits, evolve(how, spent=tries[-1] - tries[0]), told)
+        return native(sized, limits, evolve(how, spent=spent), told)
 
     def look_up(
         sized: Check,
@@ -61,8 +72,15 @@ def search(
         return look_up(sized, within, evolve(how, keep_going=True, until=()), counts)
 
     try:
-        return with_enough_room(check, look_up, probe)
+        # The engines stop by themselves. This covers what is evaluated before and between them.
+        with stopping_when(time_limit.is_over, NOTE_GRACE_SECONDS):
+            outcome = with_enough_room(check, look_up, probe)
+    except OutOfTime:
+        return broken_off(check, NOTHING if told is None else told.last, time_limit.reason)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise
         return broken_off(check, told.last)
+    with suppress(OutOfTime), stopping_when(time_limit.is_over, NOTE_GRACE_SECONDS):
+        outcome = annotate(outcome)
+    return outcome

@@ -76,7 +76,9 @@ def first_taken(
     (found,) = run.found()
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
-    return Enabling(None if found is None else found.trace, run.why_open, levels)
+    # Without time for its trace, a step that was found must not look like one that is never taken.
+    reason = why_open(False, run.trace_cut) if run.trace_cut else run.why_open
+    return Enabling(None if found is None else found.trace, reason, levels)
 
 
 def _asked(check: Check, action: Action, wanted: Wanted) -> Check:

@@ -24,7 +24,8 @@ from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refine
 from modelcheck.model.obligations import Binding
 from modelcheck.model.outcome import Found, Outcome, Stats
 from modelcheck.model.progress import Progress, Snapshot
-from modelcheck.model.reasons import NotAStep, NotInitial
+from modelcheck.model.reasons import NotAStep, NoTimeForTrace, NotInitial
+from modelcheck.model.values import State
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cluster.exchange import NoCluster
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
@@ -120,7 +121,7 @@ def _outcome(run: Run) -> Outcome:
         found,
         run.stats if judge is None else _with_judging(run.stats, judge.seconds),
         complete=explored.complete,
-        limits=explored.limits,
+        limits=explored.limits or run.trace_cut,
         outside=explored.counts.outside,
     )
 
@@ -159,8 +160,14 @@ def _told(run: Run, each: Refinement, late: GraphFinding) -> Found:
     found, name = late.found, each.abstract.name
     if found.trace is None:
         return found
-    semantics = Semantics(run.model)
-    mapped = tuple(map_state(semantics, each, state) for state in found.trace.states)
+    states = found.trace.states
+
+    def map_states() -> tuple[State, ...]:
+        semantics = Semantics(run.model)
+        return tuple(map_state(semantics, each, state) for state in states)
+
+    if (mapped := run.in_time(map_states)) is None:
+        return evolve(found, trace=None, reason=NoTimeForTrace())
     found = evolve(found, trace=evolve(found.trace, mapped=mapped))
     if late.last is None:
         return found

@@ -14,12 +14,12 @@ from math import inf
 
 import psutil
 
+from modelcheck.model.stopping import OutOfTime, poll
+
+__all__ = ["Budget", "OutOfMemory", "OutOfTime", "current_budget"]
+
 _BLOCKS_BETWEEN_LOOKS = 5_000
 """Writing so many takes about a tenth of a second."""
-
-
-class OutOfTime(Exception):
-    """The limit of seconds was met, or whoever waits has had enough."""
 
 
 class OutOfMemory(Exception):
@@ -36,7 +36,8 @@ class Budget:
         self._blocks = 0
 
     def check(self) -> None:
-        """Raises OutOfTime or OutOfMemory if it is spent."""
+        """Raises OutOfTime or OutOfMemory if it is spent, and OutOfTime as `poll` does."""
+        poll()
         if time.monotonic() > self._end:
             raise OutOfTime
         if self.memory < inf and _resident() - self._before > self.memory:

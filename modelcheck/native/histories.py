@@ -25,8 +25,10 @@ from modelcheck.histories.numbering import BITS, Question, Renaming, Tracker, tr
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.model import ERROR_KINDS, History
 from modelcheck.model.outcome import Failure
+from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.types import Map, Sort, Type
 from modelcheck.model.values import Value
+from modelcheck.native.cancellation import current_cancellation, poll_address
 from modelcheck.native.ir import Module
 from modelcheck.native.kernel.abi import C, struct
 from modelcheck.native.memory import allocate
@@ -127,10 +129,15 @@ class Histories:
     def _answer(self, number: int, marker: int, address: int) -> int:
         """Called by machine code, from any thread."""
         interrupted = False
+        # Only a cancelled call may be left without an answer: any other would go on with it.
+        cancellation = current_cancellation()
         while True:
             try:
-                answer = self._ask(number, self._markers[marker], address)
+                with stopping_when(cancellation.is_cancelled if cancellation else bool):
+                    answer = self._ask(number, self._markers[marker], address)
                 break
+            except OutOfTime:
+                return 0  # `history.c` polls next, and so never uses it
             except KeyboardInterrupt:
                 interrupted = True  # code cannot be left from here
             except BaseException as error:
@@ -197,6 +204,7 @@ class Histories:
     def add_code(self, module: Module) -> None:
         """Let the module call `history` of `kernel/history.c`."""
         module.parts.append("history")
+        module.address("POLL", poll_address())
         module.address("HISTORY_CACHE", ctypes.addressof(self._table))
         module.address("HISTORY_CALLBACK", ctypes.cast(self._function, ctypes.c_void_p).value or 0)
 

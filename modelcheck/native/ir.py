@@ -55,6 +55,8 @@ class Module:
         """The parts of the kernel that it calls by itself."""
         self.addresses = ""
         """Their definitions stand apart, so that the text is the same in every run."""
+        self.polls = False
+        """Whether some of its code may run for long, and can be cancelled."""
         self.budget = current_budget()
 
     def declare(self, name: str, text: str) -> str:
@@ -107,6 +109,7 @@ class Function:
         self._lines: list[str] = []
         self._numbers = 0
         self.room = 0
+        self._countdown: str | None = None
         self._targets: set[str] = set()
         self.block = "entry"
         self.reachable = True
@@ -162,6 +165,13 @@ class Function:
         kind = "i64" if words == 1 else f"[{words} x i64]"
         self._allocas.append(f"  {name} = alloca {kind}, align 8")
         return name
+
+    def countdown(self) -> str:
+        """The cell that counts down to the function's next poll. It is 0 on entry."""
+        if self._countdown is None:
+            self._countdown = self.alloca(hint="countdown")
+            self._allocas.append(f"  store i64 0, ptr {self._countdown}, align 8")
+        return self._countdown
 
     # --- blocks ---
 

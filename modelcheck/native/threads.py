@@ -6,8 +6,13 @@ import threading
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextlib import closing
+from functools import partial
 from typing import TypeVar
 
+from modelcheck.model.stopping import poll
+from modelcheck.native.cancellation import Cancellation, current_cancellation
+from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import share_one_heap
 
@@ -48,6 +53,9 @@ class ThreadPool:
 
     stop  called to make native code return soon
     tick  called about 20 times a second while native code runs, in the thread that waits
+
+    `stop` takes effect between states. To end the calls within a state, use `cancellation`; after
+    that the pool can only be closed.
     """
 
     def __init__(
@@ -56,39 +64,51 @@ class ThreadPool:
         self._pool, self.size = start_threads(size, "search")
         self._stop = stop
         self._tick = tick
+        self.cancellation = Cancellation()
 
     def run(self, calls: Sequence[Callable[[], int]]) -> list[Status]:
         """The results of the calls, each made in a thread of its own.
 
-        If the wait is interrupted, the calls are stopped before the exception goes on.
+        Raises OutOfTime if a call was cancelled. If the wait is interrupted, the calls are
+        cancelled before the exception goes on.
         """
-        futures: list[Future[int]] = []
+        return list(map(Status, self.results(calls)))
+
+    def results(self, calls: Sequence[Callable[[], R]]) -> list[R]:
+        """As `run`, for calls with any result."""
+        futures: list[Future[R]] = []
         try:
             for call in calls:
-                futures.append(self._pool.submit(call))
+                futures.append(self._pool.submit(self.cancellation.run, call))
             waiting = set(futures)
             while waiting:
                 _, waiting = wait(waiting, _TICK_SECONDS, FIRST_COMPLETED)
                 if waiting:
                     self._tick()
         except BaseException:
+            self.cancellation.cancel()
             # Again, if the first request came between two calls.
             while any(not future.done() for future in futures):
                 self._stop()
                 wait(futures, _TICK_SECONDS)
             raise
-        return [Status(future.result()) for future in futures]
+        return [future.result() for future in futures]
 
     def map(self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
         """The results of short calls, in order. The threads work a little ahead of the caller."""
         futures = deque[Future[R]]()
         try:
             for item in items:
-                futures.append(self._pool.submit(function, item))
+                futures.append(self._pool.submit(self.cancellation.run, partial(function, item)))
                 if len(futures) > 2 * self.size:
                     yield self._next(futures)
             while futures:
                 yield self._next(futures)
+        except GeneratorExit:  # the caller needs no more; the pool stays in use
+            raise
+        except BaseException:
+            self.cancellation.cancel()
+            raise
         finally:
             wait(futures)
 
@@ -100,3 +120,25 @@ class ThreadPool:
 
     def close(self) -> None:
         self._pool.shutdown()
+
+
+def stoppable(function: NativeFunction, *, polls: bool = False) -> NativeFunction:
+    """A function that runs a model's code, made to raise OutOfTime when its work is to end.
+
+    In a thread of a pool, the pool's cancellation ends it. In any other thread `poll` does, and so
+    does Ctrl-C, if `polls` is given.
+
+    polls  whether the code may run for long (`Module.polls`). Outside a pool each call then gets a
+           thread of its own, at about 0.2 ms, so that the calling thread can watch the clock
+    """
+
+    def call(*arguments: int) -> int:
+        if (cancellation := current_cancellation()) is not None:
+            return cancellation.call(function, *arguments)
+        poll()
+        if not polls:
+            return function(*arguments)
+        with closing(ThreadPool(1, tick=poll)) as pool:
+            return pool.results([partial(call, *arguments)])[0]
+
+    return call

@@ -482,7 +482,7 @@ def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -
         return machines(outcome).sent
 
     few_bits = sent()
-    monkeypatch.setattr(driver, "learned", lambda _, __, shares: owners.by_all_bits(shares))
+    monkeypatch.setattr(driver, "learned", lambda _, __, shares, ___: owners.by_all_bits(shares))
     assert few_bits < sent() / 3
 
 

@@ -20,7 +20,7 @@ from importlib.util import find_spec
 from itertools import islice
 from math import inf
 from operator import add
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 
 from attrs import evolve
 
@@ -29,6 +29,7 @@ from modelcheck.model.model import AlwaysPossible, Liveness, Refinement
 from modelcheck.model.outcome import Machines
 from modelcheck.model.progress import Snapshot
 from modelcheck.model.reasons import NeedsOneMachine, Reason, Stopped
+from modelcheck.model.stopping import current_condition, stopping_when
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
@@ -47,7 +48,7 @@ T = TypeVar("T")
 MOST_LOSSES = 10
 """Without a new level in between."""
 
-GRACE_SECONDS = 5.0
+GRACE_SECONDS = 1.0
 """When the search is to end, how long it waits for a part that does not answer."""
 
 UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
@@ -143,9 +144,12 @@ class ClusterSearch(Search):
         losses = 0
         while True:
             try:
-                if not self._ready:
-                    self._set_up()
-                return work()
+                with stopping_when(self._is_to_end, GRACE_SECONDS):
+                    if not self._ready:
+                        self._set_up()
+                    return work()
+            except OutOfTime:
+                self._give_up()
             except Lost as lost:
                 _log.warning(f"{lost}; {self._what_follows()}")
                 losses += 1
@@ -182,7 +186,8 @@ class ClusterSearch(Search):
             _log.info(f"the cluster takes over at depth {self.first - 1}, with {machines}")
         self._set_up_at, last = time.monotonic(), self.first - 1
         if self._learns:
-            owners = learned(self._store, self.levels.ranges(last), self._shares)
+            polls = self.code.prepared.lowered.module.polls
+            owners = learned(self._store, self.levels.ranges(last), self._shares, polls)
         else:
             owners = by_all_bits(self._shares)
         self._learns = owners.mask != ALL_BITS
@@ -295,13 +300,20 @@ class ClusterSearch(Search):
 
     def _waiting(self) -> None:
         """Parts that are ready get some time to finish their turn: a trace needs their states."""
-        if self._ending() is None and not self._is_over():
+        if not self._is_to_end():
             return
         self._given_up_at = min(self._given_up_at, time.monotonic() + GRACE_SECONDS)
         if not self._ready or time.monotonic() > self._given_up_at:
-            self._must_end()
-            self._ready, self.between_levels = False, True
-            raise _Ended
+            self._give_up()
+
+    def _is_to_end(self) -> bool:
+        return self._ending() is not None or self._is_over()
+
+    def _give_up(self) -> NoReturn:
+        """Stop waiting for the parts. Nothing of the level that they were expanding counts."""
+        self._must_end()
+        self._ready, self.between_levels = False, True
+        raise _Ended
 
     def _answer(self, question: Any) -> Any:
         """Histories get their numbers here, for all parts."""
@@ -424,7 +436,13 @@ class ClusterSearch(Search):
     def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
         tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
         own = evolve(goal, steps=self._level_of_parts(goal.steps), state=None, step=None)
-        return joined(self._afterwards(bool, "mark", own, tests, after, least, mappings))
+        is_over = current_condition()
+        try:
+            return joined(self._afterwards(is_over, "mark", own, tests, after, least, mappings))
+        except StatesLost:
+            if is_over():
+                raise OutOfTime from None
+            raise
 
     def refine(self, name: str, depth: int, steps: bool, is_over: Callable[[], bool]) -> list[Seen]:
         found, piece = list[Seen](), 0

@@ -17,6 +17,7 @@ from modelcheck.native.kernel.abi import C, Struct, struct
 from modelcheck.native.memory import as_bytes, state_words
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store, Worker, job_of
+from modelcheck.native.threads import stoppable
 
 ALL_BITS = -1
 
@@ -55,15 +56,20 @@ def by_all_bits(shares: Sequence[float]) -> Owners:
     return Owners(ALL_BITS, _dealt([1.0] * C.BUCKETS, shares))
 
 
-def learned(store: Store, ranges: Sequence[Range], shares: Sequence[float]) -> Owners:
-    """By few bits, if the states of these ranges show some that would do. Takes about 0.1 s."""
+def learned(
+    store: Store, ranges: Sequence[Range], shares: Sequence[float], polls: bool = False
+) -> Owners:
+    """By few bits, if the states of these ranges show some that would do. Takes about 0.1 s.
+
+    polls  whether a step may take long: see `stoppable`. Then it raises OutOfTime
+    """
     groups, bits = round(_GROUPS_A_PART / min(shares)), store.shape.bits
     size = min(max(_LEAST_SAMPLE, _SAMPLE_A_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
     indices = _evenly(ranges, size)
     if len(indices) < _SAMPLE_A_GROUP // 4 * groups:
         return by_all_bits(shares)
     states = [_code(store, index) for index in indices]
-    changes = _changes(store, indices[:: -(-len(indices) // _STEPPED)])
+    changes = _changes(store, indices[:: -(-len(indices) // _STEPPED)], polls=polls)
     mask = _chosen(_columns(states, bits), _columns(changes, bits), len(states), groups)
     if mask == ALL_BITS:
         return by_all_bits(shares)
@@ -83,16 +89,17 @@ def _code(store: Store, index: int) -> int:
     return sum(word << 64 * number for number, word in enumerate(store.state(index)))
 
 
-def _changes(store: Store, indices: Sequence[int]) -> list[int]:
+def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
     """For steps from these states, the bits that they change. A thread that owns nothing steps."""
     worker, size = Worker(store.c, store.shape), 8 * store.shape.words
     box = Owners(0, [0] * C.BUCKETS).outbox(_NOBODY, store, _NOBODY, _MOST_STEPS)
     worker.c.outbox, changes = box.address, list[int]()
     store.use_latest_code()
     store.c.stop = store.c.pause = 0
+    expand = stoppable(store.program.native.function("expand", 2), polls=polls)
     for index in indices:
         job, source, box.count = job_of([(index, index + 1)], 1), _code(store, index), 0
-        status = store.program.native.function("expand", 2)(worker.c.address, job.address)
+        status = expand(worker.c.address, job.address)
         sent = ctypes.string_at(box.states, size * box.count)
         after = (sent[at : at + size] for at in range(0, len(sent), size))
         changes += (source ^ int.from_bytes(each, "little") for each in after)

@@ -25,6 +25,7 @@ from modelcheck.classes import frozen
 from modelcheck.histories.numbering import with_new_history
 from modelcheck.model.model import Refinement
 from modelcheck.model.progress import NOTHING, Reports
+from modelcheck.model.stopping import poll
 from modelcheck.native.cluster.exchange import NoCluster, Place
 from modelcheck.native.cluster.owners import Owners
 from modelcheck.native.graph.deadline import Deadline
@@ -266,6 +267,7 @@ class Part(Searcher):
         super()._make_room()
 
     def _tick(self) -> None:
+        poll()  # a part in the driver's own process cannot be killed
         super()._tick()
         if time.monotonic() > self._turn_ends:
             self._store.c.pause = 1

@@ -18,7 +18,7 @@ from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import Region
 from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.search.store import Store
-from modelcheck.native.threads import ThreadPool
+from modelcheck.native.threads import ThreadPool, stoppable
 
 _FIRST_INSTANCES = 64
 _MOST_UNVISITED = 1 << 27
@@ -158,7 +158,7 @@ class ComponentFinder:
         c = self.c
         self.store.c.stop = 0
         deadline.total = self.store.inserted
-        function, address = self.native.function("components", 1), c.address
+        function, address = stoppable(self.native.function("components", 1)), c.address
 
         def stop() -> None:
             self.store.c.stop = 1
@@ -167,6 +167,7 @@ class ComponentFinder:
             deadline.done = c.order
             if deadline.is_over():
                 stop()
+                pool.cancellation.cancel()
 
         pool = ThreadPool(1, stop, tick)
         try:

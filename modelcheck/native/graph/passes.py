@@ -15,7 +15,7 @@ from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.memory import Region
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store
-from modelcheck.native.threads import ThreadPool
+from modelcheck.native.threads import ThreadPool, stoppable
 
 CHUNK = 1 << 14
 _FEW = 1 << 12
@@ -54,7 +54,7 @@ class Passes:
         Raises OutOfTime.
         """
         self.deadline.check()
-        function = native.function(name, 3)
+        function = stoppable(native.function(name, 3))
         chunks = list(_chunks(ranges))
         if down:
             chunks.reverse()
@@ -64,10 +64,9 @@ class Passes:
         self.deadline.total = sum(stop - first for first, stop in chunks)
         self.deadline.done = 0
         if self.deadline.total <= _FEW:
-            for first, stop in chunks:
-                function(self.places[0].c.address, first, stop)
-            self.deadline.check()
-            return
+            places = self.places[:1]
+        else:
+            places = self.places
         numbers, lock = itertools.count(), threading.Lock()
 
         def take() -> int:
@@ -85,13 +84,15 @@ class Passes:
 
             return run
 
-        statuses = self.pool.run([work(place) for place in self.places])
+        statuses = self.pool.run([work(place) for place in places])
         if Status.STOPPED in statuses:
             raise OutOfTime
+        self.deadline.check()
 
     def _tick(self) -> None:
         if self.deadline.is_over():
             self._stop()
+            self.pool.cancellation.cancel()
 
     def _stop(self) -> None:
         self.store.c.stop = 1

@@ -33,6 +33,7 @@ from modelcheck.model.reasons import (
     IN_INIT,
     AbstractLiveness,
     Evaluated,
+    NoTimeForTrace,
     NoTrace,
     Reason,
     TraceLost,
@@ -41,6 +42,7 @@ from modelcheck.model.reasons import (
     Where,
     in_property,
 )
+from modelcheck.model.stopping import stopping_when
 from modelcheck.model.trace import Trace
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
@@ -123,8 +125,7 @@ class GraphChecker:
         self._whole_stepper: Stepper | None = None
         began, end = time.monotonic(), None
         if limits.seconds is not None:
-            spent = run.settings.spent + run.prepared.seconds + run.explored.seconds
-            end = began + max(_LEAST_SECONDS, limits.seconds - spent)
+            end = began + max(_LEAST_SECONDS, limits.seconds - run.time_limit.spent)
         self._deadline = Deadline(
             Reports(run.watch.progress), run.explored.snapshot, limits.seconds, end
         )
@@ -205,7 +206,8 @@ class GraphChecker:
         self._deadline.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
         try:
             self._deadline.check()
-            with Budget(self._deadline.left, self.run.store.budget).applied():
+            budget = Budget(self._deadline.left, self.run.store.budget)
+            with budget.applied(), stopping_when(self._deadline.is_over):
                 judge()
             return None
         except (OutOfTime, Stopped):
@@ -372,19 +374,19 @@ class GraphChecker:
         """The answers, why there are not more of them, and what the predicates of each are."""
         predicates, own = list[Predicate](), dict[str, list[Predicate]]()
         claims = dict[str, tuple[BoundObligation, ...]]()
-        for each in asked:
-            first = len(predicates)
-            choices = partial(self._choices, model=each.model)
-            claims[each.name] = claims_of(
-                each.name, each.obligations, choices, predicates, each.through
-            )
-            own[each.name] = predicates[first:]
         answers: dict[str, LivenessResult] = {}
         if not asked:
             return answers, None, own
         name = asked[0].name
 
         def judge() -> None:
+            for each in asked:
+                first = len(predicates)
+                choices = partial(self._choices, model=each.model)
+                claims[each.name] = claims_of(
+                    each.name, each.obligations, choices, predicates, each.through
+                )
+                own[each.name] = predicates[first:]
             runs = FairRuns.of(self.run, tuple(predicates), self._level, self._deadline)
             self._unseen[name] = runs.code.program.may_meet
             truths = runs.truths()
@@ -411,8 +413,13 @@ class GraphChecker:
             return self.unless_cut(found)
         if early == late and found.reason == IN_INIT:
             return found
+        traced = self.run.in_time(lambda: self._traced_error(kind, late, met_early=early == late))
+        return traced or Found(kind, kind, Verdict.FAILS, late, reason=NoTimeForTrace())
+
+    def _traced_error(self, kind: ErrorKind, late: int, *, met_early: bool) -> Found:
+        """The finding of an error that was met here, `late` steps away. Raises OutOfTime."""
         stepper = self._stepper()
-        goal = self._error_goal(kind, late, stepper, met_early=early == late)
+        goal = self._error_goal(kind, late, stepper, met_early=met_early)
         backtracker = Backtracker(
             stepper, self.run.explored, least=self.run.settings.least, mappings=self._mappings
         )

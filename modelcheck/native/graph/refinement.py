@@ -27,6 +27,7 @@ from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import combinations, shape_of
 from modelcheck.native.search.store import Store
+from modelcheck.native.threads import stoppable
 
 _CACHE_WORDS = 1 << 16
 _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
@@ -75,6 +76,7 @@ class RefinementChecker:
         abstract = lower(abstract_of(each), level)
         assert abstract.layout == layout
         self.abstract = with_kernel("abstract", abstract.module, shape_of(abstract), level)
+        self._polls = program.module.polls or abstract.module.polls
         self.first = _First(combinations(abstract, self.abstract))
         self.places = places_of(program, threads)
         self._contexts = [_abstract_context(shape_of(abstract)) for _ in self.places]
@@ -135,8 +137,8 @@ class RefinementChecker:
         """The first initial state that is none there, or does not fit the types there."""
         place, known = self.places[0], dict[int, bool]()
         map_state, accepts = (
-            self.native.function("map_state", 2),
-            self.abstract.function("accepts", 2),
+            stoppable(self.native.function("map_state", 2), polls=self._polls),
+            stoppable(self.abstract.function("accepts", 2), polls=self._polls),
         )
         mapped = (ctypes.c_uint64 * self.words).from_address(place.c.mapped)
         abstract = place.c.abstract

@@ -10,10 +10,17 @@ typedef struct {
   u64 key, event[EVENT_WORDS];
 } Transition;
 
-extern const u64 HISTORY_CACHE, HISTORY_CALLBACK; /* addresses */
+extern const u64 HISTORY_CACHE, HISTORY_CALLBACK, POLL; /* addresses */
+
+/* If the work was cancelled meanwhile, Python has given up and its answer means nothing.  Then the
+   poll does not return: see cancellation.py. */
+static i64 ask(u64 number, u64 marker, const u64 *event) {
+  i64 answer = ((i64 (*)(u64, u64, const u64 *))HISTORY_CALLBACK)(number, marker, event);
+  ((void (*)(void))POLL)();
+  return answer;
+}
 
 i64 history(u64 number, u64 marker, const u64 *event, u64 words) {
-  i64 (*ask)(u64, u64, const u64 *) = (void *)HISTORY_CALLBACK;
   u64 key = number << 32 | marker, home = hash_words(key * K3, event, words);
   for (u64 i = 0; i < MOST_PROBES && words <= EVENT_WORDS; i++) {
     Transition *entry = (Transition *)HISTORY_CACHE + (home + i) % HISTORY_ENTRIES;

@@ -81,6 +81,7 @@ from modelcheck.native.lower.parts import (
     length_of,
     set_bit,
 )
+from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.ranks import rank_of, unrank
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import (
@@ -148,6 +149,8 @@ def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
     if cardinality(key) > WRITTEN_OUT:
 
         def entry(index: Operand, scope: Scope = scope) -> Value:
+            if is_long(c, c.weights.of(term)):
+                write_poll(c, c.weights.of(term.body))
             return c.evaluate(c, term.body, scope.bind(term.name, unrank(c, key, index)))
 
         with dry_run(c, scope) as dry:

@@ -16,9 +16,11 @@ from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Operand, signed
 from modelcheck.native.layout import Unsupported, capacity, is_bit_set, is_dense, is_small
 from modelcheck.native.lower.bits import constant_value
+from modelcheck.native.lower.code_size import most_values
 from modelcheck.native.lower.collections import bit_at
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.parts import each_rank, element_at, length_of
+from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.ranks import looked_up, unrank
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import are_equal, retype
@@ -91,7 +93,12 @@ def each_value(
     *,
     occurrences: bool = False,
 ) -> None:
-    """The body for every value of a domain, in its order."""
+    """The body for every value of a domain, in its order.
+
+    weight  of the body, with all loops in it
+    """
+    if is_long(c, most_values(domain) * weight):
+        body = partial(_after_poll, c, body, weight)
     match domain:
         case Values(Universe(of)):
             _each_of_type(c, of, body, weight)
@@ -103,6 +110,11 @@ def each_value(
             _each_number(c, first, last, body, weight)
         case Subsets(whole):
             _each_subset(c, retype(c, c.evaluate(c, whole, scope), whole.type), body, weight)
+
+
+def _after_poll(c: Context, body: Callable[[Value], None], weight: int, value: Value) -> None:
+    write_poll(c, weight)
+    body(value)
 
 
 def _is_unrolled(c: Context, count: int, weight: int) -> bool:

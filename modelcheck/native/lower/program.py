@@ -45,6 +45,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.member_keys import symmetry_functions
+from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import report_antecedents, report_unless
 from modelcheck.native.lower.renaming import at_rank
 from modelcheck.native.lower.reporting import (
@@ -289,6 +290,9 @@ def _accept_function(c: Context) -> None:
 
 def _solve(c: Context, equation: Equation, copy: Operand) -> None:
     entry, key = c.layout.entries[equation.variable.position], equation.variable.owner.key
+    weight = c.weights.of(equation.value)
+    if key is not None and is_long(c, cardinality(key) * weight):
+        write_poll(c, weight)
     at, end = offset_of(c, entry.offset, entry.stride, copy), c.f.label("solved")
     write_value(c, "%s", at, constant_value(c, entry.type, least_value(entry.type)))
     names = {equation.member: at_rank(c, key, copy)} if key and equation.member else {}

@@ -32,6 +32,7 @@ from modelcheck.native.lower.bits import Cells, code_of, read_value, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import apply_where, each_value
 from modelcheck.native.lower.hoisting import hoist_guards
+from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import property_function
 from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.reporting import (
@@ -445,6 +446,9 @@ class _Writer:
         c, f = self.c, self.c.f
         if each.reads_result and result is None:
             return
+        weight = c.weights.of(each.parts)
+        if is_long(c, c.weights.chosen(self.action.binders, weight)):
+            write_poll(c, weight)  # the weight of the action's own loops leaves properties out
         passed, names = list[Value](), list[str]()
         if event is not None:
             for name, value, binder in zip(

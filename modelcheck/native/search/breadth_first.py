@@ -35,6 +35,7 @@ from modelcheck.native.search.levels import Levels
 from modelcheck.native.search.marks import Elsewhere
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.store import SearchCode, Store, job_of
+from modelcheck.native.threads import stoppable
 
 INITIAL = -1
 """The number of the expansion that finds the initial states."""
@@ -73,6 +74,8 @@ class Explored:
     initial    the kernel's tables of the initial states
     elsewhere  the levels that are not among `levels`, if a cluster has some
     machines   of the cluster, if one has taken part
+    cancelled  it was ended in the middle of a state. What it saw in the unfinished level is real,
+               but the states that show it may be missing
     """
 
     counts: Counts
@@ -90,16 +93,17 @@ class Explored:
     initial: InitialTables | None = field(repr=False)
     elsewhere: Elsewhere | None = field(default=None, repr=False)
     machines: Machines | None = None
+    cancelled: bool = False
 
     def initial_state(self, index: int) -> int:
-        """The bits of the first initial state for which the stored one stands."""
+        """The bits of the first initial state for which the stored one stands. Raises OutOfTime."""
         store = self.store
         assert store is not None and self.initial is not None
         if not store.shape.symmetry:
             return joined(store.state(index))
         out, find = (
             state_words(0, store.shape.words),
-            store.program.native.function("first_initial", 4),
+            stoppable(store.program.native.function("first_initial", 4), polls=True),
         )
         find(store.c.address, self.initial.c.address, index, ctypes.addressof(out))
         return joined(out[:-1])
@@ -439,6 +443,7 @@ class Search(Searcher):
             None if not self.levels or self.complete else self._estimate(),
             store,
             self.initial,
+            cancelled=self.was_cancelled,
         )
 
     def _cut_level(self) -> Counts:

@@ -8,10 +8,10 @@ graph for whoever decides them.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import ExitStack, closing
 from copy import copy
-from typing import TypeAlias
+from typing import TypeAlias, TypeVar
 
 from modelcheck.model.conclude import why_open
 from modelcheck.model.expectations import all_decided, foresees, matters
@@ -40,12 +40,13 @@ from modelcheck.model.outcome import (
     Verdict,
 )
 from modelcheck.model.possible_errors import errors_that_hide_each_other
-from modelcheck.model.progress import Progress, Watch
+from modelcheck.model.progress import NOTHING, Progress, Reports, Watch
 from modelcheck.model.reasons import (
     IN_CONSTRAINT,
     IN_INIT,
     IN_STOPS,
     Evaluated,
+    NoTimeForTrace,
     NoTrace,
     Reason,
     TraceLost,
@@ -53,6 +54,12 @@ from modelcheck.model.reasons import (
     Undecided,
     Where,
     in_property,
+)
+from modelcheck.model.stopping import (
+    TRACE_GRACE_SECONDS,
+    StopCondition,
+    TimeLimit,
+    stopping_when,
 )
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Trace
@@ -80,6 +87,8 @@ from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
 from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 
+T = TypeVar("T")
+
 _MANY_STEPS = 4_000_000
 
 MOST_STEPS = 200_000
@@ -95,7 +104,10 @@ class TooLong(Exception):
 
 
 class NotCompiled(Exception):
-    """A limit ended the compiler, so nothing was searched; `limit` says which."""
+    """A limit ended the compiler, or the listing of initial values, so nothing was searched.
+
+    `limit` says which.
+    """
 
     def __init__(self, limit: Stop) -> None:
         super().__init__(limit)
@@ -116,6 +128,9 @@ Answer: TypeAlias = "Found | None"
 class Run:
     """A search of a check's model that has ended.
 
+    time_limit  covers the search, and the traces that are asked for after it
+    trace_cut   what left no time for some trace, as `Outcome.limits` has it; else empty
+
     Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
     """
 
@@ -131,19 +146,26 @@ class Run:
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         memory = memory_allowed(limits)
         symmetry = symmetry_of(self.model) if self.settings.symmetry else NO_SYMMETRY
+        keep_going, until = self.settings.keep_going, self.settings.until
+        self.watch = Watch(check, progress, keep_going=keep_going, until=until)
+        reports, self._so_far = Reports(self.watch.progress), NOTHING
+        self.time_limit = TimeLimit(
+            limits.seconds, lambda: reports.ask(lambda: self._so_far), self.settings.spent
+        )
+        self.trace_cut: tuple[Stop, ...] = ()
         try:
-            with Budget(limits.seconds, memory).applied():
+            with Budget(limits.seconds, memory).applied(), stopping_when(self.time_limit.is_over):
                 self.prepared = prepare(self.model, self.settings.tuning, symmetry)
         except OutOfTime:
-            raise NotCompiled(Stop(StopReason.SECONDS, limits.seconds)) from None
+            raise NotCompiled(self.time_limit.reason) from None
         except OutOfMemory:
             raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
         self.events: Events = self.prepared.lowered.events
         self._stepper: Stepper | None = None
-        keep_going, until = self.settings.keep_going, self.settings.until
-        self.watch = Watch(check, progress, keep_going=keep_going, until=until)
         with ExitStack() as self._opened:
             self.explored = self._explore()
+            self._so_far = self.explored.snapshot
+            self._tracing = StopCondition(self.time_limit.is_over, TRACE_GRACE_SECONDS)
             if self.model.history is not None:
                 histories_of(self.model.history).raise_if_broken()
             self.why_open = why_open(self.explored.complete, self.explored.limits)
@@ -158,13 +180,18 @@ class Run:
 
     def _explore(self) -> Explored:
         prepared, settings, checkpoint = self.prepared, self.settings, None
+        try:
+            with stopping_when(self.time_limit.is_over):
+                initial = combinations(prepared.lowered, prepared.program.native)
+        except OutOfTime:
+            raise NotCompiled(self.time_limit.reason) from None
         if settings.checkpoint is not None:
             folder = settings.checkpoint / f"{self.model.name}-{prepared.digest}"
             histories = histories_of(self.model.history) if self.model.history else None
             checkpoint = self._opened.enter_context(closing(Checkpoint(folder, histories)))
         how = (
             *(self.limits, self._decided, settings.threads, self.watch.progress),
-            *(self._beside, settings.spent + prepared.seconds, checkpoint),
+            *(self._beside, self.time_limit.spent, checkpoint),
         )
         if settings.cluster is None:
             search = Search(prepared.program, *how)
@@ -173,7 +200,7 @@ class Run:
 
             search = ClusterSearch(prepared, settings.cluster, settings.hand_over, *how)
         self._opened.callback(search.close)
-        return search.run(combinations(prepared.lowered, prepared.program.native))
+        return search.run(initial)
 
     def close(self) -> None:
         """Let the cluster go, if one still holds states. No trace can be had after that."""
@@ -303,7 +330,8 @@ class Run:
         if len(parts) < 2:
             return None
         if way.end is None:
-            self.stepper.judge(way.last)
+            if self.in_time(lambda: self.stepper.judge(way.last)) is None:
+                return None
             line = self.stepper.hits[number]
         else:
             line = way.end.lines.get(number, 0)
@@ -357,7 +385,9 @@ class Run:
         """What was found of one of the four errors, while the search ran."""
         number = ERROR_KINDS.index(kind)
         if self._was_hit(self.events.initial + number):
-            state, failure = self._no_initial(kind)
+            if (first := self.in_time(lambda: self._no_initial(kind))) is None:
+                return Found(kind, kind, Verdict.FAILS, 0, reason=NoTimeForTrace())
+            state, failure = first
             trace = Trace((state,), ())
             return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
         steps = self._steps(kind, self.explored.first_hit)
@@ -366,7 +396,9 @@ class Run:
         way = self.way_or_reason(self.error_goal(kind, steps))
         if isinstance(way, NoTrace):
             return Found(kind, kind, Verdict.FAILS, steps, reason=way)
-        failure, where = self._explain(kind, way, steps)
+        if (explained := self.in_time(lambda: self._explain(kind, way, steps))) is None:
+            return Found(kind, kind, Verdict.FAILS, steps, reason=NoTimeForTrace())
+        failure, where = explained
         return Found(kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where)
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
@@ -429,13 +461,28 @@ class Run:
     def stepper(self) -> Stepper:
         """Detailed code, compiled when it is first asked for."""
         if self._stepper is None:
-            level = FOR_LONG_SEARCHES if self.has_many_steps else AT_ONCE
-            with Budget().applied():  # what was found gets its trace, whatever is left
+            optimised = self.has_many_steps and not self.time_limit.is_over()
+            level = FOR_LONG_SEARCHES if optimised else AT_ONCE
+            with Budget().applied():  # memory is not limited here, and time is by `in_time`
                 self._stepper = Stepper(self.model, level, self.shape)
         return self._stepper
 
+    def in_time(self, work: Callable[[], T]) -> T | None:
+        """The result of some work for a trace; None if the time limit has ended it.
+
+        After the limit, all such work together gets `TRACE_GRACE_SECONDS` more.
+        """
+        try:
+            with self._tracing.applied():
+                return work()
+        except OutOfTime:
+            self.trace_cut = (self.time_limit.reason,)
+            return None
+
     def way(self, goal: Goal) -> ShortestPath:
-        """The one trace to a goal. Raises StatesLost."""
+        """The one trace to a goal. Raises StatesLost, OutOfTime."""
+        if self.explored.cancelled and goal.steps >= len(self.explored.levels):
+            raise OutOfTime
         return Backtracker(self.stepper, self.explored, least=self.settings.least).way(goal)
 
     def way_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
@@ -443,7 +490,7 @@ class Run:
         if goal.steps > MOST_STEPS:
             return TraceTooLong(goal.steps)
         try:
-            return self.way(goal)
+            return self.in_time(lambda: self.way(goal)) or NoTimeForTrace()
         except StatesLost:
             return TraceLost()
 

@@ -15,13 +15,14 @@ from modelcheck.classes import define, frozen
 from modelcheck.model.collective import is_collective
 from modelcheck.model.limits import Stop
 from modelcheck.model.reasons import Reason
+from modelcheck.model.stopping import poll
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.memory import as_bytes, state_words
 from modelcheck.native.search.levels import Levels, Range
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import Store
-from modelcheck.native.threads import ThreadPool
+from modelcheck.native.threads import ThreadPool, stoppable
 
 _CHUNK_WORDS = 1 << 16
 """Room for the rows that one call of the kernel may mark."""
@@ -143,15 +144,18 @@ class Marker:
         ]
         threads = len(self.store.workers)
         if goal.state or goal.step or threads == 1 or len(chunks) <= _FEW_CHUNKS:
-            return joined(map(self._mark_chunk, chunks))  # a test has room for one thread
-        with closing(ThreadPool(threads)) as pool:
+            # A test has room for one thread. That of a refinement runs the code of other modules.
+            refines = any(test and test.refinement for test in (goal.state, goal.step))
+            polls = refines or self.stepper.program.module.polls
+            return joined(self._mark_chunk(chunk, polls=polls) for chunk in chunks)
+        with closing(ThreadPool(threads, tick=poll)) as pool:
             return joined(pool.map(self._mark_chunk, chunks))
 
-    def _mark_chunk(self, chunk: Range) -> Marked:
+    def _mark_chunk(self, chunk: Range, *, polls: bool = False) -> Marked:
         stepper, c, indices, rows = self._own()
         for name in _OF_THE_LEVEL:
             setattr(c, name, getattr(self._next, name))
-        self.stepper.native.function("mark", 3)(stepper.address, *chunk)
+        stoppable(self.stepper.native.function("mark", 3), polls=polls)(stepper.address, *chunk)
         marked = Marked(c.count)
         marked.indices.frombytes(indices[: 8 * c.count])
         marked.rows.frombytes(rows[: 8 * c.count * (self.columns + 1)])

@@ -15,7 +15,7 @@ from modelcheck.native.kernel.link import kernel_alone
 from modelcheck.native.memory import allocate
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store, Worker
-from modelcheck.native.threads import ThreadPool
+from modelcheck.native.threads import ThreadPool, stoppable
 
 PACKET_WORDS = 1 << 16
 _WORD_BYTES = 8
@@ -112,7 +112,7 @@ class Absorbing:
         """As a kernel function: unless it returns DONE, it is to be called again."""
         inbox = self._inboxes[worker]
         words, unpack = self._store.shape.words, self._native.function("unpack", 3)
-        absorb = self._store.program.native.function("absorb", 2)
+        absorb = stoppable(self._store.program.native.function("absorb", 2))
         while (status := absorb(worker.c.address, inbox.address)) == Status.DONE:
             with self._lock:
                 packet = next(self._packets, None)

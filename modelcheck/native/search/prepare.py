@@ -27,6 +27,7 @@ from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import SearchCode
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
+from modelcheck.native.threads import stoppable
 
 AT_ONCE = 0
 FOR_LONG_SEARCHES = 2
@@ -122,10 +123,10 @@ def prepare_code(
 
 
 def combinations(lowered: Lowered, native: Native) -> Combinations:
-    """The combinations of first values, of which `init` lets some pass."""
+    """The combinations of first values, of which `init` lets some pass. Raises OutOfTime."""
     layout = lowered.layout
     base = (ctypes.c_uint64 * (layout.words + 1))()
-    native.function("first", 1)(ctypes.addressof(base))
+    stoppable(native.function("first", 1), polls=lowered.module.polls)(ctypes.addressof(base))
     code = int.from_bytes(bytes(base)[: layout.words * 8], "little")
     choices: list[Choice] = []
     for position in lowered.choices:
@@ -141,7 +142,8 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
 def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
     """The values with which a variable may begin, packed, ascending as values."""
     type_ = lowered.layout.entries[position].type
-    function, words = native.function(f"choice.{position}", 1), record.words_of(type_)
+    function = stoppable(native.function(f"choice.{position}", 1), polls=lowered.module.polls)
+    words = record.words_of(type_)
     count = function(0)
     room = (ctypes.c_uint64 * (count * words + 1))()
     function(ctypes.addressof(room))

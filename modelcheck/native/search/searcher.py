@@ -6,10 +6,12 @@ import operator
 import time
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
+from math import inf
 
 from modelcheck.classes import frozen
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.members import Member
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import Words
@@ -18,7 +20,10 @@ from modelcheck.native.search.levels import Levels, Range
 from modelcheck.native.search.packets import Absorbing, Packers, packed
 from modelcheck.native.search.store import SearchCode, Stopped, Store, job_of
 from modelcheck.native.search.tier_up import TierUp
-from modelcheck.native.threads import ThreadPool
+from modelcheck.native.threads import ThreadPool, stoppable
+
+_PATIENCE_SECONDS = 0.2
+"""How long threads that are to end get to finish their states, before they are cancelled."""
 
 
 @frozen
@@ -76,6 +81,9 @@ class Searcher:
         self.job = job_of([], 1)
         self.cut: tuple[Stop, ...] = ()
         self.growing = False
+        self.was_cancelled = False
+        """It has ended in the middle of a state, so the last level cannot be stepped again."""
+        self._cancel_at = inf
         self._blocks: list[Range] = []
         self._unreserved = 0
 
@@ -168,12 +176,13 @@ class Searcher:
     # --- native calls ---
 
     def _kernel(self, name: str, *arguments: int) -> int:
-        return self.program.native.function(name, len(arguments))(*arguments)
+        return stoppable(self.program.native.function(name, len(arguments)))(*arguments)
 
     def _run(self, calls: Sequence[Callable[[], int]]) -> bool:
         """Make each call in a thread of its own, and again until it is done.
 
-        False if a limit was met, or the kernel paused. Then the same calls go on from there.
+        False if a limit was met, or the kernel paused. Then the same calls go on from there,
+        unless the search `was_cancelled`.
         """
         store, left = self._store, list(calls)
         store.c.pause = 0
@@ -187,7 +196,13 @@ class Searcher:
                 self._out_of_memory()
                 return False
             assert store.sound, "the table lacks states: to go on would count some twice"
-            statuses = self.pool.run(left)
+            try:
+                statuses = self.pool.run(left)
+            except OutOfTime:
+                if not self._must_end():  # it was a `tick` that raised it
+                    raise
+                self._forget_unchecked()
+                return False
             left = [c for c, status in zip(left, statuses, strict=True) if status != Status.DONE]
             if Status.NEED_ROOM in statuses:
                 store.c.stop = 0
@@ -201,6 +216,15 @@ class Searcher:
                     pass
                 self.growing = False
         return True
+
+    def _forget_unchecked(self) -> None:
+        """After a cancellation, drop the states that were stored but not yet checked.
+
+        The table still refers to them, so nothing more may be looked up or inserted.
+        """
+        self.was_cancelled, self._store.sound = True, False
+        for worker in self._store.workers:
+            worker.c.next = worker.c.judged
 
     def _make_room(self) -> None:
         self._store.make_room(self.pool)
@@ -217,6 +241,9 @@ class Searcher:
             self._stop()
         if self._ending() is not None:
             self._stop()
+            self._cancel_at = min(self._cancel_at, time.monotonic() + _PATIENCE_SECONDS)
+            if time.monotonic() > self._cancel_at:
+                self.pool.cancellation.cancel()
 
     def _expected_seconds(self) -> float:
         """How long the whole search takes at least."""

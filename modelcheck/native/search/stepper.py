@@ -16,6 +16,7 @@ from attrs import evolve, field
 from modelcheck.classes import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.outcome import Failure
+from modelcheck.model.stopping import polling
 from modelcheck.model.trace import Process
 from modelcheck.model.values import State, Value
 from modelcheck.native import record
@@ -28,6 +29,7 @@ from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.memory import as_bytes
 from modelcheck.native.record import joined, value_at
 from modelcheck.native.search.prepare import shape_of
+from modelcheck.native.threads import stoppable
 
 _WORD_BYTES = 8
 _MOST_KNOWN = 1 << 14
@@ -71,7 +73,7 @@ class Record:
 
 
 class Stepper:
-    """Detailed code of a model, compiled. Raises Unsupported.
+    """Detailed code of a model, compiled. Raises Unsupported; its methods raise OutOfTime.
 
     shape    of the store that a search has filled, if ways back through it are wanted too
     program  its detailed code, if that is not simply the model's
@@ -126,7 +128,8 @@ class Stepper:
             state = state.to_bytes(len(self._state), "little")
         self._state[:], self.hits[:], self.c.count = state, bytes(len(self.hits)), 0
         ctypes.memset(self.counts, 0, ctypes.sizeof(self.counts))
-        return self.native.function(name, 1 + len(arguments))(self.c.address, *arguments)
+        function = self.native.function(name, 1 + len(arguments))
+        return stoppable(function, polls=self.program.module.polls)(self.c.address, *arguments)
 
     def steps(self, state: State | int) -> list[Record]:
         """All records of the steps from a state, in the order of the model.
@@ -166,7 +169,7 @@ class Stepper:
 
     def _read(self, count: int) -> Iterator[Record]:
         before: Mapping[int, int] = {}
-        for number in range(count):
+        for number in polling(range(count)):
             start = number * self.entry_words
             words = self.entries[start : start + self.entry_words]
             seen = self.decode(words)

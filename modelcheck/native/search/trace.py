@@ -34,6 +34,7 @@ from modelcheck.native.memory import state_words
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.marks import Goal, Marked, Marker
 from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.threads import stoppable
 
 CHANGE: int = 1 << C.CHANGE_BIT
 NO_WAY: int = 1 << C.NO_WAY_BIT
@@ -75,7 +76,7 @@ class Backtracker:
         self._number = {process: i for i, process in enumerate(stepper.processes)}
 
     def way(self, goal: Goal) -> ShortestPath:
-        """The trace. There must be a way."""
+        """The trace. There must be a way. Raises OutOfTime, StatesLost."""
         marked = self._mark(goal)
         return self._walk(goal, marked)
 
@@ -177,7 +178,7 @@ class Backtracker:
         before = state_words(self.stepper.program.layout.pack(state), words)
         after = state_words(seen.code, words)
         places = ctypes.addressof(before), ctypes.addressof(after)
-        return bool(goal.step.function(goal.step.data, *places))
+        return bool(stoppable(goal.step.function, polls=True)(goal.step.data, *places))
 
     def _actor(self, seen: Record) -> int:
         return (

@@ -19,8 +19,9 @@ from attrs import Factory, evolve
 
 from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.model.conclude import broken_off
 from modelcheck.model.expectations import all_decided, judge, matters
-from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
+from modelcheck.model.limits import INTERRUPTION, Stop
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -35,8 +36,18 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.notes import note
 from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
-from modelcheck.model.reasons import NotInRuns, Undecided
+from modelcheck.model.progress import NOTHING
+from modelcheck.model.reasons import NoTimeForTrace, NotInRuns, Undecided
 from modelcheck.model.sample import Origin, Sampled
+from modelcheck.model.stopping import (
+    NOTE_GRACE_SECONDS,
+    TRACE_GRACE_SECONDS,
+    OutOfTime,
+    StopCondition,
+    TimeLimit,
+    stopping_when,
+)
+from modelcheck.native.cancellation import Cancellation
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.events import Events
@@ -59,6 +70,8 @@ Progress: TypeAlias = Callable[[int, int], None]
 _TICK_SECONDS = 0.05
 _SHORT_SECONDS = 0.05
 _LONG_SECONDS = 0.2
+_LEAST_SECONDS = 0.5
+"""If compiling has used up the time, runs still get so long, or the whole limit if that is less."""
 _NO_END = 1 << 62
 _MOST_STARTS = 64
 
@@ -68,7 +81,7 @@ class Settings:
     """
     runs     how many; None for as many as `seconds` allows, or RUNS
     steps    where a run ends at the latest
-    seconds  when the walking ends at the latest
+    seconds  when the walking ends at the latest; the compiler's time counts
     """
 
     runs: int | None = None
@@ -80,13 +93,26 @@ class Settings:
 
 
 def simulate(
-    check: Check, settings: Settings | None = None, progress: Progress | None = None
+    check: Check,
+    settings: Settings | None = None,
+    progress: Progress | None = None,
+    spent: float = 0.0,
 ) -> Sampled:
     """What random runs of the check's model show. Raises Unsupported, OutOfMemory.
 
     An interruption ends it; the result is then about the runs that were walked until then.
+
+    spent  seconds of the limit that are already used
     """
-    simulation = _Simulation(check, settings or Settings(), progress)
+    settings = settings or Settings()
+    time_limit = TimeLimit(settings.seconds, spent=spent)
+    try:
+        with stopping_when(time_limit.is_over, _LEAST_SECONDS):
+            walks = compile_walks(check.model)
+    except OutOfTime:
+        outcome = broken_off(check, NOTHING, time_limit.reason)
+        return Sampled(outcome, settings.seed, settings.runs, settings.steps, 0, 0, 0)
+    simulation = _Simulation(check, settings, progress, walks, time_limit)
     if simulation.walks.tables is None:
         simulation.empty = True
     else:
@@ -116,7 +142,8 @@ class _Simulation:
     check: Check
     settings: Settings
     progress: Progress | None
-    walks: Walks = Factory(lambda self: compile_walks(self.check.model), takes_self=True)
+    walks: Walks
+    time_limit: TimeLimit
     met: dict[int, Occurrence] = Factory(dict)
     end: Occurrence | None = None
     limits: tuple[Stop, ...] = ()
@@ -129,6 +156,7 @@ class _Simulation:
     _next: int = 0
     _size: int = 1
     _stopping: bool = False
+    _cancellation: Cancellation = Factory(Cancellation)
     _reported: float = 0.0
 
     @property
@@ -158,18 +186,28 @@ class _Simulation:
             except KeyboardInterrupt:
                 self.interrupted = True
             finally:
+                self._cancellation.cancel()
                 for each in walkers:
                     each.stop()
         if self.check.model.history is not None:
             histories_of(self.check.model.history).raise_if_broken()
-        self._count(walkers)
+        try:
+            with stopping_when(self.is_over, TRACE_GRACE_SECONDS):
+                self._count(walkers)
+        except OutOfTime:
+            self._stopping, self.limits = True, (self.time_limit.reason,)
+            self._count(walkers)
+
+    def is_over(self) -> bool:
+        """Whether the time is up, or an interruption has come."""
+        return self.interrupted or self.time_limit.has_expired
 
     def _run(self, walkers: Sequence[Walker], pool: ThreadPoolExecutor) -> None:
         working: dict[Future[Status], tuple[Walker, float]] = {}
 
         def go_on(walker: Walker) -> None:
             walker.stop(False)
-            working[pool.submit(walker.walk)] = walker, time.monotonic()
+            working[pool.submit(self._cancellation.run, walker.walk)] = walker, time.monotonic()
 
         for walker in walkers:
             if self._assign(walker):
@@ -179,7 +217,10 @@ class _Simulation:
             self._tick(walkers)
             for future in done:
                 walker, since = working.pop(future)
-                answer = future.result()
+                try:
+                    answer = future.result()
+                except OutOfTime:  # cancelled in the middle of a state, which does not count
+                    continue
                 if answer is Status.DONE:
                     self._adapt(time.monotonic() - since)
                     self._blocks.append(_Block(walker.first, walker.last, walker.tally()))
@@ -225,10 +266,11 @@ class _Simulation:
 
     def _tick(self, walkers: Sequence[Walker]) -> None:
         now = time.monotonic()
-        seconds = self.settings.seconds
-        if seconds is not None and now - self.started > seconds and not self._stopping:
+        if self._stopping:  # they have had one tick to finish their states
+            self._cancellation.cancel()
+        elif self._out_of_time():
             self._stopping = True
-            self.limits = (Stop(StopReason.SECONDS, seconds),)
+            self.limits = (self.time_limit.reason,)
             for each in walkers:
                 each.stop()
         if self.progress is not None and now - self._reported > 2 * _TICK_SECONDS:
@@ -242,17 +284,18 @@ class _Simulation:
         if self._starts is None:
             starts = array("q")
             if self.walks.total <= MOST_LISTED:
-                for listed in self.walker().list_starts():
-                    starts = listed
-                    if self._out_of_time():
-                        return
+                try:
+                    with stopping_when(self._out_of_time):
+                        *_, starts = self.walker().list_starts()
+                except OutOfTime:
+                    return
                 self.empty = not starts
             self._starts = starts
         asking.use_starts(self._starts)
 
     def _out_of_time(self) -> bool:
-        seconds = self.settings.seconds
-        return seconds is not None and time.monotonic() - self.started > seconds
+        least = min(_LEAST_SECONDS, self.settings.seconds or 0.0)
+        return self.time_limit.has_expired and time.monotonic() - self.started > least
 
     # --- what is decided ---
 
@@ -363,6 +406,10 @@ class _Verdicts:
         self.interrupted = simulation.interrupted
         self.origins: list[tuple[str, Origin]] = []
         self._teller: TraceBuilder | None = None
+        self._tracing = StopCondition(self._is_over, TRACE_GRACE_SECONDS)
+
+    def _is_over(self) -> bool:
+        return self.interrupted or self.simulation.is_over()
 
     def sampled(self) -> Sampled:
         simulation, tally = self.simulation, self.simulation.tally
@@ -441,7 +488,12 @@ class _Verdicts:
         place = self.met[event]
         if not (matters(self.check, name) or _may_need_room(self.check, name)):
             return Found(name, kind, Verdict.FAILS, place.step)
-        told, steps = self._tell(event, place)
+        try:
+            with self._tracing.applied():
+                told, steps = self._tell(event, place)
+        except OutOfTime:
+            self.simulation.limits = self.simulation.limits or self._time_limit()
+            return Found(name, kind, Verdict.FAILS, place.step, reason=NoTimeForTrace())
         self.origins.append((name, Origin(place.run, steps)))
         return Found(
             name,
@@ -452,6 +504,11 @@ class _Verdicts:
             failure=told.failure,
             reason=told.reason,
         )
+
+    def _time_limit(self) -> tuple[Stop, ...]:
+        """As `Outcome.limits` has it, if it is reached. An interruption is added to these later."""
+        time_limit = self.simulation.time_limit
+        return (time_limit.reason,) if time_limit.has_expired else ()
 
     def _tell(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
         """What is to be said, and how many steps the walk had."""
@@ -464,7 +521,11 @@ class _Verdicts:
         shortener = teller.shortener(event, path, self.simulation.some_starts())
         try:
             if not self.interrupted:
-                shortener.shorten()
+                # It ends first, so that time is left to show the path as it is by then.
+                with stopping_when(self._is_over, NOTE_GRACE_SECONDS):
+                    shortener.shorten()
+        except OutOfTime:
+            self.simulation.limits = self.simulation.limits or self._time_limit()
         except KeyboardInterrupt:
             self.interrupted = True
         told = teller.tell(event, shortener.path)

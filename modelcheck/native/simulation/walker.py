@@ -19,6 +19,7 @@ from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.memory import Words, as_bytes
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.prepare import combinations, shape_of
+from modelcheck.native.threads import stoppable
 
 TRIES = 1 << 16
 """Combinations that a run draws before it asks for a list of those that `init` lets pass."""
@@ -106,7 +107,8 @@ class Walker:
         for state in ("source", "chosen", "free"):
             c.allocate(state, shape.words + 1)
         self._starts = array("q")
-        self._function = walks.native.function("walk", 1)
+        self._polls = walks.program.module.polls
+        self._function = stoppable(walks.native.function("walk", 1), polls=self._polls)
 
     # --- runs ---
 
@@ -123,7 +125,7 @@ class Walker:
         ctypes.memset(self._counts, 0, ctypes.sizeof(self._counts))
 
     def walk(self) -> Status:
-        """Go on, without Python's lock, until there is something to say."""
+        """Go on, without Python's lock, until there is something to say. Raises OutOfTime."""
         return Status(self._function(self.c.address))
 
     def stop(self, wanted: bool = True) -> None:
@@ -183,7 +185,7 @@ class Walker:
 
     def list_starts(self) -> Iterator[array[int]]:
         """The numbers of the combinations that `init` lets pass: all so far, again and again."""
-        function = self.walks.native.function("starts", 4)
+        function = stoppable(self.walks.native.function("starts", 4), polls=self._polls)
         out = (ctypes.c_int64 * (_SCANNED_AT_ONCE + 1))()
         starts, total = array("q"), self.walks.total
         for first in range(0, total, _SCANNED_AT_ONCE):

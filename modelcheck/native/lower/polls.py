@@ -1,0 +1,43 @@
+"""Lets long loops notice that their work was cancelled: see `native.cancellation`.
+
+Only code that may run for long polls, so the search of an ordinary model is not slowed down. Work
+is estimated statically, as a weight: see `code_size`.
+"""
+
+from __future__ import annotations
+
+from modelcheck.native.cancellation import poll_address
+from modelcheck.native.lower.context import Context
+
+LONG = 1 << 17
+"""The least weight of a loop that polls. One that is just below takes about 0.1 ms, and the kernel
+checks its `stop` flag after a few thousand states at the latest."""
+
+_BETWEEN_POLLS = 1 << 12
+"""The weight that passes of a loop do between two polls."""
+
+_WORDS_OF_ONE_OPERATION = 32
+"""Weights count an operation on a collection as one. In a wider state it may cost much more."""
+
+
+def is_long(c: Context, weight: int) -> bool:
+    """Whether code of this total weight must poll."""
+    return weight * max(1, c.layout.words // _WORDS_OF_ONE_OPERATION) >= LONG
+
+
+def write_poll(c: Context, weight: int) -> None:
+    """Code for the start of a loop's pass, which has this weight.
+
+    The first pass in each call of the function polls, since many short calls add up too.
+    """
+    f, countdown = c.f, c.f.countdown()
+    left = f.sub(f.load(countdown), min(max(1, weight), _BETWEEN_POLLS))
+    f.store(left, countdown)
+
+    def call() -> None:
+        c.module.polls = True
+        function = f.value(f"load ptr, ptr {c.module.address('POLL', poll_address())}")
+        f.line(f"call void {function}() cold")
+        f.store(_BETWEEN_POLLS, countdown)
+
+    f.when(f.icmp("sle", left, 0), call)
