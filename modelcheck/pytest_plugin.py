@@ -225,12 +225,22 @@ class CheckItem(_Item):
     def runtest(self) -> None:
         from modelcheck import api
         from modelcheck.model.limits import Limits
+        from modelcheck.model.stopping import (
+            TRACE_GRACE_SECONDS,
+            OutOfTime,
+            TimeLimit,
+            stopping_when,
+        )
         from modelcheck.readable import describe
 
         options = self.config.stash[_OPTIONS]
         limits = Limits(options.states, options.depth, options.seconds)
         with _interrupted_here():
-            check = self.file[self.name]
+            try:
+                with stopping_when(TimeLimit(options.seconds).is_over, TRACE_GRACE_SECONDS):
+                    check = self.file[self.name]
+            except OutOfTime:
+                pytest.fail("--modelcheck-seconds stopped the evaluation of constants", False)
             if options.engine is None:
                 outcome = api.check(check, limits)
             else:

@@ -64,6 +64,7 @@ class Browsing:
             server.serve(lambda *asked: self._answer(site, *asked), lambda: interruption.came)
 
     def _answer(self, site: Site, route: str, query: str) -> str | None:
+        interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
         text = "The terminal says what went wrong."

@@ -131,6 +131,7 @@ class Checking:
         def attempt(sizes: dict[str, int], limits: Limits) -> Proposal:
             options = evolve(self.options.with_sizes(sizes), limits=limits)
             options = evolve(options, checkpoint=None, cluster=None)
+            interruption.start_item(limits.seconds)
             check = at_any_size(file.instance(name, options.settings, options.faults))
             holds = ExpectHolds() in expectations.wanted(check.expectations)
             until = (ANY_VIOLATION,) if holds else ()
@@ -150,6 +151,7 @@ class Checking:
         def larger(sizes: dict[str, int], seconds: float) -> Outcome:
             nonlocal options
             options = self.options.with_sizes(sizes, seconds)
+            interruption.start_item(seconds)
             check = file.instance(name, options.settings, options.faults)
             check = evolve(check, expectations=(ExpectHolds(),))
             label = f"{name} {' '.join(options.words)}"
@@ -249,6 +251,7 @@ class Checking:
         name = outcome.check.name
         stage = f"cross-check of {name} of {file.path}"
         with self.out.guarded(stage):
+            interruption.start_item(None)  # the proofs and the comparison have their own limits
             compared = api.cross_check(outcome, self._proofs(file))
             outcome = evolve(outcome, compared=compared)
             if isinstance(compared, Agreement):
@@ -298,6 +301,7 @@ def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
         "cluster": options.cluster,
         "hand_over": options.hand_over,
     }
+    interruption.start_item(options.limits.seconds)
     with progress(label) as advance:
         return api.check(check, options.limits, options.engine, progress=advance, **how)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -30,6 +31,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.model.outcome import Found, Outcome
+from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
 from modelcheck.text import visible
 
@@ -44,6 +46,7 @@ _DOCUMENTS = ("json", "junit", "sarif")
 class Console:
     """The output of one command. Of a document, nothing is printed before `close`.
 
+    seconds   the value of `--seconds`
     reports   by format, the files that `close` writes
     codes     the exit codes of the results so far
     outcomes  by path, the checks in the JSON document
@@ -58,6 +61,7 @@ class Console:
     outcomes: dict[str, list[Outcome]] = Factory(dict)
     files: dict[str, dict[str, Any]] = Factory(dict)
     answer: dict[str, Any] = Factory(dict)
+    seconds: float | None = None
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
     _cases: dict[object, Case] = Factory(dict)
     _begun: bool = False
@@ -117,7 +121,9 @@ class Console:
             return
         from modelcheck.report import json_output
 
-        document = json_output.document(self._diagnostics.values(), self.outcomes.items())
+        # The document must be whole: only its optional parts are stopped (`if_time_allows`).
+        with stopping_when(interruption.item_is_over, math.inf):
+            document = json_output.document(self._diagnostics.values(), self.outcomes.items())
         by_path = dict(zip(self.outcomes, document.pop("files"), strict=True)) | self.files
         files = [{"path": path, **said} for path, said in by_path.items()]
         with interruption.held():
@@ -168,12 +174,21 @@ class Console:
                 how |= {"command": command(each.name), "notes": notes(each)}
                 self.say_apart(report(each, with_trace=number == 0, **how))
 
+    def start_item(self) -> None:
+        """What is evaluated from now on has all of `--seconds` again."""
+        interruption.start_item(self.seconds)
+
     @contextmanager
     def guarded(self, stage: str) -> Iterator[None]:
         """Report whatever goes wrong in the block, and go on behind it."""
         self._begun = True
         try:
-            yield
+            with stopping_when(interruption.item_is_over, TRACE_GRACE_SECONDS):
+                yield
+        except OutOfTime:
+            interruption.leave()
+            self.codes.append(NOT_DECIDED)
+            complain(f"stopped by --seconds: {stage}")
         except Refused as refused:
             self.tell(refused.diagnostics)
         except MemoryError:

@@ -32,6 +32,7 @@ class Interruption:
     def __init__(self) -> None:
         self._first: int | None = None
         self._deadline = math.inf
+        self._item_deadline = math.inf
         self._held = False
         self._other_reason: Callable[[], bool] = bool
 
@@ -43,6 +44,19 @@ class Interruption:
         self._first = self._first or _TIME_UP
         _wake_after(0.0)
         return True
+
+    def start_item(self, seconds: float | None) -> None:
+        """Begin a piece of work that `--seconds` limits: loading a file, an instance, a search.
+
+        Searches watch the limit by themselves. This is for all that is evaluated around them.
+        """
+        self._item_deadline = math.inf if seconds is None else time.monotonic() + seconds
+
+    def item_is_over(self) -> bool:
+        """Whether the current piece of work is to end. Unlike `came`, it leaves the alarm set."""
+        if self._first is not None or self._other_reason():
+            return True
+        return time.monotonic() >= min(self._deadline, self._item_deadline)
 
     @property
     def name(self) -> str:
@@ -116,7 +130,7 @@ class Interruption:
             name, self._first = self.name, None
             raise TimeUp(name) from None
         finally:
-            self._deadline = math.inf
+            self._deadline = self._item_deadline = math.inf
 
     @contextmanager
     def also(self, reason: Callable[[], bool]) -> Iterator[None]:

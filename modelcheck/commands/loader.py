@@ -118,6 +118,7 @@ class Loader:
             for path in shipped.files(argument):
                 if path not in self._paths:
                     self._paths.add(path)
+                    self.out.start_item()
                     with self.out.guarded(f"reading {path.as_posix()}"):
                         self.files.append(api.load_file(path))
             if shipped.find(argument).is_dir():
@@ -126,6 +127,7 @@ class Loader:
 
 def instance(options: Options, out: Console, file: api.File, name: str) -> Check | None:
     """A check with the settings of the call; None if that is refused, which has been reported."""
+    out.start_item()
     with out.guarded(f"instance {name} of {file.path}"):
         return file.instance(name, options.settings, options.faults, options.shown)
     return None

@@ -54,12 +54,14 @@ class MatrixSearch:
             try:
                 for place in product(*(axis.values for axis in axes)):
                     interruption.leave()
+                    self.out.start_item()
                     with self.out.guarded(f"cell {', '.join(place)} of {file.path}"):
                         for cell in file.cells(name, place, options.settings, options.faults):
                             cells.append((cell, self._searched(cell)))
                 # Without any cell the command has already failed, and there is no table to show.
                 for other in self._outside_table(file, cells) if cells else ():
                     interruption.leave()
+                    self.out.start_item()
                     with self.out.guarded(f"search of {other} of {file.path}"):
                         others.append(search(options, file[other], other))
                         self.out.count(others[-1])

@@ -262,7 +262,8 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             _refuse_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
             printer = Printer(color if format_ == "text" else "never")
-            out = Console(printer, format_, files)
+            out = Console(printer, format_, files, seconds=limits.seconds)
+            out.start_item()
             try:
                 with interruption.within(given.pop("total_seconds", None)), closing(out):
                     if out.empty_reports():

@@ -70,6 +70,7 @@ class Proving:
                 self.out.tell([no_proofs(file.path)])
             for name in names or [each.name for each in file.proofs]:
                 interruption.leave()
+                self.out.start_item()
                 with self.out.guarded(f"proof {name} of {file.path}"):
                     self._prove_one(file, name)
 

@@ -66,10 +66,10 @@ class Recording:
             outcome = Checking(self.options, self.out).run(file, name)
             if outcome is None:
                 continue
-            if not outcome.as_expected:
+            if not outcome.as_expected or outcome.limits:  # a limit may have cost it a trace
                 if interruption.came:
                     self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
-                why = "not decided" if outcome.as_expected is None else "not as expected"
+                why = "not as expected" if outcome.as_expected is False else "not decided"
                 others.append(f"{name} ({why})")
                 continue
             shown = worth_keeping(file, outcome)

@@ -225,10 +225,13 @@ def _rounded(count: int) -> str:
 
 
 @contextmanager
-def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None] | None]:
-    """As `progress`, for random runs: how many, and their steps."""
+def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]]:
+    """As `progress`, for random runs: how many, and their steps.
+
+    The callback raises KeyboardInterrupt when the process is interrupted.
+    """
     if not sys.stderr.isatty():
-        yield None
+        yield lambda _done, _steps: interruption.leave()
         return
     from tqdm import tqdm
 
@@ -237,6 +240,7 @@ def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]
         def advance(done: int, steps: int) -> None:
             bar.set_postfix({"steps": f"{steps:,}"}, refresh=False)
             bar.update(done - bar.n)
+            interruption.leave()
 
         yield advance
 

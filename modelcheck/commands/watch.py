@@ -62,7 +62,8 @@ def watch_files(options: Options, out: Console, selection: Selection) -> None:
         while True:
             files.wait_for_save()
             with suppress(KeyboardInterrupt), interruption.also(files.were_saved):
-                known |= _round(options, Console(out.printer), selection, known)
+                console = Console(out.printer, seconds=out.seconds)
+                known |= _round(options, console, selection, known)
             interruption.leave()
 
 

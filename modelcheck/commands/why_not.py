@@ -29,6 +29,7 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
 from modelcheck.model.model import Action, Check
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Type
 from modelcheck.model.values import MOST, State, Value, cardinality, show, values_of
@@ -99,6 +100,7 @@ class WhyNot:
     def ask(self, file: api.File, name: str, question: Question) -> None:
         """Answer for one check of the file."""
         with self.out.guarded(f"why-not of {name} of {file.path}"):
+            self.out.start_item()
             check = file.instance(name, self.options.settings, self.options.faults)
             if check.model.inferred:  # only a whole search knows the capacities
                 whole = search(self.options, check, name, keep_going=True, surprises=True)
@@ -110,11 +112,13 @@ class WhyNot:
                 check = whole.check
             action = _action(check, question.action)
             wanted = _wanted(action, question.arguments)
-            self._answer(check, action, wanted, self._place(file, check, question))
+            if (place := self._place(file, check, question)) is not None:
+                self._answer(check, action, wanted, place)
 
     # --- where ---
 
-    def _place(self, file: api.File, check: Check, question: Question) -> _Place:
+    def _place(self, file: api.File, check: Check, question: Question) -> _Place | None:
+        """The state that is asked about; None if a limit came first, which has been reported."""
         if question.at is None and question.trace is None:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
@@ -129,6 +133,11 @@ class WhyNot:
         if interruption.came:
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             interruption.leave()
+        if outcome.limits and not _has_trace(outcome, question.trace):
+            self.out.codes.append(NOT_DECIDED)
+            self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
+            self.out.say("not decided: a limit stopped the search before it had the trace")
+            return None
         found = _traced(outcome, question.trace)
         assert found.trace is not None
         last = len(found.trace.states) - 1
@@ -181,6 +190,7 @@ class WhyNot:
     ) -> None:
         limits = self.options.limits
         threads = self.options.threads or api.processors()
+        self.out.start_item()
         with progress(check.name) as advance:
             found = first_taken(check, action, wanted, limits, threads, advance)
         if found.trace is None:
@@ -221,12 +231,16 @@ class WhyNot:
         states, everything = found.states(_MOST_COUNTED)
         counted: Counter[str] = Counter()
         first: dict[str, Span | None] = {}
-        for state in states:
-            if semantics.is_within_constraint(state):
-                tried = _about(wanted, attempts(semantics, action, state))
-                text, span = _stops(action, wanted, tried, state)
-            else:
-                text, span = OUTSIDE_CONSTRAINT, None
+        for number, state in enumerate(states):
+            try:
+                if semantics.is_within_constraint(state):
+                    tried = _about(wanted, attempts(semantics, action, state))
+                    text, span = _stops(action, wanted, tried, state)
+                else:
+                    text, span = OUTSIDE_CONSTRAINT, None
+            except OutOfTime:
+                states, everything = states[:number], False
+                break
             counted[text] += 1
             first.setdefault(text, span)
         ordered = sorted(counted.items(), key=lambda each: (-each[1], _start(first[each[0]])))
@@ -322,6 +336,13 @@ def _value(name: str, type_: Type, text: str) -> Value:
         note = f"`{name}` is {listing(shown, 'or')}"
     message = f"`{text}` is no value of `{name}`"
     raise Refused([Diagnostic("why-not-arguments", message, notes=(note,), help=help)])
+
+
+def _has_trace(outcome: Outcome, name: str | None) -> bool:
+    """Whether `_traced` has a trace to give, or an unknown name to reject."""
+    if name is None:
+        return any(each.trace for each in outcome.found if each.verdict in VIOLATED)
+    return all(each.trace for each in outcome.found if each.name == name)
 
 
 def _traced(outcome: Outcome, name: str | None) -> Found:

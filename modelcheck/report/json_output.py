@@ -18,6 +18,7 @@ from modelcheck.model.fairness_instances import judges_liveness, promises
 from modelcheck.model.model import Model, Refinement
 from modelcheck.model.outcome import Found, Grown, Needs, Outcome, Proposal, Smaller
 from modelcheck.model.settings import left_out
+from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
 from modelcheck.report import summary, timeline
@@ -213,7 +214,9 @@ def _found(model: Model, found: Found) -> dict[str, Any]:
         "treatment": [_treatment(each) for each in found.treatment],
         "picture": None
         if trace is None
-        else asdict(picture_of_finding(model, found), value_serializer=_listed),
+        else if_time_allows(
+            lambda: asdict(picture_of_finding(model, found), value_serializer=_listed)
+        ),
     }
 
 

@@ -14,6 +14,7 @@ violated[step]: NoLostUpdate, in step 9 of 9
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from functools import partial
 
 from attrs import evolve
 
@@ -34,6 +35,7 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import Value
@@ -128,7 +130,7 @@ def timeline_of(model: Model, found: Found) -> Timeline | None:
         return None
     claim = model.property(found.name)
     assert isinstance(claim, Linearizable | SequentiallyConsistent)
-    return timeline(model, claim, found.trace)
+    return if_time_allows(partial(timeline, model, claim, found.trace))
 
 
 def by_trace(findings: Sequence[Found]) -> list[list[Found]]:
@@ -190,7 +192,18 @@ def abstract_of(model: Model, name: str) -> Model | None:
 
 
 def explained(model: Model, found: Found) -> Explanation:
-    """The headline, marks and notes of a violation."""
+    """The headline, marks and notes of a violation.
+
+    The interpreter may need hours for what machine code did in a second. If a time limit stops it,
+    the explanation is that of a violation without a trace.
+    """
+    if (told := if_time_allows(lambda: _explained(model, found))) is not None:
+        return told
+    told = _explained(model, evolve(found, trace=None))
+    return evolve(told, notes=(*told.notes, "no time was left to explain it"))
+
+
+def _explained(model: Model, found: Found) -> Explanation:
     if found.kind == "deadlock":
         return _deadlock(model, found)
     if found.failure is not None:
