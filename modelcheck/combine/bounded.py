@@ -192,17 +192,16 @@ class _Walk:
             return
         rests, positions = True, [each.name for each in self.semantics.model.actions]
         for each in self.semantics.successors(state):
+            rests = rests and not self.semantics.prevents_deadlock(state, each)
             action, fault = positions.index(each.action.name), each.action.fault
             if each.after is None:
                 safety.see_failure(graph, number, each, action)
-                rests = rests and fault
                 continue
             target = self._numbers.get(each.after)
             if target is None:
                 target = self._numbers[each.after] = graph.add(each.after, depth + 1)
             edge = Edge(action, each.arguments, int(fault), each.process, target, each.result)
             graph.edges[number].append(edge)
-            rests = rests and (fault or target == number)
             safety.see_step(graph, number, each.action.name, edge)
         if rests:
             safety.see_rest(graph, number)

@@ -8,7 +8,6 @@ a reachable state that fails it too.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from itertools import pairwise
 
 from attrs import evolve
 
@@ -16,11 +15,11 @@ from modelcheck.combine import search
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, Invariant, Liveness, Model
-from modelcheck.model.outcome import VIOLATED, Found, Outcome
+from modelcheck.model.outcome import VIOLATED, Outcome
 from modelcheck.model.proof import Concluded, Counterexample, Instances, Proof, Reach, Standing
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.trace import Step, Trace
-from modelcheck.model.values import State, is_finite
+from modelcheck.model.values import is_finite
 from modelcheck.model.visit import read_in
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.referee import engine as referee
@@ -160,7 +159,7 @@ def _violated(
             evolve(instance.model, properties=(claim,)), settings, not instance.sampled
         )
         found = outcome[ranking.name]
-        if found.verdict in VIOLATED and found.trace and _is_fair_in_checks(instance.model, found):
+        if found.verdict in VIOLATED and found.trace:
             line = next((i for i, e in enumerate(claim.obligations) if e is found.part), 0)
             shown, reach = proof.shown(sizes), Reach.REACHABLE
             return Counterexample(
@@ -181,14 +180,3 @@ def _searched(model: Model, settings: Settings, symmetry: bool) -> Outcome:
         return search.native(check, limits, SearchSettings(settings.threads, symmetry=symmetry))
     except Refused:
         return outcome
-
-
-def _is_fair_in_checks(model: Model, found: Found) -> bool:
-    """A step that changes only `proof` variables takes a fair action here, and not in a check."""
-
-    def seen(state: State) -> list[object]:
-        return [state[each.position] for each in model.variables if not each.for_proofs]
-
-    assert found.trace is not None
-    loop = found.trace.states[found.trace.loop :]
-    return all(before == after or seen(before) != seen(after) for before, after in pairwise(loop))

@@ -306,6 +306,6 @@ def _shows(
         if not each.enabled:  # a runtime error in a guard, which is no step of the trace
             safety.see_failure(graph, numbers[-1], each, semantics.model.actions.index(each.action))
     steps = semantics.successors(states[-1])
-    if not any(each.after != states[-1] and not each.action.fault for each in steps):
+    if not any(semantics.prevents_deadlock(states[-1], each) for each in steps):
         safety.see_rest(graph, numbers[-1])
     return safety.is_found(name)

@@ -439,6 +439,12 @@ def layout_of(model: Model) -> Layout:
     return Layout(entries, sum(sizes), max(1, -(-sum(sizes) // WORD)))
 
 
+def ghost_bits(model: Model, layout: Layout) -> int:
+    """The bits of a packed state that belong to ghost variables, as a mask."""
+    entries = (layout.entries[each.position] for each in model.variables if each.ghost)
+    return sum(((1 << entry.bits) - 1) << entry.offset for entry in entries)
+
+
 def _place(sizes: Sequence[int]) -> list[int]:
     """An offset for each size: within a word where that costs no more words, else on end."""
     words = max(1, -(-sum(sizes) // WORD))

@@ -2,8 +2,9 @@
 
 A fairness instance is a fair action with values for the arguments it is asked
 for. It is enabled in a state, and taken on an edge, only by steps that change
-the state. A run is unfair if from some point on an instance is never taken
-although it is always enabled (weak) or enabled again and again (strong).
+more than ghosts (see `model.stuttering`). A run is unfair if from some point
+on an instance is never taken although it is always enabled (weak) or enabled
+again and again (strong).
 """
 
 from __future__ import annotations
@@ -13,8 +14,9 @@ from collections.abc import Iterable, Sequence
 from modelcheck.classes import frozen
 from modelcheck.model.graph import Edge, Graph
 from modelcheck.model.lasso import FairInstance, Taken
-from modelcheck.model.model import Action, fair_number
+from modelcheck.model.model import Model, fair_number
 from modelcheck.model.stopping import poll, polling
+from modelcheck.model.stuttering import is_stuttering
 
 
 @frozen(eq=False)
@@ -39,27 +41,28 @@ class FairGraph:
         return self.enabled[state]
 
 
-def with_fairness(graph: Graph, actions: Sequence[Action]) -> FairGraph:
-    """The graph with the fairness of its actions."""
+def with_fairness(graph: Graph, model: Model) -> FairGraph:
+    """The graph with the fairness of the model's actions."""
     numbers: dict[FairInstance, int] = {}
     edges = []
     for source, steps in polling(enumerate(graph.edges)):
         ordered = sorted(steps, key=lambda edge: (edge.action, edge.arguments))
-        edges.append([(edge, _instance(graph, actions, numbers, source, edge)) for edge in ordered])
+        edges.append([(edge, _instance(graph, model, numbers, source, edge)) for edge in ordered])
     enabled = [frozenset(i for _, i in steps if i is not None) for steps in edges]
     return FairGraph(graph, tuple(numbers), edges, enabled)
 
 
 def _instance(
     graph: Graph,
-    actions: Sequence[Action],
+    model: Model,
     numbers: dict[FairInstance, int],
     source: int,
     edge: Edge,
 ) -> int | None:
     """The number of the fairness instance that the edge takes, None if it takes none."""
+    actions = model.actions
     fairness = actions[edge.action].fairness
-    if fairness is None or graph.states[edge.target] == graph.states[source]:
+    if fairness is None or is_stuttering(model, graph.states[source], graph.states[edge.target]):
         return None
     arguments = tuple(edge.arguments[position] for position in fairness.per)
     instance = FairInstance(fair_number(actions, actions[edge.action]), arguments, fairness.strong)

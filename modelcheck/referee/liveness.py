@@ -153,7 +153,7 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
 def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
     """Whether a fair run can owe the goal for ever."""
     owed = claim.owed(run)
-    fair = with_fairness(owed.graph, run.semantics.model.actions)
+    fair = with_fairness(owed.graph, run.semantics.model)
     must_visit = None
     if claim.obligation.kind == "eventually always":
         # Not to settle on the goal is to leave it again and again.

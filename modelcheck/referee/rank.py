@@ -97,9 +97,9 @@ class Judge:
     def _helping(self, state: State, level: int) -> dict[Helper, Instance]:
         """The fairness instances that help, each with one of its steps."""
         steps: dict[Helper, list[Instance]] = {}
-        for step in self.semantics.successors(state):
+        for step in self.semantics.progress_steps(state):
             fairness = step.action.fairness
-            if fairness is not None and step.after not in (None, state):
+            if fairness is not None:
                 arguments = tuple(step.arguments[i] for i in fairness.per)
                 steps.setdefault((step.action.fair_with[0], arguments), []).append(step)
         return {

@@ -199,14 +199,13 @@ class _Search:
                 found.at_limits[1 + found.semantics.model.limits.index(limit)] += 1
         rests = True
         for instance in found.semantics.successors(state):
+            rests = rests and not found.semantics.prevents_deadlock(state, instance)
             action = self.positions[instance.action.name]
             if instance.enabled:
                 found.generated += 1
                 found.enabled[action] += 1
             if instance.after is None:
                 found.safety.see_failure(graph, number, instance, action)
-                # An action that cannot go on is reported as such, and not as a deadlock too.
-                rests = rests and instance.action.fault
                 continue
             target = self._discover(instance.after, depth + 1)
             fault = int(instance.action.fault)
@@ -221,7 +220,6 @@ class _Search:
             )
             edges.append(edge)
             self._end_if_unchecked()  # only now: the trace of a violation there needs the edge
-            rests = rests and (instance.action.fault or target == number)
             found.safety.see_step(graph, number, instance.action.name, edge)
         if rests:
             found.safety.see_rest(graph, number)

@@ -32,6 +32,7 @@ from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import Guard
 from modelcheck.model.stopping import polling
+from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.terms import Term
 from modelcheck.model.trace import Process, Step
 from modelcheck.model.values import State, Value, cardinality, key_positions, misfit
@@ -176,6 +177,19 @@ class Semantics:
         """Every enabled instance and every failed evaluation, by action, then by arguments."""
         for steps in self._actions:
             yield from steps.at(state)
+
+    def progress_steps(self, state: State) -> Iterator[Instance]:
+        """The steps from the state that can be taken and are not stuttering steps."""
+        for each in self.successors(state):
+            if each.after is not None and not is_stuttering(self.model, state, each.after):
+                yield each
+
+    def prevents_deadlock(self, state: State, instance: Instance) -> bool:
+        """Whether the state is no deadlock because of this instance, one of its successors."""
+        if instance.action.fault:
+            return False
+        # A runtime error is reported as such, and not as a deadlock too.
+        return instance.after is None or not is_stuttering(self.model, state, instance.after)
 
     def limits_at(self, state: State) -> set[str]:
         """The limits that hold back a step which every `when` allows."""

@@ -21,6 +21,7 @@ from modelcheck.why.disabled import (
     BudgetSpent,
     Changes,
     ChangesNothing,
+    ChangesOnlyGhosts,
     GuardFalse,
     NothingToChoose,
     NotTaken,
@@ -48,9 +49,8 @@ def only_faults(model: Model, trace: Trace | None) -> tuple[str, ...]:
     """
     if trace is None:
         return ()
-    state = trace.states[-1]
-    steps = Semantics(model).successors(state)
-    could = {e.action.name: e.action.fault for e in steps if e.after not in (None, state)}
+    steps = Semantics(model).progress_steps(trace.states[-1])
+    could = {each.action.name: each.action.fault for each in steps}
     if not could or not all(could.values()):
         return ()
     them, one = ("the fault", "it") if len(could) == 1 else ("the faults", "one")
@@ -78,6 +78,8 @@ def obstacle(answer: Answer, state: State) -> str:
             return f"it is not taken: {failure.reason}"
         case ChangesNothing():
             return "it changes nothing"
+        case ChangesOnlyGhosts():
+            return "it changes only ghost variables"
         case Changes():
             return "it can be taken"
         case _:

@@ -16,7 +16,7 @@ from modelcheck.referee.semantics import Semantics
 from modelcheck.report.disabled import only_faults
 from modelcheck.report.snippet import Mark
 from modelcheck.text import visible
-from modelcheck.why.fair_loop import put_off
+from modelcheck.why.fair_loop import changing_only_ghosts, put_off
 
 
 def broken_promise(
@@ -55,14 +55,27 @@ def manner(model: Model, owed: Obligation | None, found: Found) -> tuple[str, ..
     avoids = "it livelocks: the goal stays within reach, and a fair run never takes the way to it"
     if trace is None or trace.loop is None:
         return (avoids,)
-    idle = [each.name for each in put_off(Semantics(model), trace)]
+    semantics = Semantics(model)
+    idle = [each.name for each in put_off(semantics, trace)]
     are = f"{'is' if len(idle) == 1 else 'are'} not `fair`"
+    ghosts = _ghost_notes(semantics, trace)
     if trace.loop == len(trace.states) - 1:
-        return (f"it livelocks: the run may stay in the last state, since {listing(idle)} {are}",)
+        since = f", since {listing(idle)} {are}" if idle else ""
+        return (f"it livelocks: the run may stay in the last state{since}", *ghosts)
     undone = None if owed is None else _undone(owed, trace, trace.loop, _names(owed, found))
     if undone is not None:
         return (f"it livelocks: the goal is reached again and again, and step {undone} undoes it",)
-    return (avoids, f"{listing(idle)} could be taken on the loop, but {are}") if idle else (avoids,)
+    unfair = (f"{listing(idle)} could be taken on the loop, but {are}",) if idle else ()
+    return (avoids, *unfair, *ghosts)
+
+
+def _ghost_notes(semantics: Semantics, trace: Trace) -> tuple[str, ...]:
+    """A note on the actions that the loop may ignore, `fair` or not; none if there are none."""
+    names = [each.name for each in changing_only_ghosts(semantics, trace)]
+    if not names:
+        return ()
+    reason = "fairness does not force such a step"
+    return (f"{listing(names)} would change only ghost variables there, and {reason}",)
 
 
 def _undone(owed: Obligation, trace: Trace, loop: int, names: dict[str, Value]) -> int | None:

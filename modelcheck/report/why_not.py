@@ -31,6 +31,7 @@ from modelcheck.why.disabled import (
     BudgetSpent,
     Changes,
     ChangesNothing,
+    ChangesOnlyGhosts,
     GuardFalse,
     NothingToChoose,
     NotTaken,
@@ -65,7 +66,7 @@ def _key(attempt: Attempt, state: State) -> Hashable:
             return binder.name, ruled_out
         case NoValue(failure) | NotTaken(failure):
             return failure
-        case BudgetSpent() | ChangesNothing() | Changes():
+        case BudgetSpent() | ChangesNothing() | ChangesOnlyGhosts() | Changes():
             return type(attempt.answer).__name__
         case _:
             assert_never(attempt.answer)
@@ -90,7 +91,7 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
             return _plain(headline, text, binder.domain.span or binder.span, width)
         case NoValue(failure) | NotTaken(failure):
             return _plain(headline, failure.reason, failure.span, width)
-        case BudgetSpent() | ChangesNothing() | Changes():
+        case BudgetSpent() | ChangesNothing() | ChangesOnlyGhosts() | Changes():
             span = None if action.span is None else one_line(action.span)
             return _plain(headline, obstacle(first.answer, state), span, width)
         case _:
@@ -155,7 +156,7 @@ def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
             return obstacle(attempt.answer, state), None
         case NotTaken(failure):
             return f"its step cannot be taken: {failure.reason}", failure.span
-        case ChangesNothing() | Changes():
+        case ChangesNothing() | ChangesOnlyGhosts() | Changes():
             return "it can be taken", None
         case _:
             assert_never(attempt.answer)

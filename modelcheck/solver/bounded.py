@@ -28,6 +28,7 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
+from modelcheck.model.stuttering import without_ghosts
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.solver import interruptible
@@ -214,7 +215,7 @@ class Formulas:
             _add_errors(self.in_step, frame)
 
     def _judge_rest(self, system: System, instances: Iterable[Transition]) -> None:
-        """A state without a step of an action that changes anything."""
+        """A state without a step of an action that changes more than ghosts."""
         rests = every(self._stays(each) for each in instances if not each.action.fault)
         if self.model.stops is None:
             self.at_rest["deadlock"] = rests
@@ -226,10 +227,12 @@ class Formulas:
         _add_errors(self.at_rest, frame)
 
     def _stays(self, instance: Transition) -> Expr:
-        """That the instance neither fails nor changes anything, whatever subset it is about."""
+        """That the instance does not fail and at most stutters, whatever subset it is about."""
+        before = without_ghosts(self.model, self.before)
         stays = both(
             negated(some(instance.errors.values())),
-            instance.taken is False or implied(instance.taken, _same(self.before, instance.after)),
+            instance.taken is False
+            or implied(instance.taken, _same(before, without_ghosts(self.model, instance.after))),
         )
         known = {each.get_id() for each in leaves(self.before)}
         chosen = [

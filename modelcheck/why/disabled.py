@@ -17,6 +17,7 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Action
 from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import Bind, Guard
+from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.terms import And, Binder, Term
 from modelcheck.model.values import State, Value
 from modelcheck.referee.semantics import Semantics
@@ -69,12 +70,24 @@ class ChangesNothing:
 
 
 @frozen
+class ChangesOnlyGhosts:
+    """It is enabled, and its step changes only ghost variables: a stuttering step."""
+
+
+@frozen
 class Changes:
     """It is enabled, and its step leads elsewhere: there is no obstacle."""
 
 
 Answer: TypeAlias = (
-    BudgetSpent | NothingToChoose | GuardFalse | NoValue | NotTaken | ChangesNothing | Changes
+    BudgetSpent
+    | NothingToChoose
+    | GuardFalse
+    | NoValue
+    | NotTaken
+    | ChangesNothing
+    | ChangesOnlyGhosts
+    | Changes
 )
 
 
@@ -92,7 +105,7 @@ class Attempt:
 
     @property
     def enabled(self) -> bool:
-        return isinstance(self.answer, NotTaken | ChangesNothing | Changes)
+        return isinstance(self.answer, NotTaken | ChangesNothing | ChangesOnlyGhosts | Changes)
 
 
 def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Attempt]:
@@ -121,6 +134,8 @@ def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Att
             answer = NotTaken(failure)
         elif after == state:
             answer = ChangesNothing()
+        elif after is not None and is_stuttering(semantics.model, state, after):
+            answer = ChangesOnlyGhosts()
         yield Attempt(attempt.arguments, attempt.passed, answer)
 
 

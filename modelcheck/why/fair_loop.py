@@ -13,6 +13,7 @@ from attrs import evolve
 
 from modelcheck.model.model import Action, Model
 from modelcheck.model.outcome import Found, Outcome, Verdict
+from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.trace import Disabled, How, LoopFairness, Taken, Trace
 from modelcheck.model.values import State, Value
 from modelcheck.referee.semantics import Semantics
@@ -72,14 +73,32 @@ def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
     could = {
         each.action.name
         for state in trace.states[trace.loop :]
-        for each in semantics.successors(state)
-        if each.after not in (None, state)
+        for each in semantics.progress_steps(state)
     }
     return tuple(
         action
         for action in semantics.model.actions
         if action.name in could - taken and action.fairness is None and not action.fault
     )
+
+
+def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
+    """The actions that the loop never takes, and that could change ghosts there but nothing else.
+
+    Fairness does not force these. Faults are left out. Cost: as `treatment`.
+    """
+    assert trace.loop is not None, "the trace of a livelock has a loop"
+    taken = {step.action.name for step in trace.steps[trace.loop :]}
+    changing, progressing = set[str](), set[str]()
+    for state in trace.states[trace.loop :]:
+        for each in semantics.successors(state):
+            if each.after is None or each.after == state or each.action.fault:
+                continue
+            changing.add(each.action.name)
+            if not is_stuttering(semantics.model, state, each.after):
+                progressing.add(each.action.name)
+    names = changing - progressing - taken
+    return tuple(action for action in semantics.model.actions if action.name in names)
 
 
 def _how(action: Action, taken: int | None, idle: list[int]) -> How | None:
@@ -92,12 +111,12 @@ def _how(action: Action, taken: int | None, idle: list[int]) -> How | None:
 
 
 def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
-    """The instances that could take a step that changes the state."""
+    """The instances that could take a step other than a stuttering step."""
     numbers = {action.name: number for number, action in enumerate(semantics.model.actions)}
     return frozenset(
         (numbers[each.action.fair_with[0]], _asked(each.action, each.arguments))
-        for each in semantics.successors(state)
-        if each.action.fairness is not None and each.after not in (None, state)
+        for each in semantics.progress_steps(state)
+        if each.action.fairness is not None
     )
 
 
@@ -108,8 +127,8 @@ def _taken(model: Model, trace: Trace) -> dict[_Key, int]:
     assert trace.loop is not None
     for number in range(trace.loop, len(trace.steps)):
         step = trace.steps[number]
-        changes = trace.states[number] != trace.states[number + 1]
-        if step.action.fairness is not None and changes:
+        stutters = is_stuttering(model, trace.states[number], trace.states[number + 1])
+        if step.action.fairness is not None and not stutters:
             key = (numbers[step.action.fair_with[0]], _asked(step.action, step.arguments))
             taken.setdefault(key, number + 1)
     return taken

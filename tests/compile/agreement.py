@@ -35,6 +35,7 @@ from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.referee.safety import all_of
 from modelcheck.referee.semantics import Instance, Semantics
+from tests.generate.stuttering import stutters
 
 from .checked import checked
 
@@ -206,7 +207,7 @@ class Referee:
         for instance in self.semantics.successors(state):
             fault = instance.action.fault
             counts[instance.action.name] += instance.enabled
-            rests = rests and (fault or instance.after == state)
+            rests = rests and (fault or stutters(self.model, state, instance.after))
             if instance.failure is not None:
                 where = "stepping" if instance.enabled else "expanding"
                 hits.add(f"{where} {instance.failure.kind}")

@@ -409,8 +409,8 @@ FLIPS = [
     Flip(plan, "_differ", _always(True), "maps"),
     # Steps
     Flip(steps, "copy_state", _nothing, "numbers"),
-    Flip(steps, "is_same", _always(True), "rest"),
-    Flip(steps, "is_same", _always(False), "rest", "never"),
+    Flip(steps, "_is_stuttering", _always(True), "rest"),
+    Flip(steps, "_is_stuttering", _always(False), "rest", "never"),
     Flip(steps, "_counter", _always(0), "around"),
     Flip(properties, "report_antecedents", _nothing, "around"),
     Flip(steps, "_rest", _nothing, "rest"),

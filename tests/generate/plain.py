@@ -16,6 +16,8 @@ from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.referee.semantics import Instance, Semantics
 
+from .stuttering import stutters
+
 
 @define
 class Nearest:
@@ -94,7 +96,7 @@ class _Search:
                 # What cannot go on is reported as such, and not as a deadlock too.
                 rests = rests and instance.action.fault
                 continue
-            rests = rests and (instance.action.fault or instance.after == state)
+            rests = rests and (instance.action.fault or stutters(self.model, state, instance.after))
             self._step(state, instance, steps)
             yield instance.after
         if rests and not self._may_stop(state, steps):

@@ -6,6 +6,7 @@ from modelcheck.model.model import Model, Obligation
 from modelcheck.model.outcome import Found, Verdict
 from modelcheck.referee.replay import replay
 from modelcheck.referee.semantics import Semantics
+from tests.generate.stuttering import stutters
 
 
 def complaint(model: Model, obligation: Obligation, found: Found) -> str | None:
@@ -42,7 +43,7 @@ def _unfair(semantics: Semantics, trace) -> str | None:
     taken = {
         (step.action.fair_with, _asked(step.action, step.arguments))
         for step, before, after in zip(trace.steps[trace.loop :], states, states[1:], strict=False)
-        if step.action.fairness is not None and before != after
+        if step.action.fairness is not None and not stutters(semantics.model, before, after)
     }
     for action in semantics.model.actions:
         if action.fairness is None:
@@ -58,7 +59,9 @@ def _enabled(semantics: Semantics, state) -> set:
     return {
         (each.action.fair_with, _asked(each.action, each.arguments))
         for each in semantics.successors(state)
-        if each.action.fairness is not None and each.after not in (None, state)
+        if each.action.fairness is not None
+        and each.after is not None
+        and not stutters(semantics.model, state, each.after)
     }
 
 

@@ -56,6 +56,8 @@ OTHERWISE = GATED.replace("down", "other").replace("box.on", "not box.on")
 FLIP = "action flip\n  box.on := not box.on\n"
 UP = "fault up{}\n  box.x := MAX\n"
 CHOICE = "action down(b in bool)\n  when box.x > 0\n  if b\n    box.x -= 1\n  else\n    {}\n"
+GHOST = "    ghost noted: bool = false"
+NOTE = "fair action note\n  box.noted := true\n"
 TODO = "    todo: set of Node = Node"
 QUEUE = "    queue: seq of Node up to MAX = []"
 DRAIN = "fair action take(n in box.todo)\n  box.todo -= n\n"
@@ -130,6 +132,29 @@ FAIRNESS = {
         "violated",
     ),
     "a limit": (box(DOWN.replace("  box.x -=", "  limit box.x < 2\n  box.x -=")), "violated"),
+    "a fair step that changes only a ghost is not forced": (
+        box(NOTE, "not box.noted", "eventually box.noted", GHOST),
+        "violated",
+    ),
+    "a ghost may be part of the rank if another action helps": (
+        box(NOTE + DOWN, "(not box.noted, box.x)", "eventually box.x == 0", GHOST),
+        "proved",
+    ),
+    "a fair step that changes a ghost and more is forced": (
+        box(NOTE + "  box.on := not box.on\n", "not box.noted", "eventually box.noted", GHOST),
+        "proved",
+    ),
+    "a step that changes only a ghost does not take a fair action": (
+        box(CHOICE.format("box.noted := not box.noted") + "fair one of down", more=GHOST),
+        "proved",
+    ),
+    "a step that changes only a proof variable does not take one either": (
+        box(
+            CHOICE.format("box.noted := not box.noted") + "fair one of down",
+            more=GHOST.replace("ghost", "proof"),
+        ),
+        "proved",
+    ),
     "a bounded fault": (box(DOWN + UP.format(" at most 2")), "proved"),
     "a fault without a bound": (box(DOWN + UP.format("")), "violated"),
     "a variable that is called like the count of a fault": (

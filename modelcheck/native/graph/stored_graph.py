@@ -11,6 +11,7 @@ from modelcheck.model.model import fair_number
 from modelcheck.model.values import Value
 from modelcheck.native import record
 from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.layout import ghost_bits
 from modelcheck.native.search.engine import Run
 from modelcheck.native.search.stepper import Record
 
@@ -34,6 +35,10 @@ class StoredGraph:
     instances: list[FairInstance] = field(factory=list)
     _numbers: dict[FairInstance, int] = field(factory=dict, repr=False)
     _steps: dict[int, list[Taken]] = field(factory=dict, repr=False)
+    _ghost_bits: int = field(init=False, repr=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._ghost_bits = ghost_bits(self.run.model, self.run.prepared.lowered.layout)
 
     def steps(self, state: int) -> list[Taken]:
         """See Fair."""
@@ -61,7 +66,8 @@ class StoredGraph:
         edge = Edge(
             seen.number, seen.arguments, int(action.fault), seen.process, seen.code, seen.result
         )
-        if action.fairness is None or seen.code == source:
+        is_stuttering = not (seen.code ^ source) & ~self._ghost_bits
+        if action.fairness is None or is_stuttering:
             return edge, None
         asked: tuple[Value, ...] = tuple(seen.arguments[p] for p in action.fairness.per)
         instance = FairInstance(

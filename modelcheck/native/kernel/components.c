@@ -111,7 +111,7 @@ static NOINLINE i64 renamed_number(Components *c, u64 action, u64 strong, const 
   return number_of(c, action, strong, renamed, rename_instance(action, renamed, names));
 }
 
-/* The model calls this before `emit` if a fair action changes the state. */
+/* The model calls this before `emit` if a fair action changes more than ghost variables. */
 extern INLINE void fair(Components *c, u64 action, u64 strong, const u64 *key, u64 words) {
   c->sees_fair = true;
   if (c->phase < CHECK) return;

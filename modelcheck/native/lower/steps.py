@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial, reduce
-from itertools import takewhile
+from itertools import groupby, takewhile
 
 from attrs import evolve
 
@@ -26,8 +26,8 @@ from modelcheck.model.statements import (
 from modelcheck.model.types import NOTHING, Bool, Sort, Type
 from modelcheck.model.visit import walk
 from modelcheck.native import record
-from modelcheck.native.ir import Flag, Function, Operand
-from modelcheck.native.layout import WORD, placed
+from modelcheck.native.ir import Flag, Function, Operand, signed
+from modelcheck.native.layout import WORD, ghost_bits, placed
 from modelcheck.native.lower.bits import Cells, code_of, read_value, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import apply_where, each_value
@@ -53,6 +53,8 @@ from modelcheck.native.lower.writes.plan import plan_of
 from modelcheck.native.lower.writes.tables import prepare_tables
 
 _COPIED_ONE_BY_ONE = 16
+_WHOLE_WORD = -1
+"""The mask of all 64 bits, as LLVM writes it."""
 
 
 # --- the function ---
@@ -83,7 +85,7 @@ def step_function(c: Context) -> None:
 
 
 def _rest(c: Context, rests: str) -> None:
-    """A state without a step of an action that changes anything."""
+    """A state without a step of an action that changes more than ghosts."""
     f = c.f
     yes, end, deadlock = f.label("rests"), f.label("moves"), f.label("deadlock")
     f.branch(f.icmp("ne", f.load(rests), 0), yes, end)
@@ -145,20 +147,26 @@ def copy_state(c: Context, out: str) -> None:
     f.line(f"call void {name}(ptr {out}, ptr %s, i64 {words * 8}, i1 false)")
 
 
-def is_same(c: Context, out: str) -> Flag:
-    """Whether the successor is the state itself."""
-    f, words = c.f, c.layout.words
-    if words > _COPIED_ONE_BY_ONE:
-        everything = words * WORD
-        return equal_bits(c, Memory(NOTHING, "%s", 0), Memory(NOTHING, out, 0), everything)
+def _is_stuttering(c: Context, out: str) -> Flag:
+    """Whether the successor at `out` equals the state, except perhaps in ghost variables."""
+    f, ghosts = c.f, ghost_bits(c.model, c.layout)
+    masks = [signed(~ghosts >> (i * WORD)) for i in range(c.layout.words)]
     differing: Operand = 0
-    for i in range(words):
-        differing = f.or_(differing, f.xor(f.fetch("%s", i), f.fetch(out, i)))
+    for mask, group in groupby(range(c.layout.words), masks.__getitem__):
+        words = list(group)
+        if mask == _WHOLE_WORD and len(words) > _COPIED_ONE_BY_ONE:
+            before, after = (Memory(NOTHING, base, words[0] * WORD) for base in ("%s", out))
+            same = equal_bits(c, before, after, len(words) * WORD)
+            differing = f.or_(differing, f.xor(f.widen(same), 1))
+        elif mask:
+            for i in words:
+                changed = f.xor(f.fetch("%s", i), f.fetch(out, i))
+                differing = f.or_(differing, f.and_(changed, mask))
     return f.icmp("eq", differing, 0)
 
 
 def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], same: Operand) -> None:
-    """Tell the kernel which fairness instance takes a step that changes the state."""
+    """Tell the kernel which fairness instance takes a step, unless it is a stuttering step."""
     fairness, f = action.fairness, c.f
     if not c.fair or fairness is None:
         return
@@ -389,7 +397,7 @@ class _Writer:
             write_bits(c, out, entry.offset, entry.stride, more)
         same: Operand = 0
         if not self.action.fault:
-            same = f.widen(is_same(c, out))
+            same = f.widen(_is_stuttering(c, out))
             f.store(f.and_(f.load(self.rests), same), self.rests)
         result = None
         if step.result is not None:

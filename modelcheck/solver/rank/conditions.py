@@ -11,8 +11,9 @@ from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
 from modelcheck.model.query_subject import RankCondition
 from modelcheck.model.rank import Condition, Ranking, Reliable
-from modelcheck.model.terms import Not, Term
-from modelcheck.model.visit import read_in
+from modelcheck.model.stuttering import without_ghosts
+from modelcheck.model.terms import Not, Read, Term
+from modelcheck.model.visit import read_in, walk
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
@@ -204,7 +205,7 @@ class Conditions:
     def _helping(self, fair: str, later: bool) -> list[_Fair]:
         """The steps that are certain in the first state, or in the second.
 
-        Their `helps` say that the whole instance helps. One that helps changes the state.
+        Their `helps` say that the whole instance helps. A stuttering step does not help.
         """
         state = self._other[0] if later else self.state
         rivals = []
@@ -212,21 +213,33 @@ class Conditions:
             rivals = list(self._fair_steps(self.possible, fair, state))
         found = []
         for each in self._fair_steps(self.certain, fair, state):
+            forced = both(each.step.taken, self._can_be_forced(each.step, state))
             helps = [
-                both(each.step.taken, good, self._all_help(each, rivals, level, state))
+                both(forced, good, self._all_help(each, rivals, level, state))
                 for level, good in enumerate(each.helps)
             ]
             found.append(_Fair(each.step, each.instance, helps))
         return found
 
+    def _can_be_forced(self, step: Transition, state: State) -> Expr:
+        """That a step which lowers the rank or reaches the goal is not a stuttering step."""
+        read = walk((self.ranking.parts, self.ranking.reached))
+        if not any(isinstance(each, Read) and each.variable.ghost for each in read):
+            return True  # it has changed an ordinary variable, so the solver is spared a formula
+        return negated(self._stutters(step, state))
+
+    def _stutters(self, step: Transition, state: State) -> Expr:
+        model = self.proof.model
+        return equals(without_ghosts(model, step.after), without_ghosts(model, state))
+
     def _all_help(self, one: _Fair, steps: Sequence[_Fair], level: int, state: State) -> Expr:
-        """That each of the steps helps, or is of another instance, or changes nothing."""
+        """That each of the steps helps, or is of another instance, or is a stuttering step."""
         return every(
             for_all(
                 each.step.variables,
                 implied(
                     both(alike, each.step.taken),
-                    either(each.helps[level], equals(each.step.after, state)),
+                    either(each.helps[level], self._stutters(each.step, state)),
                 ),
             )
             for each in steps

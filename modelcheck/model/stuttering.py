@@ -1,0 +1,33 @@
+"""Stuttering steps: the steps that change nothing, or only ghost variables.
+
+A stuttering step does not prevent a deadlock, and it neither enables nor takes a fair action.
+Otherwise it is a step like any other: its target is searched, and properties are checked on it.
+
+Nothing that decides what a protocol does may read a ghost. So a model with ghosts has the same
+runs as the model without them, if one looks at the ordinary variables only. Ignoring ghosts here
+gives the two models the same deadlocks and the same fair runs as well.
+
+Fault counters and the history of calls and returns are not ghosts: a step that changes one of
+them is not a stuttering step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypeVar
+
+from modelcheck.model.model import Model
+from modelcheck.model.values import State
+
+_Entry = TypeVar("_Entry")
+
+
+def without_ghosts(model: Model, state: Sequence[_Entry]) -> list[_Entry]:
+    """The entries of a concrete or symbolic state that a stuttering step leaves unchanged."""
+    ordinary = [state[each.position] for each in model.variables if not each.ghost]
+    return [*ordinary, *state[len(model.variables) :]]
+
+
+def is_stuttering(model: Model, before: State, after: State) -> bool:
+    """Whether the two states are equal, or differ only in ghost variables."""
+    return before == after or without_ghosts(model, before) == without_ghosts(model, after)
