@@ -29,7 +29,7 @@ class Pass:
         self.c = struct(kind)
         self.c.allocate("out", C.TOGETHER * shape.words + 1)
         self.c.allocate("room", shape.words + 1)
-        self.hits, _ = shape.allocate_reports(self.c)
+        self.hits, self.counts = shape.allocate_reports(self.c)
 
 
 class Passes:
@@ -48,8 +48,18 @@ class Passes:
     def close(self) -> None:
         self.pool.close()
 
-    def go(self, native: Native, name: str, ranges: Iterable[Range], *, down: bool = False) -> None:
+    def go(
+        self,
+        native: Native,
+        name: str,
+        ranges: Iterable[Range],
+        *,
+        down: bool = False,
+        alone: bool = False,
+    ) -> None:
         """Call the function for all of the ranges, `down` from the last state on.
+
+        alone  use one thread only, that of the first place
 
         Raises OutOfTime.
         """
@@ -63,7 +73,7 @@ class Passes:
             place.c.down = down
         self.deadline.total = sum(stop - first for first, stop in chunks)
         self.deadline.done = 0
-        if self.deadline.total <= _FEW:
+        if alone or self.deadline.total <= _FEW:
             places = self.places[:1]
         else:
             places = self.places

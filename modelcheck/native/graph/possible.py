@@ -2,22 +2,30 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Sequence
+from contextlib import ExitStack, closing, suppress
 
 from attrs import evolve, field
 
 from modelcheck.classes import frozen
 from modelcheck.model.model import AlwaysPossible, ErrorKind, Invariant, Model
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph.passes import Bitmap, Pass, Passes
 from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.jit import Native
+from modelcheck.native.kernel.abi import C, struct
 from modelcheck.native.kernel.link import with_kernel
 from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.lower.claims import without_faults
 from modelcheck.native.lower.program import Program, lower
+from modelcheck.native.memory import Region
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import shape_of
+
+SWEEPS = 4
+"""How many sweeps come before the depth-first search: they use all threads and no memory."""
 
 
 @frozen(eq=False)
@@ -40,8 +48,7 @@ class PossibilityChecker:
     """Code for some properties of a model, and where it works. Raises Unsupported.
 
     Costs a bit for every state and property, a judging of every state, and for each property
-    as many passes as paths to its goals turn about in the order of the search: each steps the
-    states from which no goal is known to be in reach.
+    a `spread_back`, which takes time in proportion to the states and steps.
     """
 
     def __init__(
@@ -101,13 +108,48 @@ def make_indexed(passes: Passes) -> None:
 
 
 def spread_back(native: Native, bits: Bitmap, passes: Passes) -> None:
-    """Until nothing changes. Ways back may lead up and down: passes go both ways."""
+    """Add to `bits` every state with a path to one of its states. Raises OutOfTime.
+
+    Steps each state at most `SWEEPS + 1` times. If `SWEEPS` sweeps do not settle all states, it
+    takes 20 bytes for each stored state. Only if that memory is not there does it go on sweeping,
+    which may take a sweep for each state.
+    """
     assert passes.store.indexed and passes.store.sound
-    down = True
-    while True:
-        for place in passes.places:
-            place.c.reaches, place.c.changed = bits.address, 0
-        passes.go(native, "spread_back", passes.store.used(), down=down)
-        if not any(place.c.changed for place in passes.places):
+    for place in passes.places:
+        place.c.reaches = bits.address
+    for done in itertools.count(1):
+        # Paths may lead up and down the store, so sweeps go both ways in turn.
+        if not _sweep(native, passes, down=done % 2 == 1):
             return
-        down = not down
+        if done == SWEEPS:
+            with suppress(OutOfMemory):
+                _search_forward(native, passes)
+                return
+
+
+def _sweep(native: Native, passes: Passes, *, down: bool) -> bool:
+    """Add the states that have a successor in the set; whether there were any."""
+    for place in passes.places:
+        place.c.changed = 0
+    passes.go(native, "spread_back", passes.store.used(), down=down)
+    return any(place.c.changed for place in passes.places)
+
+
+def _search_forward(native: Native, passes: Passes) -> None:
+    """Complete the set by a depth-first search. Raises OutOfTime, OutOfMemory."""
+    store, place = passes.store, passes.places[0]
+    if store.c.next + C.OPEN >= 1 << 32:
+        raise OutOfMemory("the search numbers states with 32 bits")
+    search = struct("Search", size=store.c.next)
+    array_bytes = 4 * (store.c.next + 1)
+    with ExitStack() as memory:
+        for array in ("marks", "above", "below", "open", "starts"):
+            store.reserve(array_bytes)
+            memory.callback(store.reserve, -array_bytes)
+            region = memory.enter_context(closing(Region.of(array_bytes, reserved=True)))
+            setattr(search, array, region.address)
+        place.c.search = search.address
+        try:
+            passes.go(native, "search_forward", store.used(), alone=True)
+        finally:
+            place.c.search = 0

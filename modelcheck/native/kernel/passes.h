@@ -8,6 +8,17 @@ enum { TOGETHER = 32 }; /* successors whose table lines are prefetched together 
 
 typedef u64 (*Leads)(void *abstract, const u64 *from, const u64 *to);
 
+/* The depth-first search of possible.c.  Each array has an entry for every index of the store;
+   `above` and `below` have one more, at `size`, which joins the two ends of their list. */
+typedef struct {
+  u64 size;
+  u32 *marks;             /* what is known of each state: see the enum in possible.c */
+  u32 *above, *below;     /* the work stack, as a circular doubly linked list */
+  u32 *open;              /* the visited states whose component is not complete, oldest first */
+  u32 *starts;            /* the positions in `open` at which a component may begin */
+  u64 open_count, start_count;
+} Search;
+
 typedef struct {
   Store *store;
   u64 *out; /* room for TOGETHER successors */
@@ -20,6 +31,7 @@ typedef struct {
   u64 *reaches;        /* the states from which a goal is known to be reachable */
   u64 down;            /* go from the last state to the first */
   u64 found, changed;  /* a successor of this state is in `reaches`; a state was added to it */
+  Search *search;      /* set only during `search_forward` */
   /* For refinement.c. */
   u64 steps;           /* check the steps, and not only the states */
   u64 *mapped, *after; /* the state and a successor, as the abstract model sees them */
