@@ -47,6 +47,7 @@ from modelcheck.report.summary import Columns, line, remarks
 from modelcheck.report.violation import by_trace, report
 from modelcheck.report.words import surprises
 from modelcheck.text import WIDTH
+from modelcheck.why.proof_variables import with_proof_variables
 
 Key: TypeAlias = "bool | int | str | Record | None"
 """A key of a map, which holds no collections."""
@@ -152,11 +153,12 @@ def state_as_dict(model: Model, state: State) -> dict[str, Plain]:
     """Every variable's value by the name that a trace gives it: `store.fence`, `n1.role`.
 
     Owners in the order of the file, of an `each` group member by member. How many steps the
-    bounded faults have taken stands under their names: `faults.crash`.
+    bounded faults have taken stands under their names: `faults.crash`. The `proof` variables of a
+    check are left out, since a state alone does not have their values; `walk` computes them.
     """
     named: dict[str, Plain] = {}
     for owner in model.owners:
-        variables = [each for each in model.variables if each.owner == owner]
+        variables = [each for each in model.visible_variables if each.owner == owner]
         if owner.key is None:
             for each in variables:
                 named[each.full_name] = plain(each.type, state[each.position])
@@ -198,6 +200,7 @@ class Position:
 
 def walk(model: Model, trace: Trace) -> Iterator[Position]:
     """The positions of a trace, from the initial state on. `trace.loop` says where it returns."""
+    model, trace = with_proof_variables(model, trace)
     state = state_as_dict(model, trace.states[0])
     yield Position(0, None, "init", {}, state, {})
     for number, step in enumerate(trace.steps, start=1):

@@ -24,12 +24,14 @@ from modelcheck.model.values import show
 from modelcheck.model.visit import walk
 from modelcheck.report import matrix as tables
 from modelcheck.report import words
+from modelcheck.report.cells import lanes
 from modelcheck.report.picture.build import picture_of
 from modelcheck.report.picture.data import Picture
 from modelcheck.report.picture.finding import picture_of_finding
 from modelcheck.report.picture.svg import page_svgs, svg
 from modelcheck.source import Source, Span
 from modelcheck.text import plural, prose, visible_lines
+from modelcheck.why.proof_variables import with_proof_variables
 
 _OFFERED = 3000
 """Possible steps on one page; each state gets its share, and the last one as many again."""
@@ -68,6 +70,8 @@ def _steps(
 ) -> Iterator[Document]:
     """Values are told where they change; what is offered, by its number in `offers`."""
     known: dict[tuple[str, str], str] = {}
+    shown_model, shown = with_proof_variables(stepper.model, trace)
+    slots = [(lane.head, slot) for lane in lanes(shown_model) for slot in lane.slots]
     for row in picture.rows:
         number = row.number
         said: Document = {"number": number, "text": row.text, "fault": row.fault, "values": []}
@@ -80,9 +84,8 @@ def _steps(
         if row.taken:
             state = trace.states[number]
             values = {
-                (lane.head, slot.variable.name): show(slot.variable.type, slot.value(state))
-                for lane in stepper.lanes
-                for slot in lane.slots
+                (head, s.variable.name): show(s.variable.type, s.value(shown.states[number]))
+                for head, s in slots
             }
             said["values"] = [[*at, v] for at, v in values.items() if known.get(at) != v]
             most = _OFFERED if number == picture.last else _OFFERED // len(picture.rows)

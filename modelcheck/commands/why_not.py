@@ -45,6 +45,7 @@ from modelcheck.report.why_not import attempt_record, hindrance, reasons, shares
 from modelcheck.source import Span
 from modelcheck.text import plural
 from modelcheck.why.disabled import Attempt, NothingToChoose, attempts, furthest
+from modelcheck.why.proof_variables import with_proof_variables
 
 _MOST_COUNTED = 20_000
 """States that are gone through where an action is never enabled."""
@@ -207,7 +208,8 @@ class WhyNot:
             else:
                 first = f"the first {_MOST_FROM_STATE:,} states"
                 self.out.say_apart(f"from there on it is taken in none of {first}")
-        self._record("from_start", json_output.run_of(check.model, found.trace))
+        shown = with_proof_variables(check.model, found.trace)
+        self._record("from_start", json_output.run_of(*shown))
         count = len(found.trace.steps) - 1
         where = f"after {plural(count, 'step')} from the start" if count else "at the start"
         self._show_way(check, found.trace, where, "init")

@@ -272,6 +272,9 @@ class Model:
                 whose value is undefined or does not fit has the least value of its type
     inferred    the capacities that are only a guess: a search ends when one may be too small
     probed      in a probe, the size of each inferred bound; else (). See `exceeded.reported_kind`
+    actions_with_proof_updates  in a check `actions` lack the updates of `proof` variables; these
+                have them, to compute the variables along a trace. Empty if the updates have an
+                error under the check's settings; None if `actions` lack nothing
     """
 
     name: str
@@ -289,6 +292,14 @@ class Model:
     equations: tuple[Equation, ...] = field(default=(), repr=False)
     inferred: tuple[Inferred, ...] = field(default=(), repr=False)
     probed: Probed = field(default=(), repr=False)
+    actions_with_proof_updates: tuple[Action, ...] | None = field(default=None, repr=False)
+
+    @property
+    def visible_variables(self) -> tuple[Variable, ...]:
+        """The variables to show of a state: not the `proof` variables, if nothing updates them."""
+        if self.actions_with_proof_updates is None:
+            return self.variables
+        return tuple(each for each in self.variables if not each.for_proofs)
 
     @property
     def history_position(self) -> int:

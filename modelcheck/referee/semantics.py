@@ -178,6 +178,12 @@ class Semantics:
         for steps in self._actions:
             yield from steps.at(state)
 
+    def steps_of(self, action: str, state: State) -> Iterator[Instance]:
+        """Those of `successors` that belong to the action with this name."""
+        for steps in self._actions:
+            if steps.action.name == action:
+                yield from steps.at(state)
+
     def progress_steps(self, state: State) -> Iterator[Instance]:
         """The steps from the state that can be taken and are not stuttering steps."""
         for each in self.successors(state):

@@ -243,7 +243,7 @@ def lanes(model: Model, prefix: str = "") -> tuple[Lane, ...]:
     channels: list[Lane] = []
     group_of: dict[object, str] = {}
     for owner in model.owners:
-        variables = [v for v in model.variables if v.owner == owner]
+        variables = [v for v in model.visible_variables if v.owner == owner]
         if not variables:
             continue
         if owner.kind == "channel":
@@ -276,7 +276,8 @@ def chosen(every: Sequence[Lane], only: Collection[str]) -> tuple[Lane, ...]:
 
 def lane_names(model: Model) -> list[str]:
     """What `chosen` knows in the model's own lanes, each once."""
-    names = (n for lane in lanes(model) for slot in lane.slots for n in _names(lane, slot))
+    every = lanes(evolve(model, actions_with_proof_updates=None))  # traces have `proof` variables
+    names = (n for lane in every for slot in lane.slots for n in _names(lane, slot))
     return list(dict.fromkeys(names))
 
 

@@ -84,9 +84,10 @@ def encode_state(model: Model, state: State) -> dict[str, Any]:
     """`service.granted` and so on, in the order of the file; of an `each` group a map by member.
 
     The steps that bounded faults have taken stand under the faults' names: `faults.crash`.
+    The `proof` variables of a check are left out, unless `with_proof_variables` has computed them.
     """
     encoded: dict[str, Any] = {}
-    for variable in model.variables:
+    for variable in model.visible_variables:
         value = state[variable.position]
         key = variable.owner.key
         encoded[variable.full_name] = (

@@ -31,6 +31,7 @@ from modelcheck.report.unfinished import estimate_of
 from modelcheck.report.violation import explained, timeline_of
 from modelcheck.report.words import expectation, mismatch, surprises
 from modelcheck.source import Span
+from modelcheck.why.proof_variables import with_proof_variables
 
 SCHEMA = 1
 
@@ -208,7 +209,7 @@ def _found(model: Model, found: Found) -> dict[str, Any]:
         "reason": (reason_text(found.reason) or None) if failure is None else failure.reason,
         "place": None if failure is None or failure.span is None else place(failure.span),
         "binding": {name: show(type_, value) for name, type_, value in found.binding},
-        "trace": None if trace is None else run_of(model, trace, abstract),
+        "trace": None if trace is None else run_of(*with_proof_variables(model, trace), abstract),
         "loop": None if trace is None else trace.loop,
         **_operations(model, found),
         "treatment": [_treatment(each) for each in found.treatment],

@@ -93,6 +93,8 @@ class Elaborating(ABC):
     """Where each name was last bound, whether it is still known or not."""
     without: dict[Module, tuple[str, ...]] = Factory(dict)
     """The rules that are left out, by where they stand."""
+    is_for_check: bool = False
+    """Whether it makes the model that a check searches, which never updates `proof` variables."""
 
     def __attrs_post_init__(self) -> None:
         self.types = TypeTable(
@@ -111,11 +113,6 @@ class Elaborating(ABC):
     def uses(self) -> Uses:
         """Where the meaning of each name is noted."""
         return self.types.uses
-
-    @property
-    def is_for_check(self) -> bool:
-        """Whether it makes the model that a check searches."""
-        return self.types.capacities is not None
 
     def leaves_out(self, part: tree.Node, module: Module | None) -> bool:
         """Whether it is a rule that the check does without."""

@@ -10,7 +10,7 @@ from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector, Diagnostic, Refused
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.exceeded import too_small
-from modelcheck.model.model import Check, Model, Property
+from modelcheck.model.model import Action, Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
 from modelcheck.model.values import show
@@ -59,6 +59,7 @@ def instantiate(
     settings = changed(file.table.settings(declared), known)
     closing = Closing(file.module, declared, settings, collector)
     closing.terms.types.uses = file.uses.of_check(name)
+    closing.terms.is_for_check = True
     used = closing.terms.types.capacities = {} if capacities is None else capacities
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
@@ -126,13 +127,38 @@ class _Instance:
         if shown:
             settings.append(("faults", shown))
         model = protocol.model((*settings, *self.file.table.written_restrictions(self.declared)))
+        model = evolve(model, shown=tuple((text, self.shown(term, model)) for text, term in terms))
+        if any(each.for_proofs for each in model.variables):
+            actions = self.actions_with_proof_updates(model, budgets)
+            model = evolve(model, actions_with_proof_updates=actions)
         return Check(
             self.declared.name.name,
-            evolve(model, shown=tuple((text, self.shown(term, model)) for text, term in terms)),
+            model,
             self.file.table.expectations(self.declared),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
+
+    def actions_with_proof_updates(
+        self, model: Model, budgets: Budgets | None
+    ) -> tuple[Action, ...]:
+        """See `Model`. An error in these updates must not make the check fail, so it is dropped."""
+        errors = Collector()
+        closing = Closing(self.module, self.declared, self.closing.settings, errors)
+        # No search enlarges the capacities of `proof` variables, so they get the largest at once.
+        names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
+        closing.terms.types.capacities = {
+            each: SIZES[each.kind][-1] if (each.owner, each.name) in names else size
+            for each, size in (self.terms.types.capacities or {}).items()
+        }
+        try:
+            closing.everything()
+            protocol = Protocol(self.module, closing.terms, errors, budgets)
+            protocol.elaborate()
+            errors.refuse_if_any()
+            return protocol.model(()).actions
+        except Refused:
+            return ()
 
     def shown(self, term: tree.Term, model: Model) -> Term:
         """A term over one state, in which members of sorts have the names that traces give them."""

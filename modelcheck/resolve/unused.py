@@ -45,14 +45,33 @@ def warn_of_unused(protocol: Protocol) -> None:
             and variable.span
             and variable.span.source is protocol.module.source
         ):
+            note, help = _advice(variable)
             protocol.collector.error(
                 "never-read",
                 f"nothing reads `{written(variable)}.{variable.name}`",
                 variable.span,
-                notes=("no guard, no property and no other variable depends on it",),
-                help=("remove it with its updates, or read it in a guard or a property",),
+                notes=(note,),
+                help=(help,),
                 severity=Severity.WARNING,
             )
+
+
+def _advice(variable: Variable) -> tuple[str, str]:
+    """The note and the help for a variable that nothing reads. They name only what may read it."""
+    if variable.for_proofs:
+        return (
+            "no lemma and no other `proof` variable depends on it; traces still show it",
+            "remove it with its updates, or read it in a lemma",
+        )
+    if variable.ghost:
+        return (
+            "no property and no other ghost depends on it",
+            "read it in a property, or declare it `proof` to see it in traces at no cost in states",
+        )
+    return (
+        "no guard, no property and no other variable depends on it",
+        "remove it with its updates, or read it in a guard or a property",
+    )
 
 
 # --- names ---------------------------------------------------------------------------

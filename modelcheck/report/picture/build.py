@@ -4,22 +4,25 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 
 from attrs import evolve
 
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.model import Model
-from modelcheck.model.terms import Term
+from modelcheck.model.terms import Read, Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type, Union
 from modelcheck.model.values import State, show
+from modelcheck.model.visit import walk
 from modelcheck.report.cells import Lane, chosen, lanes, step_name
 from modelcheck.report.picture.data import Column, Picture, Row
 from modelcheck.report.picture.hazards import readings_of, with_lateness, zombies_of
 from modelcheck.report.picture.messages import messages_of
 from modelcheck.report.picture.run import Run
 from modelcheck.text import visible
+from modelcheck.why.proof_variables import with_proof_variables
 
 MOST_STEPS = 1000
 
@@ -40,6 +43,7 @@ def picture_of(
     only      the lanes and variables to be shown, see `chosen`; all if there are none
     most      of a run with more steps the middle is left out, and only changes are told
     """
+    model, trace = with_proof_variables(model, trace)
     shown = [(lane, trace.states) for lane in chosen(lanes(model), only)]
     columns = [Column(o.head, "channel" if o.channel else "owner", o.unnamed) for o, _ in shown]
     if trace.mapped and abstract is not None:
@@ -57,7 +61,7 @@ def picture_of(
     for text, term in model.shown:
         name = visible(text if text not in initial else f"({text})")
         columns.append(Column(name, "term"))
-        _add_term(rows, trace, name, term, full)
+        _add_term(rows, model, trace, name, term, full)
         initial[name] = rows[0].named[name]
     picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, _fields(model, rows))
     return picture if gap else _with_causes(picture, Run(model, trace))
@@ -82,13 +86,17 @@ def _row(
     return evolve(row, down=tuple(o.head for o, states in shown if not o.is_up(states[number])))
 
 
-def _add_term(rows: Sequence[Row], trace: Trace, name: str, term: Term, full: bool) -> None:
+def _add_term(
+    rows: Sequence[Row], model: Model, trace: Trace, name: str, term: Term, full: bool
+) -> None:
     meaning, before = Meanings().of(term), None
+    read = {each.variable for each in walk(term) if isinstance(each, Read)}
+    is_known = read.issubset(model.visible_variables)
     for row in (each for each in rows if each.taken):
-        try:
-            value = visible(show(term.type, meaning(Frame(trace.states[row.number], {}))))
-        except Failed:
-            value = "(no value)"
+        value = "(no value)"
+        if is_known:
+            with suppress(Failed):
+                value = visible(show(term.type, meaning(Frame(trace.states[row.number], {}))))
         if full or value != before:
             row.cells[name], row.named[name] = (value,), value
         before = value
