@@ -6,17 +6,20 @@ the concrete protocol's types and terms, so both speak of the same values.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import partial
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Label, did_you_mean, hint, listing
+from modelcheck.diagnostics import Collector, Label, Refused, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.equations import any_value
 from modelcheck.model.model import Property, Refinement
 from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
+from modelcheck.resolve.abstract_fields import Sizes, field_sizes
 from modelcheck.resolve.constructors import universe
 from modelcheck.resolve.elaborating import CLOSED
 from modelcheck.resolve.names import (
@@ -66,7 +69,12 @@ def refine(
         )
         return None
     before = len(collector.errors)
-    abstract = _abstract(concrete, declared, entity.module, constant_value)
+    elaborate = partial(_abstract, concrete, declared, entity.module, constant_value)
+    abstract = elaborate(collector, None)
+    # With the types as they are written, a variable or domain without a bound has been rejected.
+    is_searched = concrete.terms.is_for_check and len(collector.errors) == before
+    if is_searched and (candidates := field_sizes(abstract)):
+        abstract = elaborate(collector, _first_usable(candidates, elaborate))
     mapping = _variables(concrete, declared, abstract)
     for variable, first in zip(entity.module.variables, entity.module.initial, strict=True):
         if first.choice == any_value(variable.type):  # its values are listed: are they few enough?
@@ -84,14 +92,32 @@ def refine(
     )
 
 
+def _first_usable(
+    candidates: Sequence[Sizes], elaborate: Callable[[Collector, Sizes], Protocol]
+) -> Sizes:
+    """The first sizes that cause no error, such as a sum beyond 64 bits; else the last."""
+    for sizes in candidates[:-1]:
+        trial = Collector()
+        with suppress(Refused):
+            elaborate(trial, sizes)
+            trial.refuse_if_any()
+            return sizes
+    return candidates[-1]
+
+
 def _abstract(
     concrete: Protocol,
     declared: tree.Refines,
     module: Module,
     constant_value: Callable[[core.Term], int | None],
+    collector: Collector,
+    sizes: Sizes | None,
 ) -> Protocol:
-    """The abstract protocol, elaborated over the concrete one's sorts and parameters."""
-    collector, terms = concrete.collector, concrete.terms
+    """The abstract protocol, elaborated over the concrete one's sorts and parameters.
+
+    sizes  for the fields that have no bound, see `abstract_fields`; None leaves them without
+    """
+    terms = concrete.terms
     given = {each.name.name: each for each in declared.mappings if each.field is None}
     sorts: dict[str, Type] = {}
     values: dict[ParameterEntity, core.Term] = {}
@@ -107,6 +133,8 @@ def _abstract(
         return evolve(values[entity], span=span)
 
     elaborator = Elaborator(collector, terms.closed, sort, parameter, constant_value)
+    if sizes is not None:
+        elaborator.types.capacities, elaborator.types.first_sizes = {}, sizes
     known = [n for n, e in module.upper.items() if isinstance(e, SortEntity | ParameterEntity)]
     for name in known:  # what is not mapped stands for what is called alike
         place = given[name].name if name in given else concrete.module.find_upper(name)

@@ -7,7 +7,7 @@ fits anywhere and a term with an error causes no second one.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import TypeAlias, assert_never
 
 from attrs import Factory, evolve, field
@@ -92,6 +92,8 @@ class TypeTable:
     """By identity: one whose bound a proof leaves open is equal to it."""
     capacities: dict[Inferred, int] | None = None
     """The sizes of what the file leaves to the run; the missing are added. None: no run."""
+    first_sizes: Mapping[str, int] = AMPLE
+    """By kind, the size with which a missing one is added."""
     uses: Uses = UNWANTED
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
@@ -132,7 +134,7 @@ class TypeTable:
         match type_:
             case Int():
                 numbers = Inferred("range", owner, name)
-                size = capacities.setdefault(numbers, AMPLE["range"])
+                size = capacities.setdefault(numbers, self.first_sizes["range"])
                 return Range(-size, size - 1, inferred=numbers)
             case Option(item):
                 return Option(self.sized(item, owner, name))
@@ -144,7 +146,7 @@ class TypeTable:
                 if bound is not None or (isinstance(type_, Set) and few):
                     return type(type_)(inner, bound)
                 elements = Inferred("capacity", owner, name)
-                size = capacities.setdefault(elements, AMPLE["capacity"])
+                size = capacities.setdefault(elements, self.first_sizes["capacity"])
                 return type(type_)(inner, size, inferred=elements)
         return type_
 
