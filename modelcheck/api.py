@@ -637,10 +637,10 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
 
 
 def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
-    """An imported file; None if it is nowhere."""
+    """An imported file; None if it is nowhere. Raises NotAModelFile."""
     from modelcheck.parse.stored import parse
 
-    if (found := shipped.imported(importing, path)) is None:
+    if (found := shipped.find_import(importing, path)) is None:
         return None
     source = read_source(shipped.shown(found))
     return source, parse(source)

@@ -19,6 +19,7 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Refused, listing, near
+from modelcheck.source import NotAModelFile
 
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
@@ -170,6 +171,10 @@ def read(path: Path) -> bytes:
     name = path.as_posix()
     if _exists(path) and not path.is_file():
         raise _refused("not-a-file", f"`{name}` is not a file")
+    if name.endswith(SUFFIX) and is_file(path) and not leads_to_model(path):
+        # A folder, a shell's `*.model` and pytest all pick up such a link by its name.
+        headline = f"`{name}` is a link to a file whose name does not end in `{SUFFIX}`"
+        raise _refused("not-a-model-file", headline, help=("rename that file, or copy it here",))
     try:
         with path.open("rb") as file:
             data = file.read(LARGEST_FILE + 1)
@@ -199,15 +204,35 @@ def shipped_names() -> list[str]:
 
 
 def imported(importing: str, path: str) -> Path | None:
-    """What an import names: beside the importing file, else among the specs; None if nowhere.
+    """As `find_import`, but None also for a file that may not be imported."""
+    try:
+        return find_import(importing, path)
+    except NotAModelFile:
+        return None
 
-    The importing file itself is what was meant only if there is nothing else.
+
+def find_import(importing: str, path: str) -> Path | None:
+    """The regular file that an import names: beside the importing file, else among the specs.
+
+    None if it is nowhere. The importing file itself is what was meant only if there is nothing
+    else. Reads no file. Raises NotAModelFile.
     """
     directories = (Path(importing).parent, *specs_directories())
     candidates = [Path(os.path.normpath(directory / path)) for directory in directories]
     found = [each for each in candidates if is_file(each)]
     others = [each for each in found if not is_same_file(each, importing)]
-    return next(iter(others or found), None)
+    chosen = next(iter(others or found), None)
+    if chosen is not None and not leads_to_model(chosen):
+        raise NotAModelFile
+    return chosen
+
+
+def leads_to_model(path: Path) -> bool:
+    """Whether the path ends in `.model` once all symbolic links are followed.
+
+    Diagnostics quote what is read, so a stranger's model or link must not get to choose any file.
+    """
+    return os.path.realpath(path).endswith(SUFFIX)
 
 
 def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) -> Refused:
@@ -218,7 +243,8 @@ def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) 
     diagnostics = list(refused.diagnostics)
     for name, path in origins.items():
         found, spec = imported(importing, path), specs_directory() / path
-        hidden = found and is_file(spec) and not is_same_file(found, str(spec))
+        is_readable = is_file(spec) and leads_to_model(spec)
+        hidden = found and is_readable and not is_same_file(found, str(spec))
         if hidden and name in re.findall(r"\w+", spec.read_text("utf-8")):
             note = f"your own `{path}` hides the shipped file of that name; rename it to get that"
             for i, each in enumerate(diagnostics):

@@ -15,6 +15,10 @@ from attrs import field
 from modelcheck.classes import define, frozen
 
 
+class NotAModelFile(Exception):
+    """An import leads to a file that must not be read: its real path does not end in `.model`."""
+
+
 @define(eq=False)
 class Source:
     """One file: the path as the user wrote it, and its text.

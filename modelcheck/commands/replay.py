@@ -111,6 +111,10 @@ class Replay:
     def _check(self, recorded: Recorded, path: Path) -> Check:
         """The check as the file has it now; `path` is where it was recorded."""
         called = _specification(recorded.file, path)
+        # A record may be a stranger's, and a syntax error would quote the file that it names.
+        found = shipped.look_up(called)
+        if found is not None and not shipped.leads_to_model(found):
+            raise Departure(0, f"`{recorded.file}` is not a `{shipped.SUFFIX}` file")
         try:
             if called not in self._files:
                 self._files[called] = api.load(called)

@@ -29,7 +29,7 @@ from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.scope import Scope
 from modelcheck.resolve.uses import Uses
 from modelcheck.resolve.variables import member_variables
-from modelcheck.source import Source
+from modelcheck.source import NotAModelFile, Source
 
 _PROBE: Final = "name_being_completed"
 _ENDINGS: Final = ("", " := 0", "\n{}  lose x", ": true", " then 0 else 0", " else 0", " ~> true")
@@ -98,7 +98,7 @@ def _keywords(texts: Iterable[str]) -> list[Item]:
 
 
 def _importable(workspace: Workspace, path: str, imported: str) -> Iterator[Item]:
-    with suppress(Refused):
+    with suppress(Refused, NotAModelFile):
         if parsed := workspace.read_import(path, imported):
             giving = (e for e in parsed[1].declarations if isinstance(e, _GIVES_NAMES))
             for node in (parsed[1], *giving):

@@ -119,9 +119,12 @@ class Workspace:
         return None
 
     def read_import(self, importing: str, written: str) -> Parsed | None:
-        """What an import leads to. Raises Refused."""
-        path = imported(importing, written)
-        return None if path is None else _parsed(path, self.source(path).text)
+        """What an import leads to. Raises Refused, NotAModelFile."""
+        found = shipped.find_import(importing, written)
+        if found is None:
+            return None
+        path = os.path.abspath(found)
+        return _parsed(path, self.source(path).text)
 
     def _analyse(self, source: Source) -> Analysis:
         syntax = Collector()

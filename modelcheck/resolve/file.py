@@ -51,11 +51,14 @@ from modelcheck.resolve.scope import Scope
 from modelcheck.resolve.terms import Elaborator
 from modelcheck.resolve.unused import warn_of_unused
 from modelcheck.resolve.uses import UNWANTED, Uses
-from modelcheck.source import Source, Span
+from modelcheck.source import NotAModelFile, Source, Span
 
 Parsed: TypeAlias = tuple[Source, tree.File]
 Read: TypeAlias = Callable[[str, str], Parsed | None]
-"""Reads and parses what a file imports: the importing path, the path as written; None if absent."""
+"""Reads and parses what a file imports: the importing path, the path as written; None if absent.
+
+Raises NotAModelFile.
+"""
 
 Names: TypeAlias = Callable[[str, str], Sequence[str]]
 """What could be imported instead of a path that is not there, as it would be written."""
@@ -336,7 +339,18 @@ class _Loader:
         return module
 
     def _import(self, declared: tree.Import, module: Module) -> None:
-        parsed = self.read(module.source.path, declared.path)
+        try:
+            parsed = self.read(module.source.path, declared.path)
+        except NotAModelFile:
+            self.collector.error(
+                "not-a-model-file",
+                f"`{declared.path}` does not lead to a `.model` file",
+                declared.path_span,
+                notes=("only a `.model` file is read; for a link, the name of its target counts",),
+                help=("give the imported file a name that ends in `.model`",),
+            )
+            self.broken.add(module.source.path)
+            return
         if parsed is None:
             others = self.names(module.source.path, declared.path) if self.names else ()
             stems = {_stem(path): path for path in others}

@@ -109,7 +109,7 @@ def write_files(document: Document, directory: Path) -> None:
     """The files that a document shows beside the main one: `model network.model`."""
     for block in document.of("model"):
         name = block.info[-1]
-        if name.endswith(".model"):
+        if name.endswith((".model", ".txt")):
             (directory / name).write_text(block.body, "utf-8")
 
 
