@@ -9,6 +9,7 @@ from __future__ import annotations
 from attrs import evolve
 
 from modelcheck.model.model import Model
+from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.referee.semantics import Semantics
@@ -18,13 +19,19 @@ def with_proof_variables(model: Model, trace: Trace) -> tuple[Model, Trace]:
     """The trace with the true values of the `proof` variables, and a model that shows them.
 
     Both are returned unchanged, and so the variables stay hidden, where the values are not known:
-    if the trace does not begin in an initial state, or an update of one has a runtime error.
+    if the trace does not begin in an initial state, an update of one has a runtime error, or the
+    time is up.
 
     The result is for display only. The last state of a lasso may now differ from the state that it
     returns to, in these variables. Cost: the steps of one action for each step of the trace.
     """
     if model.actions_with_proof_updates is None:
         return model, trace
+    return if_time_allows(lambda: _computed(model, trace)) or (model, trace)
+
+
+def _computed(model: Model, trace: Trace) -> tuple[Model, Trace]:
+    assert model.actions_with_proof_updates is not None
     semantics = Semantics(evolve(model, actions=model.actions_with_proof_updates))
     states = [trace.states[0]]
     if semantics.initial_state(semantics.choices_in(states[0])) != states[0]:

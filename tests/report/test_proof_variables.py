@@ -11,6 +11,7 @@ from modelcheck import api, readable
 from modelcheck.browse.documents import run_document
 from modelcheck.commands.replay import follow
 from modelcheck.model.outcome import Outcome
+from modelcheck.model.stopping import stopping_when
 from modelcheck.report import json_output, recorded
 from modelcheck.report.cells import lane_names
 from modelcheck.report.picture.build import picture_of
@@ -65,6 +66,15 @@ def values(outcome: Outcome, name: str = "Small") -> list[object]:
 )
 def test_the_variable_is_computed_along_the_trace(search) -> None:
     assert values(search(noted()["c"])) == [0, 0, 1, 2, 3, 4]
+
+
+def test_the_variable_is_hidden_if_there_is_no_time_to_compute_it() -> None:
+    choices = "a in subset of 1..16, b in subset of 1..16, c in subset of 1..16"
+    days = f"forall {choices}: size(a union b) + size(c) <= 40 + box.level"
+    file = noted(update=f"past.noted := if ({days}) then 1 else 2")
+    outcome = api.check(file["c"], engine="referee")
+    with stopping_when(lambda: True, grace=60):
+        assert values(outcome) == ["hidden"] * 6
 
 
 def test_the_table_the_json_and_the_page_show_the_computed_values() -> None:
