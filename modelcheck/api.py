@@ -156,6 +156,24 @@ class File:
                 return each
         raise Refused([unknown_check(name, [self])])
 
+    @_refusing_long_chains()
+    def proof_errors(self) -> tuple[Diagnostic, ...]:
+        """The reasons why `prove` would reject a proof of the file. They do not affect its checks.
+
+        >>> load("commit/two_phase").proof_errors()
+        ()
+        """
+        from modelcheck.resolve.proof import open_proof
+
+        errors: dict[object, Diagnostic] = {}
+        for each in self.proofs:
+            try:
+                open_proof(self.resolved, each.name)
+            except Refused as refused:
+                for error in refused.diagnostics:
+                    errors.setdefault(error.order, error)
+        return tuple(errors.values())
+
     def __getitem__(self, name: str) -> Check:
         """The check `name`, closed, as the file has it. Raises Refused."""
         return self.instance(name)

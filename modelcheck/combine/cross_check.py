@@ -78,7 +78,7 @@ def _proved(proved: Proved) -> Iterator[str]:
     if proved.alive is None:
         return
     for each in proved.concluded:
-        if each.standing is Standing.PROVED:
+        if each.standing in (Standing.PROVED, Standing.CONDITIONAL):
             yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 

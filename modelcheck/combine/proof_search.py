@@ -1,36 +1,51 @@
-"""What a search of finite instances says of a proof that does not go through."""
+"""Searches of the finite instances of a proof, for violations and runtime errors."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from attrs import evolve
 
 from modelcheck.combine.engines import search
 from modelcheck.diagnostics import Refused
+from modelcheck.model.capacities import AMPLE
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import (
+    ERROR_KINDS,
     Check,
+    Expectation,
+    ExpectError,
     ExpectProperty,
     Invariant,
+    Liveness,
     Model,
     Property,
     Reachable,
     StepProperty,
 )
-from modelcheck.model.outcome import Found, Outcome, Verdict
+from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.progress import Progress, Snapshot
-from modelcheck.model.proof import Concluded, Counterexample, Proof, Reach, Searched, Standing
-from modelcheck.model.terms import And, Equal, Read, Term
+from modelcheck.model.proof import (
+    NO_RUNTIME_ERRORS,
+    Concluded,
+    Counterexample,
+    Proof,
+    Reach,
+    Searched,
+    Standing,
+)
+from modelcheck.model.terms import And, Equal, Read, Term, Truth
 from modelcheck.model.trace import Trace
 from modelcheck.model.types import Bag, Map, Set, Type
 from modelcheck.model.values import State, values_of
+from modelcheck.model.visit import read_in
 from modelcheck.native.search.settings import SearchSettings
 from modelcheck.referee.search import explore
 from modelcheck.referee.semantics import Semantics
+from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Settings
 
 FIRST = "the first state"
@@ -62,7 +77,7 @@ def with_searches(
     names = [*goals, *(lemma.name for lemma in each.argument.lemmas)]
     too_large: list[Mapping[str, int]] = []
     for sizes, instance in among if names else ():
-        shown, model = proof.shown(sizes), instance.model
+        shown = proof.shown(sizes)
         if settings.late:
             return
         if any(done.instance == shown for done in each.searched):
@@ -75,25 +90,23 @@ def with_searches(
         def advance(so_far: Snapshot, label: str = label) -> None:
             told(f"searching {label}, {so_far.distinct:,} states")
 
-        claims = tuple(model.property(name) for name in names)
-        outcome = _searched(model, claims, settings, advance, symmetry=not instance.sampled)
+        outcome = search_instance(instance, names, settings, progress=advance)
         if outcome is None:
             continue
-        found = next((outcome[n] for n in names if outcome[n].verdict is Verdict.FAILS), None)
+        found = first_finding(outcome, names)
         if not outcome.complete:
             too_large.append(sizes)
+        ends = found is not None and (found.name in goals or found.failure is not None)
         if found is None and outcome.stats.distinct:
-            complete = outcome.complete and not instance.sampled
+            complete = _is_exhaustive(outcome) and not instance.sampled
             each = evolve(
                 each, searched=(*each.searched, Searched(shown, outcome.stats.distinct, complete))
             )
-        elif found is not None and (found.name in goals or each.standing is not Standing.VIOLATED):
-            assert found.trace is not None
-            line = _line(model.property(found.name), found)
-            met = Counterexample(shown, model, found.trace, found.name, line, True, Reach.REACHABLE)
+        elif found is not None and (ends or each.standing is not Standing.VIOLATED):
+            met = as_counterexample(shown, outcome.check.model, found)
             each = evolve(each, standing=Standing.VIOLATED, counterexample=met, reason=None)
         yield each
-        if found is not None and found.name in goals:
+        if ends:
             return
 
 
@@ -101,15 +114,94 @@ def _covers(sizes: Mapping[str, int], other: Mapping[str, int]) -> bool:
     return all(sizes.get(name, size) >= size for name, size in other.items())
 
 
-def _line(each: Property, found: Found) -> int:
-    assert isinstance(each, Invariant | StepProperty)
-    return next((i for i, part in enumerate(each.parts) if part is found.part), 0)
+def search_instance(
+    instance: Proof,
+    names: Sequence[str],
+    settings: Settings,
+    limits: Limits = LIMITS,
+    progress: Progress | None = None,
+) -> Outcome | None:
+    """Search a finite instance for violations of the named properties; None if that cannot begin.
+
+    names  may include that of `NO_RUNTIME_ERRORS`
+
+    Types without bounds get ample ones, beyond which nothing is searched.
+    """
+    model = with_capacities(instance, AMPLE).model
+    claims = tuple(model.property(name) for name in names if name != NO_RUNTIME_ERRORS.name)
+    expected: list[Expectation] = [ExpectProperty(each.name, "fails") for each in claims]
+    if NO_RUNTIME_ERRORS.name in names:
+        expected += map(ExpectError, ERROR_KINDS)
+
+    def is_enough(outcome: Outcome) -> bool:
+        return NO_RUNTIME_ERRORS.name in names and first_finding(outcome, names) is not None
+
+    check = _check(model, claims, expected)
+    return _searched(check, settings, limits, progress, is_enough, symmetry=not instance.sampled)
 
 
-def reached(model: Model, state: State, settings: Settings) -> tuple[Reach, Trace | None]:
-    """Whether the state is reached, and how."""
+def first_finding(outcome: Outcome, names: Sequence[str]) -> Found | None:
+    """The violation of the first of the named properties that has one with a trace."""
+    errors = [outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED]
+    for name in names:
+        if name == NO_RUNTIME_ERRORS.name:
+            real = (each for each in errors if not _is_artificial(each))
+            found = min(real, key=lambda each: each.steps or 0, default=None)
+        else:
+            found = outcome[name]
+        if found is None or found.verdict not in VIOLATED or found.trace is None:
+            continue
+        # A step with an error is not taken, and its absence may be all that blocks a run.
+        if found.kind != "liveness" or not errors:
+            return found
+    return None
+
+
+def _is_artificial(error: Found) -> bool:
+    """Whether the error may be due to a bound that only the finite instance has."""
+    return error.failure is None or error.failure.exceeds_inferred_bound
+
+
+def _is_exhaustive(outcome: Outcome) -> bool:
+    """Whether the search has seen every state, also beyond the bounds of the finite instance."""
+    errors = (outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED)
+    return outcome.complete and not any(map(_is_artificial, errors))
+
+
+def searchable_liveness(instance: Proof, name: str) -> bool:
+    """Whether a search can check the liveness property.
+
+    It chooses the values of a `forall` before it has a state, so they cannot come from an open set.
+    """
+    claim = instance.model.property(name)
+    assert isinstance(claim, Liveness)
+    return not any(read_in(each.binders) for each in claim.obligations)
+
+
+def as_counterexample(
+    instance: tuple[tuple[str, str], ...], model: Model, found: Found
+) -> Counterexample:
+    """A violation or runtime error that a search of the instance has found, with its run."""
+    assert found.trace is not None
+    if found.failure is not None:
+        name = NO_RUNTIME_ERRORS.name
+        return Counterexample(
+            instance, model, found.trace, name, 0, True, Reach.REACHABLE, found=found
+        )
+    each = model.property(found.name)
+    assert isinstance(each, Invariant | StepProperty | Liveness)
+    parts = each.obligations if isinstance(each, Liveness) else each.parts
+    line = next((i for i, part in enumerate(parts) if part is found.part), 0)
+    met = Counterexample(instance, model, found.trace, found.name, line, True, Reach.REACHABLE)
+    return evolve(met, found=found) if isinstance(each, Liveness) else met
+
+
+def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, Trace | None]:
+    """Whether a state of the instance is reachable, and by which run."""
+    model = with_capacities(instance, AMPLE).model
     claim = Reachable(FIRST, (_is_state(model, state),))
-    outcome = _searched(model, (claim,), settings, symmetry=False)
+    check = _check(model, (claim,), [ExpectProperty(FIRST, "fails")])
+    outcome = _searched(check, settings, LIMITS, symmetry=False)
     if outcome is None:
         return Reach.UNKNOWN, None
     found = outcome[FIRST]
@@ -117,27 +209,33 @@ def reached(model: Model, state: State, settings: Settings) -> tuple[Reach, Trac
         # Budgets of faults are part of a state, and no term reads them.
         exact = found.trace.states[-1] == state
         return (Reach.REACHABLE, found.trace) if exact else (Reach.UNKNOWN, None)
-    return (Reach.NOT_IN_SCOPE if outcome.complete else Reach.UNKNOWN), None
+    return (Reach.NOT_IN_SCOPE if _is_exhaustive(outcome) else Reach.UNKNOWN), None
+
+
+def _check(model: Model, claims: tuple[Property, ...], expected: Iterable[Expectation]) -> Check:
+    """A check that ends when all that is expected was found. A proof says nothing of deadlock."""
+    model = evolve(model, properties=claims, history=None, stops=Truth(True))
+    return Check("scope", model, tuple(expected))
 
 
 def _searched(
-    model: Model,
-    claims: tuple[Property, ...],
+    check: Check,
     settings: Settings,
+    most: Limits,
     progress: Progress | None = None,
+    is_enough: Callable[[Outcome], bool] = lambda _: False,
     *,
     symmetry: bool,
 ) -> Outcome | None:
-    """The search ends when something was found of each of the claims; None if it cannot begin.
+    """The outcome of the reference engine if few states suffice, else that of the native one.
 
-    symmetry  False where terms name members of sorts, as no file can
+    is_enough  whether an unfinished outcome of the reference engine will do
+    symmetry   False where terms name members of sorts, as no file can
     """
-    expected = tuple(ExpectProperty(each.name, "fails") for each in claims)
-    check = Check("scope", evolve(model, properties=claims, history=None), expected)
     how = SearchSettings(settings.threads, symmetry=symmetry)
     outcome = None
-    for engine, limits in (("referee", _FEW), ("native", LIMITS)):
-        if settings.late or (outcome is not None and not outcome.limits):
+    for engine, limits in (("referee", _FEW), ("native", most)):
+        if settings.late or (outcome is not None and (not outcome.limits or is_enough(outcome))):
             break
         try:
             outcome = search(check, _within(limits, settings), engine, how, None, progress)

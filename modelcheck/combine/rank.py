@@ -7,22 +7,21 @@ a reachable state that fails it too.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from attrs import evolve
 
-from modelcheck.combine import search
-from modelcheck.diagnostics import Refused
+from modelcheck.combine.proof_search import (
+    as_counterexample,
+    first_finding,
+    search_instance,
+    searchable_liveness,
+)
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, ExpectProperty, Invariant, Liveness, Model
-from modelcheck.model.outcome import VIOLATED, Outcome
+from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Concluded, Counterexample, Instances, Proof, Reach, Standing
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.trace import Step, Trace
-from modelcheck.model.values import is_finite
-from modelcheck.model.visit import read_in
-from modelcheck.native.search.settings import SearchSettings
-from modelcheck.referee import engine as referee
 from modelcheck.referee.rank import Breach, Judge
 from modelcheck.referee.search import explore
 from modelcheck.referee.semantics import Semantics
@@ -37,8 +36,6 @@ from modelcheck.solver.rank.prover import STUCK, Example, Prover, query
 
 _BY_REFEREE = 3_000
 """So many states are searched sooner than they are compiled."""
-
-_NATIVE = Limits(states=500_000, seconds=10.0)
 
 
 def by_rank(
@@ -67,11 +64,20 @@ def by_rank(
                 certificate.add(asked, "unsat")
         if unmet is not None:
             told(f"{ranking.name}: searching small instances")
-            violated = _violated(proof, ranking, instances, settings)
+            violated = _violated(proof, ranking, scopes(proof, instances), settings)
+            if violated is None and isinstance(unmet, Condition):
+                # The solver's counterexample may need an instance that is not among the small ones.
+                violated = _violated(proof, ranking, _instance_of(prover.example(unmet)), settings)
             if violated is not None:
                 return evolve(each, standing=Standing.VIOLATED, counterexample=violated)
             return _explained(each, prover, unmet)
     return each
+
+
+def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
+    if example is None:
+        return []
+    return [(dict(example.sizes), searchable(example.proof, example.state) or example.proof)]
 
 
 # --- a condition that fails --------------------------------------------------------------
@@ -85,7 +91,7 @@ def _explained(each: Concluded, prover: Prover, unmet: Condition | str) -> Concl
     if example is None:
         reason = f"the solver does not know {asked.about}"
         if answer.status == "sat":
-            reason += ": it has a counterexample, and no small instance has one"
+            reason = f"no finite instance confirms the solver's answer on {asked.about}"
         return evolve(queried, standing=Standing.UNKNOWN, reason=reason)
     breach, met = _confirmed(prover.proof, example, unmet, prover.reliable, prover.settings)
     if unmet == STUCK and breach.helpers:
@@ -110,7 +116,8 @@ def _confirmed(
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
     run = explore(semantics, Limits(states=_BY_REFEREE, seconds=settings.left()), lambda _: False)
-    reach, way = Reach.NOT_IN_SCOPE if run.complete else Reach.UNKNOWN, None
+    is_exhaustive = run.complete and not instance.capacities
+    reach, way = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN, None
     initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
     for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
         if (initial and depth > 0) or settings.late:
@@ -147,36 +154,20 @@ def _ended(trace: Trace, breach: Breach) -> Trace:
 
 
 def _violated(
-    proof: Proof, ranking: Ranking, instances: Instances, settings: Settings
+    proof: Proof,
+    ranking: Ranking,
+    among: Iterable[tuple[dict[str, int], Proof]],
+    settings: Settings,
 ) -> Counterexample | None:
-    """A run that blocks or livelocks, in one of the smallest instances."""
-    for sizes, instance in scopes(proof, instances):
-        claim = instance.model.property(ranking.name)
-        assert isinstance(claim, Liveness)
-        if settings.late or any(read_in(each.binders) for each in claim.obligations):
-            break  # a search chooses before it has a state, and so an open set
-        outcome = _searched(
-            evolve(instance.model, properties=(claim,)), settings, not instance.sampled
-        )
-        found = outcome[ranking.name]
-        if found.verdict in VIOLATED and found.trace:
-            line = next((i for i, e in enumerate(claim.obligations) if e is found.part), 0)
-            shown, reach = proof.shown(sizes), Reach.REACHABLE
-            return Counterexample(
-                shown, instance.model, found.trace, found.name, line, True, reach, found=found
-            )
+    """A run that blocks or livelocks in one of the instances, up to the first that is too large."""
+    for sizes, instance in among:
+        if settings.late or not searchable_liveness(instance, ranking.name):
+            break
+        outcome = search_instance(instance, [ranking.name], settings)
+        if outcome is None:
+            break
+        if (found := first_finding(outcome, [ranking.name])) is not None:
+            return as_counterexample(proof.shown(sizes), outcome.check.model, found)
         if not outcome.complete:
             break
     return None
-
-
-def _searched(model: Model, settings: Settings, symmetry: bool) -> Outcome:
-    check = Check("scope", model, (ExpectProperty(model.properties[0].name, "fails"),))
-    outcome = referee.check(check, Limits(states=_BY_REFEREE, seconds=settings.left()), True)
-    if outcome.complete or not all(is_finite(each.type) for each in model.variables):
-        return outcome
-    limits = evolve(_NATIVE, seconds=settings.left(_NATIVE.seconds))
-    try:
-        return search.native(check, limits, SearchSettings(settings.threads, symmetry=symmetry))
-    except Refused:
-        return outcome

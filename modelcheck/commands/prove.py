@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import shlex
+from pathlib import Path
 from typing import Any
 
 from attrs import evolve
 
 from modelcheck import api, shipped
 from modelcheck.classes import frozen
+from modelcheck.combine.solver_trace import Disagreement
+from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection, instance
@@ -21,6 +25,7 @@ from modelcheck.commands.terminal import (
     asking,
     complain,
     line_width,
+    report_bug,
     terminal_width,
 )
 from modelcheck.model.model import Check
@@ -93,6 +98,8 @@ class Proving:
         except Interrupted as interrupted:
             self._show(file, interrupted.proved, early)
             raise
+        except Disagreement as disagreement:
+            self._report_bug(file, name, disagreement)
         except OSError as error:
             if "certificate" not in self.given:
                 raise
@@ -100,6 +107,13 @@ class Proving:
             complain(f"cannot write the certificate: {error}")
         else:
             self._show(file, proved, early)
+
+    def _report_bug(self, file: api.File, name: str, disagreement: Disagreement) -> None:
+        """Report that the solver and a search contradict each other, and save a reproducer."""
+        self.out.codes.append(report_bug(f"proof {name} of {file.path}", disagreement))
+        command = ["modelcheck", "prove", "{}", name, *map(shlex.quote, self.options.words)]
+        directory = bug_report.save(file, command, str(disagreement), Path.cwd())
+        complain(f"  saved in {directory.name}")
 
     def _show(self, file: api.File, proved: Proved, early: Proved | None) -> None:
         """Report a proof, of which an early result may have been shown."""

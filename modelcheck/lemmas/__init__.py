@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from itertools import count, islice
+from itertools import count, islice, takewhile
 
 from attrs import evolve
 
@@ -56,12 +56,14 @@ def judge_pdr(
     if lines is None:
         reason = "no lemmas were found that prove it; `by induction` shows what is missing"
         return Judged(argument, (), unknown=reason)
-    earlier = [each for each in proof.arguments if each.method == "pdr"].index(argument)
+    before = takewhile(lambda each: each != argument, proof.arguments)
+    earlier = sum(each.method == "pdr" for each in before)
     lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)
     whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
     judged = judge(proof, whole, known, lambda sizes: None, settings, certificate, told)
-    found = declaration(lemma, proof) if lines and judged.proved else None
-    return evolve(judged, argument=argument, found=found)
+    if not (lines and judged.proved):
+        return evolve(judged, argument=argument)
+    return evolve(judged, argument=argument, found=declaration(lemma, proof), lemma=lemma)
 
 
 def suggest_lemma(

@@ -24,7 +24,7 @@ from modelcheck.lemmas.separate import Clause, Rows, Sample, Separator
 from modelcheck.lemmas.text import term_of
 from modelcheck.lemmas.vocabulary import HEAVIEST, Vocabulary
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, Goal, Instances, Proof
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Goal, Instances, Proof
 from modelcheck.model.terms import Term
 from modelcheck.solver.counterexample import Example, example, scopes, sizable
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -158,7 +158,8 @@ class Search:
             return False
         given = [instance.closed(each) for each in self._goals if isinstance(each, Invariant)]
         try:
-            steps = Steps(instance.proof, given, instance.closed(self._known), self._settings)
+            known, errors = instance.closed(self._known), NO_RUNTIME_ERRORS in self._goals
+            steps = Steps(instance.proof, given, known, self._settings, errors=errors)
         except Unsupported:
             return False
         self._solvers.append((instance, steps))

@@ -139,7 +139,7 @@ class Workspace:
         # What parses is resolved for the sake of its names, even if the rest does not.
         try:
             made.file = api.load_tree(source, made.parsed, read, made.uses)
-            made.diagnostics = made.file.warnings
+            made.diagnostics = (*made.file.warnings, *made.file.proof_errors())
         except Refused as refused:
             made.diagnostics = refused.diagnostics
         if syntax.errors:

@@ -7,8 +7,9 @@ from functools import lru_cache
 from typing import Any, TypeAlias
 
 from modelcheck.model.statements import Repeat
+from modelcheck.model.subtypes import has_capacity
 from modelcheck.model.terms import Binder, Values
-from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.model.types import INT, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import Value, values_of
 from modelcheck.model.visit import walk
 
@@ -27,6 +28,14 @@ def types_in(type_: Type) -> Iterator[Type]:
         case Map(key, value):
             yield from types_in(key)
             yield from types_in(value)
+
+
+def is_unbounded(type_: Type) -> bool:
+    """Whether the type has infinitely many values even when all sizes and parameters are set."""
+    return any(
+        each == INT or (isinstance(each, Bag | Seq) and not has_capacity(each))
+        for each in types_in(type_)
+    )
 
 
 @lru_cache(maxsize=4096)

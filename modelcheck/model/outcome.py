@@ -118,6 +118,11 @@ class Failure:
     overflow: Overflow | None = field(default=None, eq=False, repr=False)
     help: str = field(default="", repr=False)
 
+    @property
+    def exceeds_inferred_bound(self) -> bool:
+        """Whether the bound that was exceeded is one that the file does not write."""
+        return self.overflow is not None and self.overflow.inferred is not None
+
 
 class Vacuity(Enum):
     """Why a line that holds says nothing, or less than it seems to."""

@@ -8,24 +8,45 @@ bounds). A parameter that is a set or a map is a variable that no step writes.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from enum import Enum
 from typing import Literal, Protocol, TypeAlias
 
 from attrs import field
 
 from modelcheck.classes import frozen
+from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
-from modelcheck.model.outcome import Found
+from modelcheck.model.outcome import Failure, Found
 from modelcheck.model.query_subject import Subject
 from modelcheck.model.rank import Ranking, Unmet
 from modelcheck.model.terms import Function, Parameter, Term
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State
+from modelcheck.model.variables import Variable
 from modelcheck.source import Documented, Spanned
 
 Method: TypeAlias = Literal["induction", "k-induction", "pdr", "rank"]
-Goal: TypeAlias = Invariant | StepProperty
+
+
+@frozen
+class NoRuntimeErrors:
+    """The goal that every proof has without naming it: no reachable step has a runtime error.
+
+    It also covers the initial values and the lines of `init`.
+    """
+
+    name: str = "no runtime errors"  # no property can have this name
+
+
+NO_RUNTIME_ERRORS = NoRuntimeErrors()
+
+Goal: TypeAlias = Invariant | StepProperty | NoRuntimeErrors
+
+
+def line_count(goal: Goal) -> int:
+    """The number of lines of a goal, each of which is proved by queries of its own."""
+    return 1 if isinstance(goal, NoRuntimeErrors) else len(goal.parts)
 
 
 @frozen
@@ -72,6 +93,9 @@ class Proof(Documented):
     sampled   whether the variables that stand for parameters have only some of their values
     lets      that the model uses and a lemma could call
     names     that have a meaning in the file: a lemma can use them, and cannot take them
+    capacities  of a finite instance: the bounds that it gives to the types that have none. They
+              make it smaller than the real instance, and exceeding one is no runtime error
+    resized   gives the same instance with other capacities; None if it has none. Raises Refused
     """
 
     name: str
@@ -88,6 +112,21 @@ class Proof(Documented):
     sampled: bool = False
     lets: tuple[Function, ...] = field(default=(), repr=False)
     names: frozenset[str] = field(default=frozenset(), repr=False)
+    capacities: tuple[tuple[Inferred, int], ...] = ()
+    resized: Callable[[dict[Inferred, int]], Proof] | None = field(
+        default=None, eq=False, repr=False
+    )
+
+    @property
+    def runtime_errors(self) -> Argument:
+        """The implicit last line, which may assume all that the written lines prove.
+
+        A step with an error leads nowhere, so the written lines may be proved as if such steps
+        were disabled. This line then shows that no reachable state has one.
+        """
+        k = max((each.k for each in self.arguments), default=1)
+        method: Method = "induction" if k == 1 else "k-induction"
+        return Argument((NO_RUNTIME_ERRORS,), (), method, k, span=self.span)
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
         """The sizes and values of an instance, as the file would write them."""
@@ -118,10 +157,12 @@ class Standing(Enum):
 
     PROVED = "proved"
     VIOLATED = "violated"
-    """A reachable state or step contradicts a goal."""
+    """A reachable state or step contradicts a goal, or has a runtime error."""
     NOT_INDUCTIVE = "not inductive"
     """A state that the goals and lemmas allow, and a step from it that breaks one of them."""
     UNKNOWN = "unknown"
+    CONDITIONAL = "conditional"
+    """Of a line only: it went through, but the absence of runtime errors was not proved."""
 
 
 @frozen
@@ -176,7 +217,8 @@ class Counterexample:
     reach     whether the first state is reachable in this instance
     witness   then a run to the first state, followed by the trace
     unmet     of a rank: the condition that the trace fails
-    found     of a liveness property that is false: what the search has found
+    found     of a liveness property that is false, and of a runtime error: the details
+    action    of a runtime error in a counterexample to induction: the action that has it
     nearest   where no lemma is suggested: a reachable state that differs least from the first
     """
 
@@ -192,6 +234,23 @@ class Counterexample:
     unmet: Unmet | None = None
     found: Found | None = None
     nearest: State | None = None
+    action: str | None = None
+
+    @property
+    def failure(self) -> Failure | None:
+        """The runtime error that ends the trace; None if it is a property that fails."""
+        return None if self.found is None else self.found.failure
+
+
+@frozen
+class RejectedInstance:
+    """An instance that a proof claims to cover, in which a variable has no valid initial value.
+
+    instance  the sizes and values of what the proof generalises: ("SEATS", "4")
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    variable: Variable
 
 
 @frozen
@@ -215,6 +274,7 @@ class Concluded:
     reason           of UNKNOWN, and of a proof that an axiom has emptied: why, a clause
     searched         the instances in which no run was found that breaks a goal or a lemma
     searched_larger  whether that search went on to the largest instances that are tried
+    rejected         of the absence of runtime errors: an initial value that does not fit its type
     """
 
     argument: Argument
@@ -225,30 +285,43 @@ class Concluded:
     reason: str | None = None
     searched: tuple[Searched, ...] = ()
     searched_larger: bool = False
+    rejected: RejectedInstance | None = None
 
 
 @frozen
 class Proved:
     """What came of a proof.
 
-    alive    the smallest instance in which the axioms hold and a step can be taken; None if none
-             was found, and then nothing counts as proved
-    stopped  what ended the work before it was done, a clause: the time was up, or an interruption
+    concluded       the results of the written lines
+    runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
+    alive           the smallest instance in which the axioms hold and a step can be taken; None if
+                    none was found, and then the proof is not `proved`
+    stopped         what ended the work early, as a clause: the time was up, or an interruption
     """
 
     proof: Proof
     concluded: tuple[Concluded, ...]
+    runtime_errors: Concluded
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
     stopped: str | None = None
 
     @property
+    def lines(self) -> tuple[Concluded, ...]:
+        """The results of all lines, the implicit one last."""
+        return (*self.concluded, self.runtime_errors)
+
+    @property
     def standing(self) -> Standing:
-        """Of the proof as a whole: the worst of its arguments."""
-        if self.alive is None:
-            return Standing.UNKNOWN
-        order = [Standing.VIOLATED, Standing.NOT_INDUCTIVE, Standing.UNKNOWN, Standing.PROVED]
-        return min((each.standing for each in self.concluded), key=order.index)
+        """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
+        standings = {each.standing for each in self.lines}
+        for failed in (Standing.VIOLATED, Standing.NOT_INDUCTIVE):
+            if failed in standings:
+                return failed
+        is_complete = self.alive is not None and self.stopped is None
+        return (
+            Standing.PROVED if is_complete and standings == {Standing.PROVED} else Standing.UNKNOWN
+        )
 
 
 class Interrupted(KeyboardInterrupt):

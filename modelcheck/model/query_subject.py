@@ -9,6 +9,7 @@ from typing import TypeAlias
 
 from modelcheck.classes import frozen
 from modelcheck.model.rank import Condition
+from modelcheck.model.variables import Variable
 
 
 @frozen
@@ -52,6 +53,16 @@ class Consequence:
 
 
 @frozen
+class InitialValue:
+    """The constant that a variable starts with, for all values of the open parameters."""
+
+    variable: Variable
+
+    def __str__(self) -> str:
+        return f"the initial value of {self.variable.full_name}"
+
+
+@frozen
 class RankCondition:
     """One condition of the proof rule for ranking functions."""
 
@@ -81,4 +92,6 @@ class NonVacuity:
         return "the axioms hold and a step can be taken"
 
 
-Subject: TypeAlias = BaseCase | BaseStep | InductiveStep | Consequence | RankCondition | NonVacuity
+Subject: TypeAlias = (
+    BaseCase | BaseStep | InductiveStep | Consequence | InitialValue | RankCondition | NonVacuity
+)

@@ -23,8 +23,8 @@ Level j is *due* where an instance of a reliable action helps at level j. The ru
 NOTE(sound): take a fair run that owes the goal for ever, from its last bounded fault on; so (1)
 and (4) do not ask about such faults. Suppose that the first j parts come to rest. Then level j is
 due only finitely often. For by (1) an instance would stay enabled; by (2) one would be enabled
-again and again, since the variables of a proof have bounds, and so the run has finitely many
-states. It would be taken, and end the rest. So by (4) part j + 1 at last only falls, and comes to
+again and again, since (2) is used only where a run has finitely many instances of the action. It
+would be taken, and end the rest. So by (4) part j + 1 at last only falls, and comes to
 rest too: numbers by (3), and sets, bags and maps since they are finite. In the end no level is
 due, against (5). A property that blocks has such a run too.
 

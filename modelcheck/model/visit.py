@@ -66,6 +66,12 @@ def dependence(part: object) -> str | None:
     return None
 
 
+def dependencies(part: object) -> set[str]:
+    """The names of all that `dependence` could give."""
+    parts = _open_parts(part)
+    return {each.variable.name if isinstance(each, Read) else each.name for each in parts}
+
+
 def read_in(part: object) -> str | None:
     """The name of the first variable that a term or domain reads; None if it reads none."""
     reads = (each for each in _open_parts(part) if isinstance(each, Read))

@@ -12,10 +12,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from attrs import evolve
+
 from modelcheck.diagnostics import listing
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.outcome import Found, FoundKind, Verdict
 from modelcheck.model.proof import (
+    NO_RUNTIME_ERRORS,
     Argument,
     Concluded,
     Counterexample,
@@ -23,21 +26,27 @@ from modelcheck.model.proof import (
     Proved,
     Query,
     Reach,
+    RejectedInstance,
     Standing,
 )
 from modelcheck.model.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.model.settings import is_rule, setting_text
+from modelcheck.model.statements import CallOperation
 from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, show
+from modelcheck.model.visit import walk
 from modelcheck.report import rank
 from modelcheck.report.cells import lanes, step_name
 from modelcheck.report.lanes import table
+from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.violation import violation
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
 _STANDING_WIDTH = len(Standing.NOT_INDUCTIVE.value)
 _HANG = " " * (_STANDING_WIDTH + 2)
 _MOST_OPEN = 6
+_NO_ERRORS = "the absence of runtime errors"
+_CONDITIONAL = "a `conditional` line depends on the absence of runtime errors"
 _NOT_ALIVE = (
     "no instance was found in which the axioms hold and a step can be taken: "
     "such a proof says nothing, and does not count"
@@ -54,9 +63,7 @@ def report(proved: Proved, command: str = "", width: int = WIDTH) -> str:
 
 def sequel(early: Proved, proved: Proved, command: str = "", width: int = WIDTH) -> str:
     """What remains to be said after the `findings` of an early result; "" if nothing."""
-    if any(
-        a.standing is not b.standing for a, b in zip(early.concluded, proved.concluded, strict=True)
-    ):
+    if any(a.standing is not b.standing for a, b in zip(early.lines, proved.lines, strict=True)):
         said = "a larger instance has a violation, which no lemma would mend:"
         return f"{said}\n\n{report(proved, command, width)}"
     stopped = [] if proved.stopped is None else [f"not finished: {proved.stopped}"]
@@ -67,15 +74,18 @@ def findings(proved: Proved, command: str = "", width: int = WIDTH) -> str:
     """The report up to where it turns to missing lemmas."""
     parts = [summary(proved, width)]
     known: list[str] = []
-    for each in proved.concluded:
-        if each.found is not None:
-            said = f"found for {listing(each.argument.names)}, and proved too:"
+    for each in proved.lines:
+        if each.found is not None and each.standing is Standing.PROVED:
+            goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
+            said = f"found for {goals}, and proved too:"
             parts.append("\n".join([*wrap(said, width), "", *_indented(each.found)]))
         if each.counterexample is not None:
             parts.append(counterexample(each, each.counterexample, command, width, known))
+        if each.rejected is not None:
+            parts.append(rejected(each.rejected, command, width))
         if each.standing is Standing.UNKNOWN and (each.reason or each.queries):
             parts.append(unknown(each, command, width))
-        if each.standing is Standing.PROVED:
+        if each.standing in (Standing.PROVED, Standing.CONDITIONAL):
             known += [name for name in _invariants(each.argument) if name not in known]
     return "\n\n".join(parts)
 
@@ -92,19 +102,34 @@ def summary(proved: Proved, width: int = WIDTH) -> str:
     """The verdict, and a line for each argument."""
     head = f"{verdict(proved).ljust(_STANDING_WIDTH)}  {title(proved.proof)}"
     lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
-    for each in proved.concluded:
+    for each in proved.lines:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
         if each.reason is not None and each.standing is not Standing.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
+    if proved.standing is Standing.PROVED and (assumed := assumptions(proved.proof)):
+        lines += _hanging(f"assuming {'; '.join(assumed)}", width)
+    if any(each.standing is Standing.CONDITIONAL for each in proved.lines):
+        lines += _hanging(f"note: {_CONDITIONAL}", width)
     if proved.stopped is not None:
         lines += _hanging(f"note: not finished: {proved.stopped}", width)
-    elif proved.alive is None:
+    elif proved.alive is None and proved.standing is Standing.UNKNOWN:
         lines += _hanging(f"note: {_NOT_ALIVE}", width)
     return "\n".join(lines)
 
 
 def _hanging(text: str, width: int) -> list[str]:
     return wrap(_HANG + visible(text), width, _HANG + "  ")
+
+
+def assumptions(proof: Proof) -> list[str]:
+    """All that a proof takes for granted: ["axiom Large", "limit n < MAX", "crash at most 2"]."""
+    model = proof.model
+    found = [f"axiom {each.name}" for each in proof.axioms]
+    found += [f"limit {each}" for each in model.limits]
+    found += [f"{each.name} at most {each.at_most}" for each in model.counters]
+    if any(isinstance(each, CallOperation) for each in walk(model.actions)):
+        found.append("no runtime error in `call`, `return` or `abandon`")
+    return found
 
 
 def title(proof: Proof) -> str:
@@ -127,11 +152,18 @@ def instance(sizes: Iterable[tuple[str, str]]) -> str:
 
 def argument(of: Argument) -> str:
     """As the file writes it: `A, B by k-induction 2 using L`."""
+    if is_about_errors(of):
+        return NO_RUNTIME_ERRORS.name
     goals = ", ".join(of.names)
     method = f"{of.method} {of.k}" if of.method == "k-induction" else of.method
     method = rank.method(of.rankings[0]) if of.rankings else method
     lemmas = ", ".join(lemma.name for lemma in of.lemmas)
     return f"{goals} by {method}" + (f" using {lemmas}" if lemmas else "")
+
+
+def is_about_errors(of: Argument) -> bool:
+    """Whether it is the implicit line of a proof, which excludes runtime errors."""
+    return NO_RUNTIME_ERRORS in of.goals
 
 
 def _came(of: Concluded) -> str:
@@ -186,19 +218,38 @@ def _excerpt(
             notes.append(f"a lemma that is false somewhere proves nothing: `{met.name}`")
         return violation(met.model, found, command, width, notes)
     kind = found.kind
-    last = step_name(met.trace.steps[-1])
-    kept = "does not hold of" if kind == "step" else "is not kept by"
-    headline = f"unproved[{kind}]: {met.name} {kept} {last}"
     notes = [_assumed(of, met, known), _reached(met), *notes]
+    if met.failure is not None:
+        headline = f"unproved[{kind}]: {met.failure.reason}, in {met.action}"
+    else:
+        kept = "does not hold of" if kind == "step" else "is not kept by"
+        headline = f"unproved[{kind}]: {met.name} {kept} {step_name(met.trace.steps[-1])}"
     return violation(met.model, found, command, width, notes, headline)
+
+
+def rejected_headline(of: RejectedInstance) -> str:
+    """The problem of an instance in which a variable has no valid initial value."""
+    return f"the initial value of `{of.variable.full_name}` is undefined or outside its type"
+
+
+def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
+    """The excerpt for such an instance; no line end."""
+    footers = [
+        ("note", f"the instance is {instance(of.instance)}"),
+        ("help", "widen the type, or exclude such values of the parameters by an `axiom`"),
+    ]
+    if command:
+        footers.append(("reproduce", command))
+    marks = [] if of.variable.span is None else [Mark(of.variable.span)]
+    return excerpt(f"violated[initial-range]: {rejected_headline(of)}", marks, footers, width=width)
 
 
 def as_found(met: Counterexample) -> Found:
     """The counterexample as a search would have found it; not of a rank that fails."""
-    if met.found is not None:
-        return met.found
     run = run_of(met)
     trace = met.trace if run is None else run
+    if met.found is not None:
+        return evolve(met.found, trace=trace, steps=len(trace.steps)) if met.witness else met.found
     prop = met.model.property(met.name)
     assert isinstance(prop, Invariant | StepProperty), "only these are proved"
     kind: FoundKind = "invariant" if isinstance(prop, Invariant) else "step"
@@ -209,7 +260,8 @@ def _assumed(of: Concluded, met: Counterexample, known: Sequence[str]) -> str:
     """What is true in the states before the last."""
     own = _invariants(of.argument)
     names = [*own, *(name for name in known if name not in own)]
-    states = max(1, len(met.trace.states) - 1)
+    # No state follows a runtime error.
+    states = len(met.trace.states) if met.failure else max(1, len(met.trace.states) - 1)
     which = "the first state" if states == 1 else f"the first {states} states"
     if not names:
         return f"{which} may be any at all: no invariant is assumed"
@@ -236,19 +288,22 @@ def _reached(met: Counterexample) -> str:
 
 def _advice(proved: Proved, width: int) -> Iterator[str]:
     """For each counterexample to induction: where no run was found, and a lemma or two states."""
-    for each in proved.concluded:
+    for each in proved.lines:
         met = each.counterexample
         if met is None or each.standing is not Standing.NOT_INDUCTIVE:
             continue
         if each.searched:
             end = ": a lemma seems to be missing"
             end = end if each.searched_larger else "; larger instances may have one"
-            head = f"the search found no run that breaks `{met.name}`{end}"
+            what = "has a runtime error" if met.failure else f"breaks `{met.name}`"
+            head = f"the search found no run that {what}{end}"
             yield _noted(head, _searched(each), width)
         if met.suggestion is not None:
             said = "this lemma is true and rules the first state out, but may not be enough:"
             if met.suggestion.proves:
                 said = "with this lemma after `using`, the line is proved:"
+            if met.suggestion.proves and met.failure is not None:
+                said = "with this lemma as a last line `by induction`, no runtime error is left:"
             yield "\n".join([*wrap(said, width), "", *_indented(met.suggestion.text)])
         if met.nearest is not None:
             said = (
@@ -334,4 +389,6 @@ def query(of: Query) -> str:
         case _:
             where = f"after {of.about}"
     reason = f": {of.reason}" if of.reason else ""
+    if of.name == NO_RUNTIME_ERRORS.name:
+        return f"the query about runtime errors in {of.about} was not answered{reason}"
     return f"`{of.name}`, line {of.line + 1}, {where} was not answered{reason}"

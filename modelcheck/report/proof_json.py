@@ -6,13 +6,14 @@ from typing import Any
 
 from attrs import asdict
 
-from modelcheck.model.model import Liveness
-from modelcheck.model.proof import Concluded, Counterexample, Proved, Query
+from modelcheck.model.model import Invariant, Liveness, StepProperty
+from modelcheck.model.proof import Concluded, Counterexample, Proved, Query, RejectedInstance
 from modelcheck.model.trace import Trace
 from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
-from modelcheck.report.proof import run_of, verdict
+from modelcheck.report.proof import assumptions, run_of, verdict
+from modelcheck.source import Span
 
 
 def record(proved: Proved) -> dict[str, Any]:
@@ -24,10 +25,12 @@ def record(proved: Proved) -> dict[str, Any]:
         "general": list(proof.general),
         "settings": dict(proof.settings),
         "axioms": [each.name for each in proof.axioms],
+        "assumptions": assumptions(proof),
         "alive": None if proved.alive is None else dict(proved.alive),
         "seconds": round(proved.seconds, 3),
         "stopped": proved.stopped,
         "arguments": [_concluded(each) for each in proved.concluded],
+        "runtime_errors": _concluded(proved.runtime_errors),
     }
 
 
@@ -43,6 +46,7 @@ def _concluded(of: Concluded) -> dict[str, Any]:
         "found": of.found,
         "queries": [_query(each) for each in of.queries],
         "counterexample": None if met is None else _counterexample(met),
+        "rejected": None if of.rejected is None else _rejected(of.rejected),
         "searched": [
             {"instance": dict(each.instance), "states": each.states, "complete": each.complete}
             for each in of.searched
@@ -62,11 +66,25 @@ def _query(of: Query) -> dict[str, Any]:
     }
 
 
+def _place(met: Counterexample) -> Span | None:
+    """The place of what fails."""
+    if met.failure is not None:
+        return met.failure.span
+    if met.unmet is not None:
+        return rank.place(met.unmet)
+    broken = met.model.property(met.name)
+    assert isinstance(broken, Invariant | StepProperty | Liveness)
+    lines = broken.obligations if isinstance(broken, Liveness) else broken.parts
+    return lines[met.line].span
+
+
+def _rejected(of: RejectedInstance) -> dict[str, Any]:
+    return {"instance": dict(of.instance), "variable": of.variable.full_name}
+
+
 def _counterexample(met: Counterexample) -> dict[str, Any]:
     """`trace` begins anywhere, `run` in an initial state."""
-    broken = met.model.property(met.name)
-    lines = broken.obligations if isinstance(broken, Liveness) else broken.parts  # type: ignore[union-attr]
-    at = lines[met.line].span if met.unmet is None else rank.place(met.unmet)
+    at, failure = _place(met), met.failure
     run, suggestion = run_of(met), met.suggestion
     return {
         "name": met.name,
@@ -77,6 +95,7 @@ def _counterexample(met: Counterexample) -> dict[str, Any]:
         "reach": met.reach.value,
         "run": None if run is None else entries_of(met.model, run),
         "loop": met.trace.loop,
+        "error": None if failure is None else {"kind": failure.kind, "message": failure.reason},
         "rank": None if met.unmet is None else rank.record(met.unmet),
         "nearest": (
             None

@@ -18,7 +18,6 @@ from modelcheck.model.variables import Owner, Variable
 from modelcheck.model.visit import dependence
 from modelcheck.parse import tree
 from modelcheck.resolve.binders import subsets_of
-from modelcheck.resolve.constructors import universe
 from modelcheck.resolve.elaborating import bare
 from modelcheck.resolve.intervals import exactly, is_number, narrowed
 from modelcheck.resolve.names import Module, ParameterEntity, SortEntity
@@ -42,6 +41,8 @@ class Closing:
              `Parameter`s, and all else is a variable that nothing writes
     sizes    what an instance of the proof puts in place of sorts, numbers and truth values
     fixed    the variables made of parameters
+    truncated  whether one of these has a type without bounds, so that an instance has only some
+             of its values
     """
 
     module: Module
@@ -51,6 +52,7 @@ class Closing:
     general: frozenset[str] = frozenset()
     sizes: Mapping[str, int] = field(factory=dict)
     fixed: list[Variable] = field(factory=list)
+    truncated: bool = False
     terms: Elaborator = field(init=False)
     stems: dict[str, str] = field(init=False)
     sorts: dict[str, Type] = field(factory=dict)
@@ -68,6 +70,7 @@ class Closing:
             self.parameter,
             self.constant_value,
             bool(self.general),
+            isinstance(self.declared, tree.Proof),
         )
         written = ((name, each.value.span.text) for name, each in self.settings.items())
         self.terms.without = {self.module: left_out(written)}
@@ -293,11 +296,10 @@ class Closing:
     def _fixed(self, entity: ParameterEntity, type_: Type) -> core.Term:
         """A variable that begins as any value of its type, and keeps it."""
         # However many they are: where a search cannot go through them, the solver picks some.
-        values: core.Term = core.Universe(type_, type=Set(type_), span=entity.span)
+        self.truncated = self.truncated or self.terms.types.is_endless(type_)
         if self.terms.types.is_endless(type_):
-            values = universe(self.terms, type_, entity.span)
-        if isinstance(values.type, Nothing):
-            return values
+            type_ = self.terms.types.sized(type_, FIXED, entity.name)
+        values = core.Universe(type_, type=Set(type_), span=entity.span)
         choice: core.Domain = core.Values(values, span=entity.span)
         if isinstance(type_, Set) and type_.bound is None:
             choice = subsets_of(type_.element, entity.span)

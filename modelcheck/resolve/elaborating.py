@@ -76,6 +76,7 @@ class Elaborating(ABC):
 
     closed          whether every parameter has a value and every sort a size
     general         whether it is a proof's: what that generalises has none all the same
+    for_proof       whether it makes the model of a proof, or of a finite instance of one
     parameter_term  what a parameter stands for
     """
 
@@ -85,6 +86,7 @@ class Elaborating(ABC):
     parameter_term: Callable[[ParameterEntity, Span], core.Term]
     constant_value: Callable[[core.Term], int | None]
     general: bool = False
+    for_proof: bool = False
     types: TypeTable = field(init=False)
     _functions: dict[object, tuple[core.Function, Reads]] = Factory(dict)
     _open_lets: list[LetEntity] = Factory(list)
@@ -367,6 +369,8 @@ class Elaborating(ABC):
         if not self.general or is_finite(type_):
             return True
         name = dependence(type_) or dependence(domain)
+        if name is None:  # an `int` or a collection without a bound; the solver says if it cannot
+            return True
         self.collector.error(
             "open-count",
             f"`{what}` over something of any size, in a proof",

@@ -16,7 +16,6 @@ from modelcheck.diagnostics import (
     Collector,
     Diagnostic,
     Label,
-    Refused,
     did_you_mean,
     listing,
     near,
@@ -42,7 +41,6 @@ from modelcheck.resolve.names import (
 )
 from modelcheck.resolve.parts import declare_parts
 from modelcheck.resolve.proof_ghosts import judge_proof_ghosts
-from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
 from modelcheck.resolve.rank import rankings
@@ -137,8 +135,6 @@ def resolve(
     proofs = ProofTable(table, collector)
     proofs.judge()
     collector.refuse_if_any()
-    _judge_proofs(module, proofs, collector)
-    collector.refuse_if_any()
     infos = tuple(
         CheckInfo(
             check.name.name,
@@ -160,16 +156,6 @@ def resolve(
         proofs,
         uses,
     )
-
-
-def _judge_proofs(module: Module, proofs: ProofTable, collector: Collector) -> None:
-    """Report what is wrong with the open model of each proof."""
-    for name in proofs.proofs:
-        try:
-            elaborate_proof(module, proofs, name)
-        except Refused as refused:
-            for each in refused.diagnostics:
-                collector.report(each)
 
 
 def _proof_info(proof: tree.Proof) -> ProofInfo:

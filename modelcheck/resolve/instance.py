@@ -65,7 +65,7 @@ def instantiate(
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
     except Refused as refused:
-        if _make_room(refused.diagnostics[0], used):
+        if enlarge_for_constant(refused.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
         if capacities is None and used:  # the ample ones may be too many to go through
             return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
@@ -79,7 +79,7 @@ def instantiate(
     )
 
 
-def _make_room(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
+def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
     """Raise the inferred bounds that a constant does not fit; return whether any was raised."""
     if not isinstance(error.subject, Range | Set | Bag | Seq):
         return False

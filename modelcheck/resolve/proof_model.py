@@ -8,6 +8,7 @@ from attrs import evolve, field
 
 from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, Refused
+from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
 from modelcheck.model.terms import Function, Parameter
@@ -17,6 +18,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms, judge_choices
 from modelcheck.resolve.calls import function, parameter_types
 from modelcheck.resolve.closing import Closing
+from modelcheck.resolve.instance import enlarge_for_constant
 from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, SortEntity
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.protocol import Protocol
@@ -32,16 +34,20 @@ def elaborate_proof(
     name: str,
     sizes: Mapping[str, int] | None = None,
     others: Sequence[tree.Setting] = (),
+    capacities: dict[Inferred, int] | None = None,
 ) -> Proof:
     """The proof `name`. Raises Refused with all that is wrong with it, KeyError if there is none.
 
     sizes   of an instance, for each sort, number and truth value that is generalised; else None
     others  values that replace the proof's; what they set is no longer generalised
+    capacities  of an instance: the bounds for types that have none. By default they are the
+            smallest that the constants of the file fit. The open proof leaves such types unbounded
     """
     declared = _with(table.proofs[name], others)
     collector = Collector()
     for each in others:
         table.checks.judge_setting_name(each.name, collector)
+    table.judge_constraint(declared, collector)
     collector.refuse_if_any()
     closing = Closing(
         module,
@@ -51,12 +57,23 @@ def elaborate_proof(
         frozenset(each.name for each in declared.generalised),
         sizes or {},
     )
-    for each in others:
-        table.checks.judge_setting_name(each.name, closing.collector)
+    used = dict(capacities or {})
+    if sizes is not None:
+        closing.terms.types.capacities = used
+        closing.terms.types.first_sizes = {kind: each[0] for kind, each in SIZES.items()}
+
+    def resized(new: dict[Inferred, int]) -> Proof:
+        return elaborate_proof(module, table, name, sizes, others, new)
+
     try:
-        return _Proving(module, table, declared, closing, sizes is not None).proof()
+        proof = _Proving(module, table, declared, closing, sizes is not None).proof()
     except Refused as refused:
+        if enlarge_for_constant(refused.diagnostics[0], used):
+            return resized(used)
         raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
+    if not used:
+        return proof
+    return evolve(proof, capacities=tuple(used.items()), resized=resized, sampled=closing.truncated)
 
 
 def _with(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:

@@ -90,13 +90,12 @@ class ProofTable:
     # --- judgements -----------------------------------------------------------------
 
     def judge(self) -> None:
-        """Report what is wrong with the names in proofs, and with there being one at all."""
+        """Report what is wrong with the names in proofs."""
         for proof in self.proofs.values():
             self._generalised(proof)
             self.checks.judge_settings(proof.settings)
             for goal in proof.goals:
                 self._goal(goal)
-        self._under_constraint()
 
     def _generalised(self, proof: tree.Proof) -> None:
         seen: dict[str, Span] = {}
@@ -193,16 +192,17 @@ class ProofTable:
         )
         return None
 
-    def _under_constraint(self) -> None:
+    def judge_constraint(self, proof: tree.Proof, collector: Collector) -> None:
+        """Report a `constraint` in the file. It prevents the proof, but not the checks."""
         constraints = [d for d in self.declarations if isinstance(d, tree.Constraint)]
-        for proof in self.proofs.values() if constraints else ():
-            self.collector.error(
+        if constraints:
+            collector.error(
                 "proof-under-constraint",
                 f"the proof `{proof.name.name}` stands in a file with a constraint",
                 proof.name.span,
                 labels=(Label(constraints[0].span, "the constraint"),),
                 notes=("a proof speaks of every state, and a constraint leaves states out",),
-                help=("bound what may happen by guards instead, or drop the proof",),
+                help=("bound what may happen by a `limit` instead, or drop the proof",),
             )
 
     # --- values ---------------------------------------------------------------------

@@ -39,7 +39,7 @@ from modelcheck.resolve.names import (
     TypeEntity,
 )
 from modelcheck.resolve.parts import Part, part_of
-from modelcheck.resolve.proof_ghosts import is_for_proofs, refuse_failing_updates
+from modelcheck.resolve.proof_ghosts import is_for_proofs
 from modelcheck.resolve.properties import Lines, Properties
 from modelcheck.resolve.scope import Scope, Site, wrap
 from modelcheck.resolve.state import StateBlock
@@ -341,9 +341,6 @@ class Protocol:
             self.constraint,
             History(claims) if claims else None,
         )
-        if self.only is not None:
-            refuse_failing_updates(model, self.collector)
-            self.collector.refuse_if_any()
         return with_equations(model) if self.terms.closed else model
 
 

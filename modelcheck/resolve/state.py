@@ -16,6 +16,7 @@ from modelcheck.model.equations import any_value, in_choice, of_all, read_of, va
 from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import (
+    BOOL,
     INT,
     Bag,
     Form,
@@ -193,10 +194,7 @@ class StateBlock:
                 notes=() if later else ("`lose` resets a volatile variable to a constant",),
                 help=("declare first what it reads" if later else "set it back by an update",),
             )
-        # As the argument of a function it is checked against the type.
-        argument = core.Name(variable.name, type=type_)
-        checked = core.Function(variable.owner.name, ((variable.name, type_),), type_, argument)
-        value = core.Call(checked, (value,), type=type_, span=written.span)
+        value = _checked(variable, value, written.span)
         return of_all(
             variable, name, core.Equal(read_of(variable, name), value, span=declared.span)
         )
@@ -241,9 +239,12 @@ class StateBlock:
         if read is None:
             return None
         if first.value is None:
-            return in_choice(variable, first.choice)
+            assert first.choice is not None and declared.choice is not None
+            fits = _all_fit(variable, first.choice, declared.choice.span)
+            chosen = in_choice(variable, first.choice)
+            return fits if chosen is None else core.And((fits, chosen), span=declared.span)
+        assert declared.initial is not None
         if variable.volatile:
-            assert declared.initial is not None
             self.collector.error(
                 "open-initial",
                 f"the volatile `{variable.name}` begins as what depends on `{read}`, "
@@ -252,7 +253,8 @@ class StateBlock:
                 notes=("`lose` resets a volatile variable to a constant",),
                 help=("set it back by an update, in place of `volatile`",),
             )
-        return of_all(variable, "<member>", core.Equal(read_of(variable, "<member>"), first.value))
+        value = _checked(variable, first.value, declared.initial.span)
+        return of_all(variable, "<member>", core.Equal(read_of(variable, "<member>"), value))
 
     def _choice(
         self, written: tree.Domain, type_: Type, declared: tree.Variable, scope: Scope
@@ -262,8 +264,8 @@ class StateBlock:
         if isinstance(type_, Option) and agree(type_.item, of) and not isinstance(of, Nothing):
             binder = core.Binder("<choice>", choice, type=of, span=written.span)
             item = core.Name(binder.name, type=of, span=written.span)
-            some = core.Present(item, type=type_, span=written.span)
-            values = core.Collect(some, (binder,), type=Set(type_), span=written.span)
+            some = core.Present(item, type=Option(of), span=written.span)
+            values = core.Collect(some, (binder,), type=Set(some.type), span=written.span)
             choice = core.Values(values, span=written.span)
         elif not agree(of, type_):
             self.collector.error(
@@ -286,7 +288,9 @@ class StateBlock:
             ):
                 inner = self.initial(term, type_.value, scope, depth + 1)
                 # No name of the language looks like this one, so it captures nothing.
-                return core.MapOf(f"<key {depth}>", inner, type=type_, span=term.span)
+                # Its type is that of the entries, which need not fit the declared one.
+                entries = Map(type_.key, inner.type)
+                return core.MapOf(f"<key {depth}>", inner, type=entries, span=term.span)
             return self.terms.fit(value, type_, term.span)
         return self.terms.wanted(term, scope, type_)
 
@@ -295,12 +299,15 @@ class StateBlock:
     def _judge_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
         if not self.terms.closed:
             return
-        if self.terms.types.capacities is None and self.terms.types.is_endless(type_):
+        has_bounds = self.terms.types.capacities is not None
+        if self.terms.for_proof and not has_bounds:
+            return  # the solver stores no states
+        if not has_bounds and self.terms.types.is_endless(type_):
             self.collector.error(
                 "not-finite",
                 f"`{owner.name}.{declared.name.name}` has infinitely many values",
                 declared.type.span,
-                notes=("a proof, and a protocol that is refined, have no run to take bounds from",),
+                notes=("a protocol that is refined has no search of its own to take bounds from",),
                 help=("give a number a range, such as `0..MAX`, and a collection its `up to`",),
             )
             return
@@ -389,6 +396,30 @@ class StateBlock:
                 subject=outside[1],
             )
         return outside is None
+
+
+def _checked(variable: Variable, value: core.Term, span: Span) -> core.Term:
+    """The value, with a runtime error if it does not fit the variable's type."""
+    # The argument of a function is checked against the type of its parameter.
+    type_ = variable.type
+    argument = core.Name(variable.name, type=type_)
+    identity = core.Function(variable.owner.name, ((variable.name, type_),), type_, argument)
+    return core.Call(identity, (value,), type=type_, span=span)
+
+
+def _all_fit(variable: Variable, choice: core.Domain, span: Span) -> core.Term:
+    """An expression that is true, or has a runtime error if a choice does not fit the variable."""
+
+    def fits(value: core.Term) -> core.Term:
+        return core.Let("<value>", _checked(variable, value, span), core.Truth(True), type=BOOL)
+
+    if isinstance(choice, core.Subsets):  # all subsets fit if the largest does
+        return fits(choice.of)
+    element: Type = INT
+    if isinstance(choice, core.Values) and isinstance(choice.term.type, Set | Bag | Seq):
+        element = choice.term.type.element
+    binder = core.Binder("<choice>", choice, type=element, span=span)
+    return core.Forall((binder,), fits(core.Name(binder.name, type=element)), span=span)
 
 
 def _is_no_map(term: tree.Term) -> bool:

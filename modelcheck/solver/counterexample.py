@@ -14,8 +14,15 @@ import z3
 from attrs import evolve
 
 from modelcheck.classes import frozen
-from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, Goal, Instances, Proof
+from modelcheck.model.model import Invariant, StepProperty
+from modelcheck.model.proof import (
+    NO_RUNTIME_ERRORS,
+    Argument,
+    Goal,
+    Instances,
+    NoRuntimeErrors,
+    Proof,
+)
 from modelcheck.model.query_subject import InductiveStep
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
@@ -31,6 +38,7 @@ from modelcheck.solver.instances import (
     searchable,
     sizes_for_axioms,
     weight,
+    with_capacities,
 )
 from modelcheck.solver.queries import Incremental, Question, Settings
 
@@ -39,6 +47,13 @@ SMALL = 2
 
 LARGEST = 3
 """Sorts and numbers are tried up to this size together."""
+
+LARGER_CAPACITIES = (
+    {"range": 16, "capacity": 7},
+    {"range": 1024, "capacity": 15},
+    {"range": 65_536, "capacity": 63},
+)
+"""For the types without bounds, if the smallest bounds leave no counterexample."""
 
 _ALONE = 4
 """Of one number beside smaller ones; of sorts with small numbers: two of four is no majority."""
@@ -150,7 +165,17 @@ def example(
             yield own
         yield from _wanted(proof)
 
-    for sizes, instance in _sized(proof, instances, wanted()):
+    def candidates() -> Iterator[tuple[dict[str, int], Proof]]:
+        truncated = []
+        for sizes, instance in _sized(proof, instances, wanted()):
+            yield sizes, instance
+            if instance.capacities:
+                truncated.append((sizes, instance))
+        for least in LARGER_CAPACITIES:
+            for sizes, instance in truncated[:LARGEST]:
+                yield sizes, with_capacities(instance, least)
+
+    for sizes, instance in candidates():
         if trying.late:
             break
         found = _in_instance(sizes, instance, induction, asked, settings)
@@ -190,14 +215,16 @@ def in_instance(argument: Argument, instance: Proof) -> Argument:
     """The argument as the instance has it."""
     return evolve(
         argument,
-        goals=tuple(_named(instance, each.name) for each in argument.goals),
+        goals=tuple(_goal(instance, each) for each in argument.goals),
         lemmas=tuple(_invariant(instance, each.name) for each in argument.lemmas),
     )
 
 
-def _named(instance: Proof, name: str) -> Goal:
-    each = instance.model.property(name)
-    assert isinstance(each, Goal)
+def _goal(instance: Proof, goal: Goal) -> Goal:
+    if isinstance(goal, NoRuntimeErrors):
+        return goal
+    each = instance.model.property(goal.name)
+    assert isinstance(each, Invariant | StepProperty)
     return each
 
 
@@ -225,12 +252,23 @@ def _in_instance(
         return None
     if situation is None or solution is None:
         return None
-    decoder, model = Decoder(solution), instance.model
+    try:
+        return _decoded(sizes, instance, situation, Decoder(solution))
+    except Unsupported:
+        return None
+
+
+def _decoded(
+    sizes: Mapping[str, int], instance: Proof, situation: Situation, decoder: Decoder
+) -> Example:
+    asked, model = situation.question, instance.model
     states = tuple(decoder.state(model, state) for state in situation.states)
     initial = not isinstance(asked.about, InductiveStep)
     found = Example(tuple(sizes.items()), instance, asked.name, asked.line, states, initial)
     for condition, step in situation.ends:
         if decoder.truth(condition):
+            if asked.name == NO_RUNTIME_ERRORS.name:  # it may fail before all arguments are chosen
+                return evolve(found, action=step.action.name)
             types: list[Type] = [binder.type for binder in step.action.binders]
             arguments = tuple(
                 decoder.value(t, a) for t, a in zip(types, step.arguments, strict=True)

@@ -4,20 +4,46 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import closing
+from itertools import chain, islice
 
 from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, Instances, Proof, Query
-from modelcheck.model.query_subject import NonVacuity
+from modelcheck.model.proof import (
+    NO_RUNTIME_ERRORS,
+    Argument,
+    Instances,
+    Proof,
+    Query,
+    RejectedInstance,
+)
+from modelcheck.model.query_subject import BaseCase, InitialValue, NonVacuity
+from modelcheck.solver import initial_values
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import Example, example, scopes
-from modelcheck.solver.formulas.algebra import some
+from modelcheck.solver.counterexample import (
+    LARGER_CAPACITIES,
+    Example,
+    example,
+    scopes,
+    solvers_sizes,
+)
+from modelcheck.solver.formulas.algebra import equal, some
+from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import TIME_UP, Answer, Question, Settings, ask, ask_all, question
+from modelcheck.solver.instances import allowed_state, with_capacities
+from modelcheck.solver.queries import (
+    TIME_UP,
+    Answer,
+    Question,
+    Settings,
+    ask,
+    ask_all,
+    ask_briefly,
+    question,
+)
 
 _QUICK = 3.0
 """Seconds for a question, before a small instance is looked at."""
@@ -29,7 +55,9 @@ class Judged:
 
     example    a counterexample in a finite instance; what it means is for the search to say
     unknown    why nothing is known, if something was not answered
-    broken_in  the sizes of instances in which a run was seen to break a goal or a lemma
+    found      of `pdr`: the lemma that completes the proof, as a declaration, and as `lemma`
+    rejected   an instance in which an initial value does not fit its type
+    broken_in  the sizes of instances in which a run, or the solver, broke a goal or a lemma
     """
 
     argument: Argument
@@ -38,11 +66,13 @@ class Judged:
     unknown: str | None = None
     found: str | None = None
     broken_in: tuple[Mapping[str, int], ...] = ()
+    lemma: Invariant | None = None
+    rejected: RejectedInstance | None = None
 
     @property
     def proved(self) -> bool:
         """Whether every question had the answer that proves the goals."""
-        return self.example is None and self.unknown is None
+        return self.example is None and self.unknown is None and self.rejected is None
 
 
 def judge(
@@ -110,7 +140,46 @@ def judge(
         return Judged(argument, tuple(queries), found)
     queries += [_query(asked, answer, "unknown") for asked, answer in open_.items()]
     reasons = (_why(asked, answer) for asked, answer in open_.items())
-    return Judged(argument, tuple(queries), unknown=unknown or next(reasons, None))
+    satisfiable = (asked for asked, answer in open_.items() if answer.status == "sat")
+    sizes = (solvers_sizes(proof, asked, settings) for asked in islice(satisfiable, 1))
+    suspects = tuple(filter(None, sizes))
+    return Judged(argument, tuple(queries), None, unknown or next(reasons, None), None, suspects)
+
+
+def judge_initial_values(
+    proof: Proof, instances: Instances, settings: Settings, certificate: Certificate | None
+) -> Judged:
+    """Prove that the constant initial values fit their types; see `solver.initial_values`."""
+    result = Judged(proof.runtime_errors, ())
+    try:
+        for asked, answer in ask_all(initial_values.questions(proof), settings):
+            if answer.status != "unsat":
+                return _misfit(result, proof, asked, answer, instances, settings)
+            result = evolve(result, queries=(*result.queries, _query(asked, answer, "proved")))
+            if certificate is not None:
+                certificate.add(asked, "unsat")
+    except Unsupported as unsupported:
+        return evolve(result, unknown=f"the encoding has no formula for {unsupported.what}")
+    return result
+
+
+def _misfit(
+    so_far: Judged,
+    proof: Proof,
+    asked: Question,
+    answer: Answer,
+    instances: Instances,
+    settings: Settings,
+) -> Judged:
+    """The result for an initial value that was not proved to fit."""
+    assert isinstance(asked.about, InitialValue)
+    sizes = solvers_sizes(proof, asked, settings)
+    if sizes is None or instances(sizes) is not None:  # the resolver must confirm it
+        queries = (*so_far.queries, _query(asked, answer, "unknown"))
+        return evolve(so_far, queries=queries, unknown=_why(asked, answer))
+    queries = (*so_far.queries, _query(asked, answer, "counterexample"))
+    rejected = RejectedInstance(proof.shown(sizes), asked.about.variable)
+    return evolve(so_far, queries=queries, rejected=rejected)
 
 
 def _query(asked: Question, answer: Answer, word: str) -> Query:
@@ -120,6 +189,8 @@ def _query(asked: Question, answer: Answer, word: str) -> Query:
 
 def _why(query: Question, answer: Answer) -> str:
     where = f"`{query.name}` and {query.about}"
+    if query.name == NO_RUNTIME_ERRORS.name:
+        where = f"the absence of runtime errors in {query.about}"
     if answer.status == "sat":
         return f"the solver has a counterexample to {where}, and no small instance has one"
     return f"the solver does not know about {where}: {answer.reason}"
@@ -130,21 +201,43 @@ def alive(
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None = None,
-) -> tuple[tuple[str, str], ...] | None:
-    """The smallest instance in which the axioms hold and a step can be taken; None if none was."""
-    for sizes, instance in scopes(proof, instances):
-        if settings.late:
-            break
-        system = System(instance.model)
-        state = system.state("s")
-        try:
-            initial, _ = system.initial(state)
-            steps = some(step.taken for step in system.steps(state))
-        except Unsupported:
-            continue
-        asked = question(NonVacuity(), "", 0, (system.typed(state), initial, steps))
-        if ask(asked, settings).status == "sat":
-            if certificate is not None:
-                certificate.add(asked, "sat")
-            return proof.shown(sizes)
+) -> dict[str, int] | None:
+    """The sizes of the smallest instance in which the axioms hold and a step can be taken.
+
+    None if none was found.
+    """
+    for sizes, smallest in scopes(proof, instances):
+        larger = LARGER_CAPACITIES if smallest.capacities else ()
+        for instance in chain([smallest], (with_capacities(smallest, each) for each in larger)):
+            if settings.late:
+                return None
+            system = System(instance.model)
+            state = system.state("s")
+            try:
+                initial, _ = system.initial(state)
+                steps = some(step.taken for step in system.steps(state))
+            except Unsupported:
+                continue
+            asked = question(NonVacuity(), "", 0, (system.typed(state), initial, steps))
+            if ask(asked, settings).status == "sat":
+                if certificate is not None:
+                    certificate.add(asked, "sat")
+                return sizes
     return None
+
+
+def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: Settings) -> bool:
+    """Whether the encoding for any size denies that there is an initial state at these sizes.
+
+    If that instance has one, the encoding is unsound: it would prove every base case. Finding a
+    model of quantified formulas can be hard, so the solver only gets a short try to refute them.
+    """
+    system = System(proof.model, strict=False)
+    state = system.state("s")
+    try:
+        assertions = [*allowed_state(system, proof, state), system.initial(state)[0]]
+    except Unsupported:
+        return False
+    assertions += [equal(value_of(each), sizes[each.name]) for each in proof.numbers]
+    asked = question(BaseCase(), "", 0, [*assertions, *system.space.facts()])
+    return ask_briefly(asked, settings).status == "unsat"

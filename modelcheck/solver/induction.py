@@ -8,13 +8,21 @@ from attrs import Factory, evolve
 
 from modelcheck.classes import define, frozen
 from modelcheck.model.model import Action, Invariant, StepProperty
-from modelcheck.model.proof import Argument, Goal, Proof
+from modelcheck.model.proof import (
+    NO_RUNTIME_ERRORS,
+    Argument,
+    Goal,
+    NoRuntimeErrors,
+    Proof,
+    line_count,
+)
 from modelcheck.model.query_subject import BaseCase, BaseStep, Consequence, InductiveStep, Subject
 from modelcheck.model.terms import Read, Term
 from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
-from modelcheck.solver.formulas.system import System, Transition
+from modelcheck.solver.formulas.system import System, Transition, runtime_error
+from modelcheck.solver.instances import allowed_state
 from modelcheck.solver.queries import Question, question
 
 
@@ -91,6 +99,11 @@ class Induction:
         """What must hold after every step, or of it."""
         return (*self.argument.goals, *self.argument.lemmas)
 
+    @property
+    def properties(self) -> tuple[Invariant | StepProperty, ...]:
+        """The goals and lemmas that the file declares."""
+        return tuple(each for each in self.judged if not isinstance(each, NoRuntimeErrors))
+
     def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Question]:
         """First those about the initial states, then action by action; each made when asked for.
 
@@ -105,8 +118,12 @@ class Induction:
         supposed, states, assertions = self.supposed()
         for action in self.proof.model.actions:
             system = supposed.copy()
-            steps = self._steps(system, action, states[-1])
-            for each in self.judged:
+            steps = self._steps(system, action, states[-1]) if self.properties else []
+            if NO_RUNTIME_ERRORS in self.judged:
+                found = self._failing_step(supposed.copy(), states, assertions, action)
+                if found is not None:
+                    yield found.question
+            for each in self.properties:
                 own = system.copy()
                 for line in range(len(each.parts)):
                     if (each.name, line) not in done:
@@ -118,6 +135,8 @@ class Induction:
         """The situation behind one of `questions`; None if the line plainly cannot fail there."""
         each = next(goal for goal in self.judged if goal.name == name)
         match about:
+            case BaseCase() if isinstance(each, NoRuntimeErrors):
+                return self._failing_init()
             case BaseCase(steps):
                 assert isinstance(each, Invariant)
                 return self.base_situation(each, line, steps)
@@ -131,7 +150,7 @@ class Induction:
 
     def plain_questions(self) -> Iterator[Question]:
         """Whether lines follow from what was proved before: then no step need be asked about."""
-        if self.known:
+        if self.known and self.invariants:
             system, state, assertions = self.start()
             assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
             yield from self._questions_of_state(Consequence(), system, state, assertions)
@@ -148,14 +167,17 @@ class Induction:
     # --- from the initial states ---
 
     def base_questions(self, steps: int) -> Iterator[Question]:
-        """Whether every line holds after so many steps from an initial state."""
-        system, state, assertions = self.start()
-        last = self.walk(system, state, steps, assertions)[-1]
-        yield from self._questions_of_state(BaseCase(steps), system, last, assertions)
+        """Whether every line holds after `steps` steps from an initial state."""
+        if self.invariants:
+            system, state, assertions = self.start()
+            last = self.walk(system, state, steps, assertions)[-1]
+            yield from self._questions_of_state(BaseCase(steps), system, last, assertions)
+        if steps == 0 and NO_RUNTIME_ERRORS in self.judged and (found := self._failing_init()):
+            yield found.question
         if steps + 1 < self.argument.k:
             for goal in self.argument.goals:
-                if isinstance(goal, StepProperty):
-                    for line in range(len(goal.parts)):
+                if not isinstance(goal, Invariant):
+                    for line in range(line_count(goal)):
                         yield self.base_step_situation(goal, line, steps).question
 
     def base_situation(self, each: Invariant, line: int, steps: int) -> Situation:
@@ -170,10 +192,12 @@ class Induction:
         """A run of `steps` steps, and one more step that breaks the line."""
         system, state, assertions = self.start()
         states = self.walk(system, state, steps, assertions)
-        ends = [
-            (self.breaks(system, each, line, step, states[-1]), step)
-            for step in system.steps(states[-1])
-        ]
+        if isinstance(each, NoRuntimeErrors):
+            ends = _errors(system, self.proof.model.actions, states[-1])
+            assertions.append(system.within_capacities(states[-1]))
+        else:
+            last = system.steps(states[-1])
+            ends = [(self.breaks(system, each, line, step, states[-1]), step) for step in last]
         assertions.append(some(condition for condition, _ in ends))
         asked = question(BaseStep(steps), each.name, line, [*assertions, *system.space.facts()])
         return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
@@ -194,10 +218,9 @@ class Induction:
     def start(self) -> tuple[Shared, list[Sym], list[Expr]]:
         """A state of which only types and axioms are known."""
         system = Shared(self.proof.model, self.strict)
+        system.space.inferred_apart = True
         state = system.state("s")
-        assertions: list[Expr] = [system.typed(state)]
-        assertions += [system.holds(each.parts, state, assumed=True) for each in self.proof.axioms]
-        return system, state, assertions
+        return system, state, allowed_state(system, self.proof, state)
 
     def suppose(self, system: System, state: Sequence[Sym], assertions: list[Expr]) -> None:
         """Goals, lemmas and what was proved before hold in the state."""
@@ -217,6 +240,8 @@ class Induction:
     def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
         """Such states, and a step of the action that breaks the line; None if plainly none does."""
         system, states, assertions = self.supposed()
+        if isinstance(each, NoRuntimeErrors):
+            return self._failing_step(system, states, assertions, action)
         steps = self._steps(system, action, states[-1])
         return self._situation(system, states, assertions, steps, each, line)
 
@@ -233,7 +258,7 @@ class Induction:
         states: Sequence[Sequence[Sym]],
         assertions: Sequence[Expr],
         steps: Sequence[Transition],
-        each: Goal,
+        each: Invariant | StepProperty,
         line: int,
     ) -> Situation | None:
         ends = []
@@ -253,7 +278,12 @@ class Induction:
         return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
 
     def breaks(
-        self, system: System, each: Goal, line: int, step: Transition, state: Sequence[Sym]
+        self,
+        system: System,
+        each: Invariant | StepProperty,
+        line: int,
+        step: Transition,
+        state: Sequence[Sym],
     ) -> Expr:
         """That the step is taken, and what was proved before holds after it, but not the line."""
         taken = step.taken
@@ -276,6 +306,49 @@ class Induction:
         assertions.append(system.typed(after))
         assertions.append(related(system, state, after))
         return after
+
+    # --- runtime errors ---
+
+    def _failing_init(self) -> Situation | None:
+        """Initial values for which a line of `init` has a runtime error; None if none can."""
+        if not self.proof.model.init:
+            return None
+        system, state, assertions = self.start()
+        _, failed = System(system.model, True, system.space).initial(state)
+        error = runtime_error(failed)
+        if error is False:
+            return None
+        assertions += [system.within_capacities(state), error]
+        asked = question(
+            BaseCase(), NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()]
+        )
+        return Situation(asked, (tuple(state),), ())
+
+    def _failing_step(
+        self,
+        system: System,
+        states: Sequence[Sequence[Sym]],
+        assertions: Sequence[Expr],
+        action: Action,
+    ) -> Situation | None:
+        """The assumed states, and a runtime error of the action; None if it cannot have one."""
+        ends = _errors(system, [action], states[-1])
+        if not ends:
+            return None
+        error = both(system.within_capacities(states[-1]), some(each for each, _ in ends))
+        all_ = [*assertions, error, *system.space.facts()]
+        asked = question(InductiveStep(action.name), NO_RUNTIME_ERRORS.name, 0, all_)
+        return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
+
+
+def _errors(
+    system: System, actions: Sequence[Action], state: Sequence[Sym]
+) -> list[tuple[Expr, Transition]]:
+    """The steps of the actions that may have a runtime error, each with the condition for it."""
+    strict = System(system.model, True, system.space)  # only a strict one knows every error
+    steps = (step for action in actions for step in strict.steps_of(action, state))
+    errors = ((runtime_error(step.errors), step) for step in steps)
+    return [(error, step) for error, step in errors if error is not False]
 
 
 def related(system: System, before: Sequence[Sym], after: Sequence[Sym]) -> Expr:

@@ -13,6 +13,7 @@ from typing import Any
 import z3
 from attrs import evolve
 
+from modelcheck.diagnostics import Refused
 from modelcheck.model.constant import constant
 from modelcheck.model.model import Initial
 from modelcheck.model.proof import Proof
@@ -103,8 +104,15 @@ def _members(sort: str, count: int) -> list[Any]:
 def _axioms(system: System, proof: Proof) -> tuple[list[Sym], list[Expr]]:
     """A state, and that it is within its types and satisfies the axioms."""
     state = system.state("s")
+    return state, [*allowed_state(system, proof, state), *system.space.facts()]
+
+
+def allowed_state(system: System, proof: Proof, state: Sequence[Sym]) -> list[Expr]:
+    """The conditions that every state of every instance meets: its types, and the axioms."""
+    parameters = [typed(each.type, value_of(each)) for each in proof.numbers]
+    typed_state = system.typed(state)
     axioms = [system.holds(each.parts, state, assumed=True) for each in proof.axioms]
-    return state, [system.typed(state), *axioms, *system.space.facts()]
+    return [typed_state, *axioms, *(each for each in parameters if each is not True)]
 
 
 def searchable(instance: Proof, state: State | None = None) -> Proof | None:
@@ -133,6 +141,26 @@ def searchable(instance: Proof, state: State | None = None) -> Proof | None:
         values = tuple(constant(type_, v) for v in dict.fromkeys(each[i] for each in samples))
         initial[position] = Initial(choice=Values(SetOf(values, type=Set(type_))))
     return evolve(instance, model=evolve(model, initial=tuple(initial)), sampled=True)
+
+
+def with_capacities(instance: Proof, least: Mapping[str, int]) -> Proof:
+    """The instance with larger bounds for the types that have none; itself if there are none.
+
+    least  the smallest size of each kind of bound, as in `model.capacities.SIZES`
+    """
+    sizes = {each: max(size, least[each.kind]) for each, size in instance.capacities}
+    if instance.resized is None or sizes == dict(instance.capacities):
+        return instance
+    try:
+        larger = instance.resized(sizes)
+    except Refused:
+        return instance
+    # Open sets and maps keep the values that `searchable` has chosen for them.
+    initial = list(larger.model.initial)
+    for position in instance.fixed:
+        initial[position] = instance.model.initial[position]
+    model = evolve(larger.model, initial=tuple(initial))
+    return evolve(larger, model=model, sampled=instance.sampled)
 
 
 def _samples(instance: Proof) -> list[tuple[Value, ...]]:

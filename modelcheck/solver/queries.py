@@ -49,6 +49,8 @@ class Settings:
     suggest      whether to go on after a counterexample to induction: to search larger instances,
                  and to look for a lemma
     pdr_seconds  to find the lemmas of one line `by pdr`
+    self_check   whether a proof that goes through is compared with searches of small instances;
+                 only tests of the encoding switch this off
     """
 
     seconds: float | None = 20.0
@@ -58,6 +60,7 @@ class Settings:
     deadline: float | None = None
     suggest: bool = True
     pdr_seconds: float = 120.0
+    self_check: bool = True
 
     def within(self, seconds: float | None) -> Settings:
         """With a deadline so many seconds from now, unless there is an earlier one."""
@@ -232,9 +235,20 @@ _COPYING = Lock()
 
 def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> Answer:
     """The answer, or "unknown" when the time is up, or soon after `dropped` is set."""
+    return _ask(asked, settings, _WAYS, dropped)
+
+
+def ask_briefly(asked: Question, settings: Settings) -> Answer:
+    """The answer of a single attempt, limited by the solver's own count of its work."""
+    return _ask(asked, settings, _WAYS[:1], None)
+
+
+def _ask(
+    asked: Question, settings: Settings, ways: Sequence[_Way], dropped: Event | None
+) -> Answer:
     started, reason = time.monotonic(), "no way to ask it was tried"
     too_weak: list[_Way] = []
-    for way in _WAYS:
+    for way in ways:
         if settings.late or (dropped is not None and dropped.is_set()):
             reason = TIME_UP
             break

@@ -11,13 +11,13 @@ from typing import Any
 import z3
 
 from modelcheck.model.model import Invariant, StepProperty
-from modelcheck.model.proof import Goal, Proof
+from modelcheck.model.proof import Goal, NoRuntimeErrors, Proof
 from modelcheck.model.types import Union
 from modelcheck.model.values import State
 from modelcheck.solver.formulas.algebra import Expr, both, formula, implied, negated, some
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Entries, Members, Sym, same
-from modelcheck.solver.formulas.system import System, Transition
+from modelcheck.solver.formulas.system import System, Transition, runtime_error
 from modelcheck.solver.queries import Incremental, Settings
 
 _FEW = (2, 4, 6, 9, 13)
@@ -33,6 +33,7 @@ class Steps:
 
     given  hold before each step
     known  hold before and after it
+    errors  whether the absence of runtime errors is among the goals that will be asked about
     """
 
     def __init__(
@@ -41,9 +42,12 @@ class Steps:
         given: Sequence[Invariant],
         known: Sequence[Invariant],
         settings: Settings,
+        *,
+        errors: bool = False,
     ) -> None:
         self._model, self._settings = proof.model, settings
         system = self._system = System(proof.model)
+        system.space.inferred_apart = True
         before, after = self._before, self._after = system.state("s"), system.state("t")
         self._solver = Incremental(settings, simple=True)
         self._switches: dict[tuple[int, bool], tuple[Goal, Any]] = {}
@@ -65,7 +69,10 @@ class Steps:
         bits = list(_members(before))
         for few, most in zip(self._few, _FEW, strict=True):
             self._add(implied(few, z3.AtMost(*bits, most) if bits else True))
-        self._add(some([self._first, *(taken for _, taken in self._steps)]))
+        self._fails: Expr = z3.Bool("fails") if errors else False
+        if errors:
+            self._add(implied(self._fails, some(runtime_error(e.errors) for e, _ in self._steps)))
+        self._add(some([self._first, self._fails, *(taken for _, taken in self._steps)]))
 
     def ask(self, goal: Goal, assumed: Sequence[Invariant]) -> list[int] | None:
         """The positions of those assumed that keep steps from breaking the goal; None if one does.
@@ -111,6 +118,8 @@ class Steps:
 
     def _claim(self, each: Goal, broken: bool) -> Expr:
         system = self._system
+        if isinstance(each, NoRuntimeErrors):
+            return both(negated(self._first), self._fails)
         if isinstance(each, StepProperty):
             fails = some(
                 both(taken, negated(system.step_holds(each, None, step, self._before)))
@@ -118,7 +127,8 @@ class Steps:
             )
             return both(negated(self._first), fails)
         holds = system.holds(each.parts, self._after if broken else self._before)
-        return negated(holds) if broken else holds
+        # No state follows a runtime error, so the state after it must break nothing.
+        return both(negated(holds), negated(self._fails)) if broken else holds
 
     def _add(self, *truths: Expr) -> None:
         self._solver.add(*(formula(each) for each in truths))

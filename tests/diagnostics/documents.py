@@ -88,6 +88,9 @@ def _diagnostics(path: Path) -> Iterator[Diagnostic]:
     except modelcheck.Refused as refused:
         yield from refused.diagnostics
         return
+    if errors := file.proof_errors():
+        yield from errors
+        return
     yield from file.warnings
     seen: set[tuple[object, ...]] = set()
     for name in file:

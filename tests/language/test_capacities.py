@@ -140,4 +140,5 @@ def test_a_violation_is_shown_although_a_number_never_ends() -> None:
 def test_a_proof_assumes_no_capacity(kind: str) -> None:
     text = f"sort Node\nstate\n  s\n    all: {kind}\naction add(n in Node)\n  s.all += n\n"
     text += "invariant P\n  empty(s.all)\nproof Q\n  for any Node\n  P by induction\n"
-    assert refusal(text).startswith("not-finite")
+    (proved,) = load(text).prove()
+    assert proved.standing.value == "violated"

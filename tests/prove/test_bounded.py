@@ -22,6 +22,7 @@ from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.referee.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.solver import bounded
+from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
 from tests.generate.drawn import draft
@@ -197,8 +198,8 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
 def test_the_time_may_be_up() -> None:
     found = bounded.search(counter("long"), 5, Settings(), seconds=0.0)
     assert stop_texts(found.limits) == ("seconds: 0",)
-    with pytest.raises(TimeoutError):  # which counts for writing the formulas too
-        bounded.Formulas.of(counter("long").model, deadline=0.0)
+    with pytest.raises(OutOfTime), building_until(0.0):  # it counts for building formulas too
+        bounded.Formulas.of(counter("long").model)
     assert found.steps == -1
 
 

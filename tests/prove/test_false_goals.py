@@ -6,7 +6,6 @@ from contextlib import suppress
 
 import pytest
 
-from modelcheck.diagnostics import Refused
 from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -153,7 +152,8 @@ state
     x: 0..N = 0
     log: seq of bool up to N = []
     proof kept: {variable}
-action up(i in 1..len(v.log))
+action up(i in 0..len(v.log))
+  when v.x < N and len(v.log) < N
   v.x += 1
   v.log += true
   {update}
@@ -222,11 +222,11 @@ invariant Goal
     ("variable", "update", "may_fail"),
     [
         ("0..M = 0", "v.kept := v.x", True),
-        ("0..N = 0", "v.kept := v.x + 1", True),
+        ("0..N = 0", "v.kept := v.x + 2", True),
         ("0..N = 0", "v.kept := v.x", False),
         ("0..M = 0", "v.kept := 0", False),
         ("0..M = 0", "v.kept := 1", True),
-        ("0..M = 0", "v.kept := min(v.x, M)", True),
+        ("0..M = 0", "v.kept := min(v.x, M)", False),
         ("0..N = 0", "v.kept := max(v.kept, i)", False),
         ("0..M = 0", "v.kept := max(v.kept, i)", True),
         ("0..M = 0", "v.kept := min(v.kept, i)", False),
@@ -240,13 +240,10 @@ invariant Goal
         ("seq of bool up to N = []", "v.kept := v.log", False),
     ],
 )
-def test_an_open_bound_of_a_proof_variable_holds_no_step_back(
+def test_an_update_of_a_proof_variable_must_keep_its_open_bound(
     variable: str, update: str, may_fail: bool
 ) -> None:
     text = FILE.format(body=COUNTER.format(variable=variable, update=update), open="N, M")
-    try:
-        open_proof(opened(text).resolved, "Any")
-    except Refused as refused:
-        assert may_fail and {each.id for each in refused.diagnostics} == {"proof-ghost"}
-    else:
-        assert not may_fail
+    proof = open_proof(opened(text).resolved, "Any")
+    questions = Induction(proof, proof.runtime_errors).questions()
+    assert all(is_refuted(each.assertions) for each in questions) != may_fail

@@ -70,12 +70,8 @@ def of(text: str, name: str) -> Proof:
 
 
 def ids(text: str) -> list[str]:
-    """What is wrong with a file as it is read."""
-    try:
-        opened(text)
-    except modelcheck.Refused as refused:
-        return [each.id for each in refused.diagnostics]
-    return []
+    """What is wrong with the proofs of a file. The file itself must be accepted."""
+    return [each.id for each in opened(text).proof_errors()]
 
 
 def variable_types(proof: Proof) -> dict[str, Type]:
@@ -190,7 +186,7 @@ def test_axioms_hold_in_checks_too() -> None:
 # --- refusals ------------------------------------------------------------------------
 
 
-def test_every_proof_of_a_file_is_judged_as_it_is_read() -> None:
+def test_what_only_a_proof_rejects_leaves_the_file_usable() -> None:
     assert ids(QUORUMS) == []
     assert ids(QUORUMS.replace("Low by k-induction 2", "Few by induction")) == ["open-count"]
     assert ids(QUORUMS.replace("  with LIMIT = 2\n", "")) == ["unset-in-proof"]
@@ -204,7 +200,7 @@ def test_volatile_values_and_types_do_not_depend_on_sets_left_open() -> None:
     assert ids(begins.replace("seen: set", "volatile seen: set")) == ["open-initial"]
     typed = QUORUMS.replace("fixed: 0..LIMIT", "fixed: 0..min({2, LIMIT})")
     assert ids(typed) == []
-    assert ids(typed.replace("{2, LIMIT}", "{k in 0..2 where empty(READERS)}")) != []
+    assert ids(typed.replace("{2, LIMIT}", "{2, size(READERS)}")) == ["open-in-type"]
 
 
 @pytest.mark.parametrize(

@@ -28,6 +28,7 @@ def test_a_proof_says_first_what_it_is_for() -> None:
         "proved         Fencing for any Node, MAX  (0.2 s)",
         "               FenceWasGranted by induction: proved, 3 queries",
         "               FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
+        "               no runtime errors: proved, 1 query",
     ]
 
 
@@ -45,6 +46,7 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         "not inductive  Fencing for any Node, MAX  (0.8 s)",
         "               FenceWasGranted by induction: not inductive, 4 queries",
         "               FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
+        "               no runtime errors: proved, 1 query",
         "",
         "    step       service  store  n1",
         "               granted  fence  token",

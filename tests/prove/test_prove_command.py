@@ -127,7 +127,7 @@ def test_of_a_directory_the_files_without_proofs_are_passed_over(solver: Solver)
     Path("some/tokens.model").write_text(TOKENS + PROOF, "utf-8")
     result = prove("some")
     assert result.return_value == 0
-    assert "error" not in result.output
+    assert "error[" not in result.output
     assert code("some", "some/plain.model") == 0
     assert code("some/plain.model", "some/tokens.model") == 2, "it was asked for"
 

@@ -20,8 +20,9 @@ from modelcheck.parse.formatter import format_text
 from modelcheck.referee.replay import replay
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
-from modelcheck.resolve.proof import proof_instance
+from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.queries import Settings
+from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
 
 from .ranked import drawn, holds, judged, loaded, proved
@@ -232,7 +233,7 @@ RANKS = {
     "a length": (
         box(
             "fair action pop\n  when not empty(box.queue)\n  box.queue := rest(box.queue)\n"
-            "action push(n in Node)\n  when empty(box.queue)\n  box.queue += n\n",
+            "action push(n in Node)\n  when empty(box.queue) and MAX > 0\n  box.queue += n\n",
             "len(box.queue)",
             "always eventually empty(box.queue)",
             QUEUE,
@@ -299,18 +300,54 @@ def test_a_small_system_comes_to_its_verdict(name: str) -> None:
 @pytest.mark.each
 @pytest.mark.parametrize("name", STEPS_THAT_FAIL)
 def test_no_proof_counts_on_a_step_that_fails(name: str) -> None:
-    assert came(proved(STEPS_THAT_FAIL[name])) == "violated"
+    result = proved(STEPS_THAT_FAIL[name])
+    assert result.standing is result.runtime_errors.standing is Standing.VIOLATED
+    assert came(result) != "proved"
 
 
 def test_a_loop_that_cannot_fail_is_counted_on() -> None:
     assert came(proved(box(ZERO.format("", "for n in Node\n    n.k := 1"), more=EACH))) == "proved"
 
 
-def test_an_action_that_is_not_counted_on_is_named() -> None:
+def test_a_rank_is_conditional_on_a_capacity_that_only_large_instances_exceed() -> None:
     text = box(ZERO.format("", "box.seen += Node"), more="    seen: set of Node up to 9 = {}")
-    (each,) = proved(text).concluded
-    assert each.standing is Standing.UNKNOWN
-    assert "cannot count on `zero`: it may exceed an `up to`" in (each.reason or "")
+    result = proved(text)
+    assert came(result) == "conditional" and result.standing is not Standing.PROVED
+
+
+def test_a_sum_over_an_open_sort_is_no_rank() -> None:
+    file = loaded(box(DOWN, "(sum n in box.todo: 1)", more=TODO))
+    assert [each.id for each in file.proof_errors()] == ["open-count"]
+
+
+OFFERS = """\
+fair action offer
+  when empty(box.offers)
+  box.offers += box.next
+  box.next := {next}
+action withdraw
+  box.offers := {{}}
+strongly fair action take(i in box.offers)
+  box.x := 0
+"""
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("number", "next_", "is_proved"),
+    [("0..2", "(box.next + 1) mod 3", True), ("int", "box.next + 1", False)],
+)
+def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
+    number: str, next_: str, is_proved: bool
+) -> None:
+    """With unbounded numbers each offer is made once, so no `take(i)` is enabled for ever anew."""
+    variables = f"    next: {number} = 0\n    offers: set of {number} = {{}}"
+    text = box(OFFERS.format(next=next_), "(box.x, empty(box.offers))", more=variables)
+    file = loaded(text)
+    proof_ = open_proof(file.resolved, "Any")
+    (ranking,) = proof_.arguments[0].rankings
+    prover = Prover(proof_, ranking, (), lambda _: None, Settings(), lambda _: None)
+    assert (prover.unmet() is None) == is_proved
 
 
 def test_a_missing_lemma_shows_as_a_state_that_is_not_reached() -> None:
@@ -342,13 +379,8 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
         (box(DOWN, "(box.x, [1])"), "not-a-rank"),
         (box(DOWN, "each n in Node: (box.x, box.on)"), "tuple-outside-comparison"),
         (box(DOWN, "box.x while box.x"), "not-a-condition"),
-        (box(DOWN, "(sum n in box.todo: 1)", more=TODO), "open-count"),
         (box(DOWN, "box.k", more="    proof k: bool = true"), "proof-ghost"),
         (box(DOWN, "n"), "unknown-name"),
-        # The rule for strong fairness is sound only as long as these are refused.
-        (box(DOWN, more="    k: int = 0"), "not-finite"),
-        (box(DOWN, more="    k: seq of Node = []"), "not-finite"),
-        (box(DOWN, more="    k: bag of Node = {}"), "not-finite"),
     ],
     ids=lambda each: each if "\n" not in each else "",
 )

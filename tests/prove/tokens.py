@@ -6,6 +6,7 @@ from pathlib import Path
 
 from modelcheck.api import File, load_source
 from modelcheck.model.proof import (
+    NO_RUNTIME_ERRORS,
     Concluded,
     Counterexample,
     Proof,
@@ -15,6 +16,7 @@ from modelcheck.model.proof import (
     Standing,
     Suggestion,
 )
+from modelcheck.model.query_subject import BaseCase, InductiveStep
 from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.source import Source
@@ -64,9 +66,14 @@ def stray_token(
 
 def proved_queries(name: str, line: int) -> tuple[Query, ...]:
     """That the line holds at first and after both actions."""
-    return tuple(
-        Query(about, name, line, "proved", 0.01) for about in ("initial states", "grant", "write")
-    )
+    subjects = BaseCase(), InductiveStep("grant"), InductiveStep("write")
+    return tuple(Query(about, name, line, "proved", 0.01) for about in subjects)
+
+
+def no_runtime_errors() -> Concluded:
+    """The implicit last line, proved."""
+    asked = Query(InductiveStep("grant"), NO_RUNTIME_ERRORS.name, 0, "proved", 0.01)
+    return Concluded(fencing().runtime_errors, Standing.PROVED, (asked,))
 
 
 def everything_proved() -> Proved:
@@ -79,6 +86,7 @@ def everything_proved() -> Proved:
             Concluded(first, Standing.PROVED, proved_queries("FenceWasGranted", 0)),
             Concluded(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
+        no_runtime_errors(),
         INSTANCE,
         0.25,
     )
@@ -90,7 +98,7 @@ def not_inductive(met: Counterexample | None = None) -> Proved:
     first, second = proof.arguments
     asked = (
         *proved_queries("FenceWasGranted", 0),
-        Query("write", "FenceWasGranted", 1, "counterexample", 0.5),
+        Query(InductiveStep("write"), "FenceWasGranted", 1, "counterexample", 0.5),
     )
     return Proved(
         proof,
@@ -98,6 +106,7 @@ def not_inductive(met: Counterexample | None = None) -> Proved:
             Concluded(first, Standing.NOT_INDUCTIVE, asked, met or stray_token()),
             Concluded(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
+        no_runtime_errors(),
         INSTANCE,
         0.75,
     )
@@ -109,7 +118,7 @@ def no_answer() -> Proved:
     first, second = proof.arguments
     asked = (
         *proved_queries("FenceWasGranted", 0),
-        Query("write", "FenceWasGranted", 1, "unknown", 20.0, "timeout"),
+        Query(InductiveStep("write"), "FenceWasGranted", 1, "unknown", 20.0, "timeout"),
     )
     return Proved(
         proof,
@@ -117,6 +126,7 @@ def no_answer() -> Proved:
             Concluded(first, Standing.UNKNOWN, asked, reason="one query has no answer"),
             Concluded(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
+        no_runtime_errors(),
         INSTANCE,
         20.5,
     )
@@ -136,5 +146,6 @@ def run_to_violation() -> Proved:
             Concluded(first, Standing.VIOLATED, (), met),
             Concluded(second, Standing.PROVED, ()),
         ),
+        no_runtime_errors(),
         INSTANCE,
     )

@@ -118,17 +118,24 @@ def of_proof(path: str, at: Span, proved: Proved, status: Status, command: str) 
     said = f"{proof.verdict(proved)}: {proof.title(proved.proof)}"
     case = plain(path, proved.proof.name, at, status, said)
     problems = []
-    for met in filter(None, (each.counterexample for each in proved.concluded)):
+    for met in filter(None, (each.counterexample for each in proved.lines)):
         if met.unmet is not None:
             title, place = rank.headline(met, met.unmet), rank.place(met.unmet)
         elif proof.run_of(met) is None:
             title = f"{met.name} is not inductive"
+            if met.failure is not None:
+                title = f"no lemma excludes a runtime error: {met.failure.reason}"
             place = violation.explained(met.model, proof.as_found(met)).at
         else:
             problems.append(_violated(case, met.model, proof.as_found(met), command))
             continue
         message = f"{case.name}: {title}\nreproduce: {command}"
-        problems.append(Problem(f"not-inductive/{met.name}", title, message, _in_file(case, place)))
+        rule = f"not-inductive/{met.name if met.failure is None else met.failure.kind}"
+        problems.append(Problem(rule, title, message, _in_file(case, place)))
+    if (rejected := proved.runtime_errors.rejected) is not None:
+        title, place = proof.rejected_headline(rejected), rejected.variable.span
+        message = f"{case.name}: {title}\nreproduce: {command}"
+        problems.append(Problem("initial-range", title, message, _in_file(case, place)))
     text = "" if status == "passed" else proof.report(proved, command)
     return evolve(
         case, text=text, problems=tuple(problems) or case.problems, seconds=proved.seconds

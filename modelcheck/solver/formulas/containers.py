@@ -48,7 +48,6 @@ from modelcheck.solver.formulas.algebra import (
     plus,
     some,
 )
-from modelcheck.solver.formulas.bounds import fits
 from modelcheck.solver.formulas.choices import extremes, must_be_exact, size_of
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
@@ -364,15 +363,15 @@ def entry(entries: Sym, keys: Type, key: Sym, key_type: Type, frame: Frame) -> S
     """What is at a key of a map or group; undefined if the key is none of its keys."""
     assert isinstance(entries, Entries)
     if not covers(keys, key_type):
-        frame.reach.fail("undefined", negated(is_key(keys, key, frame)))
+        frame.reach.fail("undefined", negated(is_key(keys, key)))
     return entries.at(key)
 
 
-def is_key(keys: Type, key: Sym, frame: Frame) -> Expr:
+def is_key(keys: Type, key: Sym) -> Expr:
     """Whether a value is one of the keys."""
     if is_small(keys):
         return some(is_value(keys, key, each) for each in universe(keys))
-    return fits(keys, key, frame)
+    return typed(keys, key)
 
 
 def element_at(sequence: Slots | Indexed, index: Any, frame: Frame) -> Sym:

@@ -32,6 +32,7 @@ from modelcheck.solver.formulas.symbols import (
     Slots,
     Sym,
     Tagged,
+    Unsupported,
     entries_of,
     lift,
     scalar,
@@ -101,7 +102,10 @@ class Decoder:
         return int(self.truth(tag)) if len(sym.forms) == 2 else self.number(tag)
 
     def state(self, model: Model, state: Sequence[Sym]) -> State:
-        """A state of the model."""
+        """A state of the model. Raises Unsupported if the solution may not be a real one."""
+        if self.solution.num_sorts():
+            # In a finite instance only handles have such a sort, and it may lack some values.
+            raise Unsupported("a collection inside an element, among so many values")
         values: list[Value] = []
         for variable in model.variables:
             sym, key = state[variable.position], variable.owner.key

@@ -23,7 +23,6 @@ class Frame:
     names   the bound names; flat, since names are unique in scope
     after   the state after the step, None where there is no step
     result  when the step has returned something, and what
-    in_step  whether an action or `init` is evaluated, and no claim
     """
 
     of: Callable[[Term, Frame], Sym]
@@ -33,7 +32,6 @@ class Frame:
     names: dict[str, Sym] = field(factory=dict)
     after: Sequence[Sym] | None = None
     result: tuple[Expr, Sym] | None = None
-    in_step: bool = False
 
     def value(self, term: Term) -> Sym:
         """The term's value; where it has none, any, and `reach` knows when."""

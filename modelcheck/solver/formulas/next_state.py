@@ -25,7 +25,7 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     plus,
 )
-from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.bounds import judge, judge_elements, judge_size, storing_into
 from modelcheck.solver.formulas.choices import existing
 from modelcheck.solver.formulas.containers import element_at, entry, pick
 from modelcheck.solver.formulas.frame import Frame
@@ -61,10 +61,7 @@ def state_after(model: Model, frame: Frame, written: Written) -> list[Sym]:
     for condition, owner, member in written.lost:
         _forget(model, base, condition, owner, member, frame)
     for i, write in enumerate(written.writes):
-        with frame.reach.under(write.condition):
-            _resolve(base, write, frame)
-        for earlier in written.writes[:i]:
-            frame.reach.fail("two-writes", _clash(base, earlier, write, frame))
+        _judge_place(base, write, written.writes[:i], frame)
     after = list(base)
     removals = [w for w in written.writes if w.operator == "-=" and not _is_number(w)]
     others = [w for w in written.writes if w.operator != "-=" or _is_number(w)]
@@ -122,10 +119,47 @@ def _start(state: Sequence[Sym], write: Write) -> Sym:
     return value.at(write.member)
 
 
+def _judge_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], frame: Frame) -> None:
+    """Record that the place of a write does not exist, or that another write conflicts with it."""
+    reach = frame.reach
+    if write.variables and not reach.strict:
+        return  # these errors are under a quantifier, and only a strict evaluation records them
+    with reach.quantified(write.variables, write.condition):
+        _resolve(base, write, frame)
+    # Two writes of one loop share its variables, but may conflict in different iterations.
+    other = _another_iteration(write)
+    for first in earlier:
+        if reach.strict or not first.variables:
+            with reach.quantified((*first.variables, *other.variables), True):
+                reach.fail("two-writes", _clash(first, other, frame))
+    if write.variables:
+        same_iteration = every(map(equal, write.variables, other.variables))
+        with reach.quantified((*write.variables, *other.variables), negated(same_iteration)):
+            reach.fail("two-writes", _clash(write, other, frame))
+
+
+def _another_iteration(write: Write) -> Write:
+    """The write with new constants in place of the variables of its loops."""
+    if not write.variables:
+        return write
+    renaming = [(each, z3.FreshConst(each.sort(), "again")) for each in write.variables]
+    return evolve(
+        write,
+        condition=renamed_expr(write.condition, renaming),
+        variables=tuple(new for _, new in renaming),
+        member=None if write.member is None else renamed(write.member, renaming),
+        path=tuple(
+            step if isinstance(step, str) else (renamed(step[0], renaming), step[1])
+            for step in write.path
+        ),
+        value=renamed(write.value, renaming),
+    )
+
+
 def _resolve(base: Sequence[Sym], write: Write, frame: Frame) -> None:
     """Notes where the path leads nowhere."""
-    if write.variables or not write.path:
-        return  # with variables: who hits nothing writes nothing
+    if not write.path:
+        return
     value, type_ = _start(base, write), write.place.variable.type
     for at, step in zip(write.place.path, write.path, strict=True):
         value, type_ = _enter(value, type_, at, step, frame)
@@ -176,10 +210,8 @@ def _overlap(one: Write, other: Write) -> Expr:
     return every(hits)
 
 
-def _clash(base: Sequence[Sym], first: Write, second: Write, frame: Frame) -> Expr:
+def _clash(first: Write, second: Write, frame: Frame) -> Expr:
     """When two writes, to overlapping places, cannot both happen."""
-    if first.variables or second.variables:
-        return False
     there = both(first.condition, second.condition, _overlap(first, second))
     if there is False:
         return False
@@ -400,40 +432,36 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
 
 
 def _judge(after: Sequence[Sym], write: Write, frame: Frame) -> None:
-    """Notes that what is at the place after the step does not fit there."""
-    place = write.place.type
-    if write.variables and not (isinstance(place, Set) and is_small(place.element)):
-        return
-    source = _source(write)
+    """Record that the value at the place of a write does not fit there after the step."""
+    if write.operator == "-=" and not _is_number(write):
+        return  # a collection that fits still does when it loses elements
+    if write.variables and not frame.reach.strict:
+        return  # these errors are under a quantifier, and only a strict evaluation records them
+    # The state after the step binds the variables of the write itself.
+    write = _another_iteration(write)
     with frame.reach.quantified(write.variables, write.condition):
         for condition, type_, value in _leaves(after, write):
-            if condition is not False and not covers(type_, source):
-                with frame.reach.under(condition):
-                    _judge_added(type_, write, frame)
-                    judge(type_, value, source, frame)
+            if condition is not False:
+                with frame.reach.under(condition), storing_into(type_, frame):
+                    _judge_value(type_, value, write, frame)
 
 
-def _judge_added(type_: Type, write: Write, frame: Frame) -> None:
-    """Of many values a table takes those of its type: the others are not seen after the step."""
-    if write.operator == "+=" and isinstance(type_, Set | Bag) and is_small(type_.element):
-        assert isinstance(write.value, Members | Counts)
-        if write.variables or not is_small(write.value.element):
-            judge(evolve(type_, bound=None, open_bound=None), write.value, write.source, frame)
-
-
-def _source(write: Write) -> Type:
-    """A type that the value after the step surely has."""
+def _judge_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
+    """`value` is at the place of the write after the step, and `type_` is the type there."""
     if write.operator == ":=":
-        return write.source
-    match write.place.type, write.source:
-        case Set(element), Set(added):
-            return Set(added if write.operator == "+=" else element)
-        case Bag(element), Bag(added):
-            return Bag(added if write.operator == "+=" else element)
-        case Seq(), added:
-            return Seq(added)
-        case _:
-            return INT
+        judge(type_, value, write.source, frame)
+    elif isinstance(type_, Set | Bag):
+        # The old elements fit. A new one that does not may have no entry in the result's table.
+        assert isinstance(write.value, Members | Counts) and isinstance(write.source, Set | Bag)
+        assert isinstance(value, Members | Counts)
+        judge_elements(type_.element, write.value, write.source.element, frame)
+        judge_size(type_, value, frame)
+    elif isinstance(type_, Seq):
+        assert isinstance(value, Slots | Indexed)
+        judge(type_.element, write.value, write.source, frame)
+        judge(type_, value, Seq(type_.element), frame)
+    else:
+        judge(type_, value, INT, frame)
 
 
 def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:

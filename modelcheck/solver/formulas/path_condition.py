@@ -9,8 +9,8 @@ something can fail.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from typing import Any
+from contextlib import AbstractContextManager, contextmanager
+from typing import Any, Final, Literal, TypeAlias
 
 from attrs import Factory
 
@@ -27,6 +27,11 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 
+INFERRED_BOUND: Final = "inferred bound"
+"""A value exceeds a bound that only a finite instance of a proof has. This is no runtime error."""
+
+FailureKind: TypeAlias = ErrorKind | Literal["inferred bound"]
+
 
 @define(eq=False)
 class PathCondition:
@@ -41,14 +46,14 @@ class PathCondition:
 
     strict: bool
     path: list[Expr] = Factory(list)
-    failed: dict[ErrorKind, Expr] = Factory(dict)
+    failed: dict[FailureKind, Expr] = Factory(dict)
     bound: list[Any] = Factory(list)
     assumed: bool = False
     _domains: tuple[Expr, ...] = ()
     """Of the quantifiers around."""
-    _reported: dict[ErrorKind, ErrorKind] = Factory(dict)
+    _reported: dict[FailureKind, FailureKind] = Factory(dict)
 
-    def fail(self, kind: ErrorKind, condition: Expr) -> None:
+    def fail(self, kind: FailureKind, condition: Expr) -> None:
         """Here something is wrong, if the condition holds."""
         # Mostly a field is read right after its form was asked for, and a position in its domain.
         near = (*self._domains, *self.path[-3:])
@@ -60,9 +65,13 @@ class PathCondition:
             self.failed[kind] = either(self.failed.get(kind, False), here)
 
     @contextmanager
-    def reporting(self, kinds: dict[ErrorKind, ErrorKind]) -> Iterator[None]:
-        """Inside, a failure of a kind among the keys is noted under the kind that it maps to."""
-        before, self._reported = self._reported, kinds
+    def reporting(self, kinds: dict[FailureKind, FailureKind]) -> Iterator[None]:
+        """Inside, a failure of a kind among the keys is noted under the kind that it maps to.
+
+        Of nested calls the outermost counts.
+        """
+        before = self._reported
+        self._reported = before or kinds
         try:
             yield
         finally:
@@ -100,9 +109,9 @@ class PathCondition:
         self.path.append(condition)
 
     @contextmanager
-    def held_back(self) -> Iterator[dict[ErrorKind, Expr]]:
+    def held_back(self) -> Iterator[dict[FailureKind, Expr]]:
         """What fails inside does not count here. Afterwards it is in what this yields."""
-        path, failed, inside = self.path, self.failed, dict[ErrorKind, Expr]()
+        path, failed, inside = self.path, self.failed, dict[FailureKind, Expr]()
         self.path, self.failed = [], {}
         try:
             yield inside
@@ -122,6 +131,18 @@ class PathCondition:
             with self.under(domain):
                 yield
             return
+        with self._each_of(variables, domain, recorded=self.strict):
+            yield
+
+    def for_any(self, variables: Sequence[Any], domain: Expr) -> AbstractContextManager[None]:
+        """What is evaluated inside is evaluated for all values of the variables in the domain.
+
+        No value settles the evaluation early, so its failures are exact and always recorded.
+        """
+        return self._each_of(variables, domain, recorded=True)
+
+    @contextmanager
+    def _each_of(self, variables: Sequence[Any], domain: Expr, *, recorded: bool) -> Iterator[None]:
         self.bound += variables
         self._domains += (domain,)
         try:
@@ -130,6 +151,6 @@ class PathCondition:
         finally:
             self._domains = self._domains[:-1]
             del self.bound[len(self.bound) - len(variables) :]
-        if self.strict:
+        if recorded:
             for kind, condition in inside.items():
                 self.fail(kind, exists(variables, condition))

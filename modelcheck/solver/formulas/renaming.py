@@ -46,7 +46,10 @@ def renamed(sym: Sym, renaming: Renaming) -> Sym:
             )
         case Members():
             has: Callable[[Sym], Expr] = lambda v: renamed_expr(sym.has(v), renaming)  # noqa: E731
-            return Members(sym.element, has)
+            if sym.items is None:
+                return Members(sym.element, has)
+            items = ((renamed_expr(c, renaming), renamed(v, renaming)) for c, v in sym.items)
+            return Members(sym.element, has, tuple(items))
         case Counts():
             return Counts(sym.element, lambda v: renamed_expr(sym.count(v), renaming))
         case Entries():

@@ -36,11 +36,13 @@ _MOST_MAJORITIES = 40
 class Space:
     """
     is_open  whether the state has something of any size
+    inferred_apart  whether exceeding an inferred bound is told apart from a runtime error
     sets     those of any size whose size, majority or greatest member was asked for
     probed   that of the model
     """
 
     is_open: bool = False
+    inferred_apart: bool = False
     sets: FiniteSets = Factory(FiniteSets)
     probed: Probed = ()
 

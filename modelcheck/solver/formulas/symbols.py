@@ -499,7 +499,7 @@ class Shape(NamedTuple):
 
 def shapes(type_: Type, name: str) -> list[Shape]:
     """The shapes of a type, with new variables."""
-    if has_collection(type_) and dependence(type_) is None:
+    if has_collection(type_) and dependence(type_) is None and is_finite(type_):
         raise Unsupported("a collection inside an element, among so many values")
     return [
         Shape(forms, tuple(scalars), value, typed)

@@ -2,26 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 import z3
-from attrs import Factory, evolve, field
+from attrs import Factory, field
 
 from modelcheck.classes import define, frozen
 from modelcheck.model.model import (
     Action,
-    ErrorKind,
     Event,
     Initial,
     Model,
     StepProperty,
 )
-from modelcheck.model.statements import Bind, Guard, Place
+from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Universe, Values
-from modelcheck.model.types import Range, Set
+from modelcheck.model.types import Int, Map, Range, Set
+from modelcheck.model.values import is_finite
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import dependence
+from modelcheck.model.visit import dependence, rebuilt
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
@@ -33,22 +34,30 @@ from modelcheck.solver.formulas.algebra import (
     plus,
     some,
 )
+from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import Alternative, accepted, alternatives, bind_lets
 from modelcheck.solver.formulas.containers import contains, is_subset
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.next_state import state_after
-from modelcheck.solver.formulas.path_condition import PathCondition
+from modelcheck.solver.formulas.path_condition import INFERRED_BOUND, FailureKind, PathCondition
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
     Entries,
     Members,
     Sym,
+    Unsupported,
     is_small,
     same,
     shapes,
 )
 from modelcheck.solver.formulas.terms import frame_of
-from modelcheck.solver.formulas.unknowns import typed, typed_entries, unknown, unknown_entries
+from modelcheck.solver.formulas.unknowns import (
+    has_unseen_capacity,
+    typed,
+    typed_entries,
+    unknown,
+    unknown_entries,
+)
 from modelcheck.solver.formulas.updates import Written, execute
 
 COUNTER = Range(0, 1 << 62)
@@ -63,17 +72,15 @@ class Transition:
     after    the state after it; anything where it is not taken
     result   when it returns something, and what
     variables  of a system that `binds`: the constants that the arguments are made of
-    looped   the places that a `for` writes for values of any number; `errors` lacks most of theirs
     """
 
     action: Action
     arguments: tuple[Sym, ...]
     enabled: Expr
-    errors: dict[ErrorKind, Expr]
+    errors: dict[FailureKind, Expr]
     after: Sequence[Sym] = field(repr=False)
     result: tuple[Expr, Sym] | None = None
     variables: tuple[Any, ...] = ()
-    looped: tuple[Place, ...] = ()
 
     @property
     def taken(self) -> Expr:
@@ -85,8 +92,10 @@ class Transition:
 class System:
     """The formulas of one model.
 
-    strict  whether a failure under a quantifier over values of any number excludes a step: a proof
-            about steps must not assume so, a search of a finite model knows no such quantifiers
+    strict  whether the `errors` of a step include every runtime error, and perhaps some that a
+            quantifier never reaches because an earlier value settles it. Otherwise they include
+            only real errors, and perhaps not all. So a proof asks a strict system whether a step
+            can fail, and a non-strict one where a step leads. Over small types the two agree.
     binds   whether a quantifier may bind the arguments of steps: what depends on them, such as a
             majority, is then a function of them
     """
@@ -128,9 +137,25 @@ class System:
             parts.append(typed(Range(0, action.at_most), state[action.counter]))
         return every(parts)
 
-    def initial(self, state: Sequence[Sym]) -> tuple[Expr, dict[ErrorKind, Expr]]:
+    def within_capacities(self, state: Sequence[Sym]) -> Expr:
+        """The part of the types that `typed` leaves out: capacities of sets over many values.
+
+        Only a question about exceeding such a capacity needs it, and counting is costly.
+        """
+        parts = []
+        for variable in self.model.variables:
+            key = variable.owner.key
+            type_ = variable.type if key is None else Map(key, variable.type)
+            if has_unseen_capacity(type_):
+                frame = frame_of(self.space, PathCondition(True), state)
+                with suppress(Unsupported):  # to assume less is sound
+                    judge(type_, state[variable.position], _without_capacities(type_), frame)
+                    parts.append(frame.reach.fine())
+        return every(parts)
+
+    def initial(self, state: Sequence[Sym]) -> tuple[Expr, dict[FailureKind, Expr]]:
         """Whether it is an initial state, and when `init` has no value for it."""
-        frame = evolve(self.frame(state), in_step=True)
+        frame = self.frame(state)
         parts = [
             self._first(variable, first, state[variable.position], frame)
             for variable, first in zip(self.model.variables, self.model.initial, strict=True)
@@ -228,7 +253,7 @@ class System:
 
     def steps_of(self, action: Action, state: Sequence[Sym]) -> Iterator[Transition]:
         """Those of one action."""
-        frame = evolve(self.frame(state), in_step=True)
+        frame = self.frame(state)
         if action.at_most is not None:
             assert action.counter is not None
             frame.reach.settle(state[action.counter] < action.at_most)  # type: ignore[operator]
@@ -243,12 +268,11 @@ class System:
                 yield step
             return
         binder = action.binders[depth]
-        options = (alternatives if self.binds else _header_alternatives)(binder, frame)
+        domain = (alternatives if self.binds else _header_alternatives)(binder, frame)
+        options = [each for each in domain if each.condition is not False]
         if not options and frame.reach.failed:
             yield _failing(action, frame, depth)
         for option in options:
-            if option.condition is False:
-                continue
             inner = frame.branch()
             inner.names[binder.name] = option.value
             if self.binds:
@@ -288,14 +312,24 @@ class System:
         if action.counter is not None:
             after[action.counter] = plus(after[action.counter], 1)
         failed, variables = dict(reach.failed), tuple(reach.bound)
-        looped = tuple(each.place for each in written.writes if each.variables)
-        return Transition(
-            action, arguments, enabled, failed, after, written.returned, variables, looped
-        )
+        return Transition(action, arguments, enabled, failed, after, written.returned, variables)
+
+
+def runtime_error(failed: Mapping[FailureKind, Expr]) -> Expr:
+    """The condition that an evaluation with these failures ends in a runtime error."""
+    return some(condition for kind, condition in failed.items() if kind != INFERRED_BOUND)
+
+
+def _without_capacities(part: Any) -> Any:
+    """A type, or a part of one, in which sets have no capacity."""
+    if isinstance(part, Set):
+        return Set(_without_capacities(part.element))
+    return part if isinstance(part, Int | Range) else rebuilt(part, _without_capacities)
 
 
 def _is_open(model: Model) -> bool:
-    return any(dependence((each.type, each.owner.key)) for each in model.variables)
+    types = (t for each in model.variables for t in (each.type, each.owner.key) if t is not None)
+    return any(dependence(each) or not is_finite(each) for each in types)
 
 
 def _failing(action: Action, frame: Frame, depth: int) -> Transition:

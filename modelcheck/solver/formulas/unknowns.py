@@ -13,12 +13,14 @@ from typing import Any, assert_never
 from weakref import WeakKeyDictionary
 
 import z3
+from attrs import evolve
 
 from modelcheck.model.members import types_in
 from modelcheck.model.subtypes import has_capacity
 from modelcheck.model.types import (
     Bag,
     Bool,
+    Form,
     Int,
     Map,
     Nothing,
@@ -31,7 +33,6 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import misfit
-from modelcheck.model.visit import dependence
 from modelcheck.solver.formulas.algebra import (
     NUMBER,
     TRUTH,
@@ -131,16 +132,32 @@ def anything(type_: Type) -> Sym:
     """A value where there is none, so that no matter which is right."""
     if isinstance(type_, Nothing):
         raise Unsupported("an element of an empty literal")
-    if isinstance(type_, Seq) and type_.bound is None:
-        return Slots(type_.element, 0, ())
-    if dependence(type_) is None and any(_has_any_length(each) for each in types_in(type_)):
-        raise Unsupported("a sequence of any length")
     label = z3.FreshConst(TRUTH, "nothing").decl().name()
-    return unknown(type_, label)
+    return unknown(_with_empty_sequences(type_), label)
 
 
-def _has_any_length(type_: Type) -> bool:
-    return isinstance(type_, Seq) and type_.bound is None
+def _with_empty_sequences(type_: Type) -> Type:
+    """The type with capacity 0 for its sequences of any length, except inside sets and bags.
+
+    A sequence of any length would turn the sequences that it is merged with into functions, which
+    a counterexample cannot be read from.
+    """
+    match type_:
+        case Seq(element, bound):
+            return Seq(_with_empty_sequences(element), bound or 0)
+        case Option(item):
+            return Option(_with_empty_sequences(item))
+        case Map(key, value):
+            return Map(key, _with_empty_sequences(value))
+        case Union(name, forms):
+            return Union(name, tuple(map(_form_with_empty_sequences, forms)))
+        case _:
+            return type_
+
+
+def _form_with_empty_sequences(form: Form) -> Form:
+    fields = (evolve(each, type=_with_empty_sequences(each.type)) for each in form.fields)
+    return Form(form.name, tuple(fields))
 
 
 _HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()

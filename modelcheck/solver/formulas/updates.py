@@ -78,6 +78,7 @@ class Written:
     """What the statements of a step have asked for so far.
 
     base   how much of the reach's path belongs to the guards
+    has_returned  when a `return` has been executed, with or without a value
     outer  the conditions and variables of the quantifiers around
     """
 
@@ -85,6 +86,7 @@ class Written:
     writes: list[Write] = field(factory=list)
     lost: list[tuple[Expr, Owner, Sym | None]] = field(factory=list)
     returned: tuple[Expr, Sym] | None = None
+    has_returned: Expr = False
     outer: list[tuple[Expr, tuple[Any, ...]]] = field(factory=list)
 
     def condition(self, frame: Frame) -> Expr:
@@ -127,18 +129,24 @@ def _execute(statement: Statement, frame: Frame, written: Written) -> None:
             _lose(statement, frame, written)
         case Invoke():
             _invoke(statement, frame, written)
-        case ReturnOperation(value):
-            _return(value, frame, written)
+        case ReturnOperation():
+            _return(statement, frame, written)
         case CallOperation() | AbandonOperation():
             pass  # a history is no part of this encoding's states
         case _:
             assert_never(statement)
 
 
-def _return(value: Term | None, frame: Frame, written: Written) -> None:
-    if value is None:
+def _return(statement: ReturnOperation, frame: Frame, written: Written) -> None:
+    result = None if statement.value is None else frame.value(statement.value)
+    condition = written.condition(frame)
+    if not statement.one_of_many:
+        if written.variables:
+            raise Unsupported("`return` for values of any number")
+        frame.reach.fail("two-writes", written.has_returned)
+        written.has_returned = either(written.has_returned, condition)
+    if result is None:
         return
-    result, condition = frame.value(value), written.condition(frame)
     if written.returned is None:
         written.returned = condition, result
     else:
@@ -196,7 +204,7 @@ def _lose(statement: Lose, frame: Frame, written: Written) -> None:
 def _must_be_key(owner: Owner, member: Sym, type_: Type, frame: Frame) -> None:
     assert owner.key is not None
     if not covers(owner.key, type_):
-        frame.reach.fail("undefined", negated(is_key(owner.key, member, frame)))
+        frame.reach.fail("undefined", negated(is_key(owner.key, member)))
 
 
 def _write(operator: str, place: Place, value: Term, frame: Frame, written: Written) -> None:

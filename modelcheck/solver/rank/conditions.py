@@ -30,6 +30,7 @@ from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.formulas.unknowns import unknown
 from modelcheck.solver.induction import equals
+from modelcheck.solver.instances import allowed_state
 from modelcheck.solver.queries import Question, question
 
 State: TypeAlias = Sequence[Sym]
@@ -64,8 +65,10 @@ class _Fair:
 class Conditions:
     """The questions about one ranking, for any choice of the names that its line binds.
 
-    Two encodings of steps are used. `system` may allow a step that fails, and serves for what
-    every step must do. `certain` may refuse one that does not, and serves for what is enabled.
+    The encoding of steps may miss a runtime error, and so allow a step that is not taken. The proof
+    may count on such a step all the same, since it also shows that no reachable step has an error.
+    `system` has constants for the arguments of steps, and `possible` variables that a quantifier
+    binds. `certain` is for expressions, which must be defined.
 
     state  the one that all questions start from
     """
@@ -81,7 +84,7 @@ class Conditions:
         self.helping = cache(self._helping)
         self.steps = cache(self._steps)
         self.start = [*self._allowed(self.state), *self._chosen()]
-        self.start += [self.system.holds(e.parts, self.state, assumed=True) for e in proof.axioms]
+        self.start += allowed_state(self.system, proof, self.state)[1:]
         self.owed = self._holds(ranking.owed, self.state)
 
     def question(self, condition: Condition, reliable: Reliable) -> Question | None:
@@ -212,7 +215,7 @@ class Conditions:
         if not _is_one_step(self.actions[fair]):
             rivals = list(self._fair_steps(self.possible, fair, state))
         found = []
-        for each in self._fair_steps(self.certain, fair, state):
+        for each in self._fair_steps(self.possible, fair, state):
             forced = both(each.step.taken, self._can_be_forced(each.step, state))
             helps = [
                 both(forced, good, self._all_help(each, rivals, level, state))

@@ -2,21 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 
 from attrs import Factory
 
 from modelcheck.classes import define, frozen
+from modelcheck.model.members import is_unbounded
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Instances, Proof, Query
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.values import State
-from modelcheck.solver.counterexample import scopes, smallest
+from modelcheck.solver.counterexample import (
+    LARGER_CAPACITIES,
+    LARGEST,
+    scopes,
+    smallest,
+    solvers_sizes,
+)
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Situation
+from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Answer, Question, Settings, ask
-from modelcheck.solver.rank.certain import doubt
 from modelcheck.solver.rank.conditions import Conditions
 
 STUCK = Condition("stuck")
@@ -57,8 +64,9 @@ class Prover:
     answers: dict[Condition, tuple[Question, Answer]] = Factory(dict)
     needed: list[Condition] = Factory(list)
     unreliable: dict[str, Condition | str] = Factory(dict)
-    _conditions: dict[tuple[tuple[str, int], ...] | None, Conditions] = Factory(dict)
+    _conditions: dict[Hashable, Conditions] = Factory(dict)
     _examples: dict[tuple[Condition, Reliable], Example | None] = Factory(dict)
+    _tried: set[Hashable] = Factory(set)
 
     def unmet(self) -> Condition | None:
         """The first condition that is not proved; None if there is none. Raises Unsupported."""
@@ -114,14 +122,23 @@ class Prover:
         assert action.fairness is not None
         fair = action.name
         sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
-        for each in sharing:
-            if doubted := doubt(each, self._conditions[None].steps(each.name)):
-                return doubted
         in_vain = Condition("in vain", fair=fair, level=level)
-        if action.fairness.strong and self._first_unmet([in_vain]) is None:
+        is_strong = action.fairness.strong and all(map(self._has_finitely_many_instances, sharing))
+        if is_strong and self._first_unmet([in_vain]) is None:
             return None
         steps = [Condition("disabled", 0, each, fair, level) for each in self._unbounded()]
         return self._first_unmet(steps)
+
+    def _has_finitely_many_instances(self, action: Action) -> bool:
+        """Whether a run has finitely many choices of the action's arguments after `per`.
+
+        Otherwise the action may be enabled again and again, but never twice with the same
+        arguments, and strong fairness would force no step.
+        """
+        assert action.fairness is not None
+        if not any(is_unbounded(each.type) for each in self.proof.model.variables):
+            return True  # then a run has finitely many states
+        return not any(is_unbounded(action.binders[i].type) for i in action.fairness.per)
 
     # --- what came of it ---
 
@@ -132,13 +149,32 @@ class Prover:
     def example(self, condition: Condition) -> Example | None:
         """A small state of the smallest instance in which the condition fails."""
         key = condition, self.reliable
-        if key not in self._examples:
-            found = (self._in(condition, *each) for each in scopes(self.proof, self.instances))
+        if self._examples.get(key) is None and (key, self._status(condition)) not in self._tried:
+            self._tried.add((key, self._status(condition)))
+            found = (self._in(condition, *each) for each in self._candidates(condition))
             self._examples[key] = None if self.settings.late else next(filter(None, found), None)
         return self._examples[key]
 
+    def _status(self, condition: Condition) -> str | None:
+        return self.answers[condition][1].status if condition in self.answers else None
+
+    def _candidates(self, condition: Condition) -> Iterator[tuple[dict[str, int], Proof]]:
+        """The small instances; then, if the solver has a counterexample, some that fit that."""
+        small = list(scopes(self.proof, self.instances))
+        yield from small
+        if self._status(condition) != "sat":
+            return
+        own = solvers_sizes(self.proof, self.answers[condition][0], self.settings)
+        if own is not None and (instance := self.instances(own)) is not None:
+            small.insert(0, (own, instance))
+            yield own, instance
+        for least in LARGER_CAPACITIES:
+            for sizes, instance in small[:LARGEST]:
+                if instance.capacities:
+                    yield sizes, with_capacities(instance, least)
+
     def _in(self, condition: Condition, sizes: Mapping[str, int], proof: Proof) -> Example | None:
-        key = tuple(sizes.items())
+        key = (*sizes.items(), *proof.capacities)
         try:
             if key not in self._conditions:
                 self._conditions[key] = self._conditions_in(proof)

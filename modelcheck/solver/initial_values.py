@@ -1,0 +1,71 @@
+"""Proves that the constant initial values fit their types, whatever the open parameters are.
+
+A check rejects an instance in which one does not, so no run shows the problem. Without this
+obligation `left: 0..3 = SEATS` would silently restrict a proof "for any SEATS" to at most 3.
+
+Two kinds of instances are degenerate, and may be rejected: those in which a variable's type has no
+value at all (`1..N` with N = 0), and those in which the initial value depends on a parameter that
+is below 1 (`0..MAX = 1` with MAX = 0).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from modelcheck.model.model import Initial
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
+from modelcheck.model.query_subject import InitialValue
+from modelcheck.model.subtypes import covers
+from modelcheck.model.terms import Binder, Interval, Subsets, Values
+from modelcheck.model.types import INT, Bag, Seq, Set
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import dependencies
+from modelcheck.solver.formulas.algebra import Expr, at_most, equal
+from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.choices import alternatives
+from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.scalars import value_of
+from modelcheck.solver.formulas.system import System, runtime_error
+from modelcheck.solver.instances import allowed_state
+from modelcheck.solver.queries import Question, question
+
+
+def questions(proof: Proof) -> Iterator[Question]:
+    """One for each initial value that does not plainly fit. Raises Unsupported."""
+    asked: list[Expr] = []
+    for variable, first in zip(proof.model.variables, proof.model.initial, strict=True):
+        system = System(proof.model)
+        state = system.state("s")
+        frame = system.frame(state)
+        _evaluate(variable, first, frame)
+        misfit = runtime_error(frame.reach.failed)
+        if misfit is False or any(equal(misfit, each) is True for each in asked):
+            continue  # many variables are `0..MAX = 0`, and one question does for all
+        asked.append(misfit)
+        used = dependencies((variable.type, first))
+        positive = [at_most(1, value_of(each)) for each in proof.numbers if each.name in used]
+        assertions = [*allowed_state(system, proof, state), *positive, misfit]
+        subject = InitialValue(variable)
+        yield question(subject, NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()])
+
+
+def _evaluate(variable: Variable, first: Initial, frame: Frame) -> None:
+    """Record in the frame that an initial value is undefined or does not fit."""
+    if first.value is not None:
+        judge(variable.type, frame.value(first.value), first.value.type, frame)
+        return
+    match first.choice:
+        case Subsets(whole):  # all subsets fit if the largest does
+            judge(variable.type, frame.value(whole), whole.type, frame)
+            return
+        case Values(values) if isinstance(values.type, Set | Bag | Seq):
+            source = values.type.element
+        case Interval():
+            source = INT
+        case _:
+            return
+    if covers(variable.type, source) and isinstance(first.choice, Values):
+        return
+    for each in alternatives(Binder(variable.name, first.choice, type=source), frame):
+        with frame.reach.for_any(each.variables, each.condition):
+            judge(variable.type, each.value, source, frame)

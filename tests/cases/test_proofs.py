@@ -1,0 +1,38 @@
+"""The proofs of the cases `proof_*` come to the verdicts that their comments call right."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.proof import Standing
+from modelcheck.referee.replay import replay
+from modelcheck.report.proof import run_of
+
+# For each case the instance with the violation; None if the proof goes through.
+VIOLATED_IN = {
+    "proof_behind_range": {"SEATS": "1"},
+    "proof_breaks_check": None,
+    "proof_error_blocks_step": {"Node": "2"},
+    "proof_fifo_has_no_proof": None,
+    "proof_proved_hides_overflow": {"Client": "4"},
+    "proof_rank_needs_six_members": {"Node": "6"},
+    "proof_rank_raised_above_small_sizes": {"MAX": "31"},
+}
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("name", VIOLATED_IN)
+def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
+    (result,) = api.load_file(Path(__file__).with_name(f"{name}.model")).prove()
+    if VIOLATED_IN[name] is None:
+        assert result.standing is Standing.PROVED
+        return
+    assert result.standing is Standing.VIOLATED
+    assert Standing.PROVED not in [each.standing for each in result.concluded]
+    (met,) = [each.counterexample for each in result.lines if each.counterexample]
+    assert dict(met.instance) == VIOLATED_IN[name]
+    run = run_of(met)
+    assert run is not None and replay(met.model, run) is None

@@ -1,0 +1,294 @@
+"""A proof shows that no reachable step has a runtime error, by every method and for every kind.
+
+`«a|b»` stands for two protocols: with `a` no step fails, with `b` some step does.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from modelcheck.model.proof import Proved, Standing
+from modelcheck.report import proof, proof_json
+from modelcheck.report.ci import cases
+from modelcheck.solver.queries import Settings
+
+from .tokens import opened
+
+FILE = """\
+protocol Errors
+param MAX: int
+sort Node
+type Slot = 1..MAX
+{declarations}
+axiom Positive
+  MAX >= 1
+state
+  v
+    on: bool = false
+    {variables}
+{actions}
+action flip
+  v.on := not v.on
+invariant Goal
+  v.on or not v.on
+proof Any
+  for any Node, MAX
+  Goal by {method}
+"""
+
+
+def file(variables: str, actions: str, declarations: str = "", method: str = "induction") -> str:
+    return FILE.format(
+        variables=variables, actions=actions, declarations=declarations, method=method
+    )
+
+
+def proved(text: str, **settings: bool) -> Proved:
+    (result,) = opened(text).prove(None, Settings(**{"suggest": False, **settings}))
+    assert proof.report(result) and json.dumps(proof_json.record(result))
+    return result
+
+
+def either(text: str, safe: bool) -> str:
+    return re.sub(r"«(.*?)\|(.*?)»", r"\1" if safe else r"\2", text, flags=re.DOTALL)
+
+
+UP = "action up\n  when v.x «<|<=» MAX\n  v.x += 1"
+NODES = "x: bool = false\n  each Node\n    k: 0..MAX = 0"
+PAIRS = {
+    "a number": ("range", file("x: 0..MAX = 0", UP)),
+    "a ghost": ("range", file("ghost x: 0..MAX = 0", "action up\n  v.x := «MAX|MAX + 1»")),
+    "a proof variable": ("range", file("proof x: 0..MAX = 0", "action up\n  v.x := «1|2»")),
+    "a fault": ("range", file("x: 0..MAX = 0", UP.replace("action up", "fault up"))),
+    "a field": (
+        "range",
+        file("x: Msg? = none", "action put\n  v.x := Msg(«MAX|0»)", "type Msg(slot: Slot)"),
+    ),
+    "an argument in a guard": (
+        "range",
+        file("", "action go\n  when ok(«1|2»)\n  v.on := true", "let ok(s: Slot) = s > 0"),
+    ),
+    "an element of a set": ("range", file("x: set of Slot = {}", "action put\n  v.x += «1|2»")),
+    "an element of a bag": ("range", file("x: bag of Slot = {}", "action put\n  v.x += «1|2»")),
+    "an entry of a map": (
+        "range",
+        file("x: map Slot to Slot = 1", "action put\n  v.x := each s in Slot: s«| + 1»"),
+    ),
+    "an update in a loop": (
+        "range",
+        file(NODES, "action all\n  for n in Node where n.k «<|<=» MAX\n    n.k += 1"),
+    ),
+    "an element that a loop adds": (
+        "range",
+        file("x: set of Slot = {}", "action all\n  for s in Slot\n    v.x += s«| + 1»"),
+    ),
+    "a sequence": (
+        "capacity",
+        file(
+            "x: seq of Node up to MAX = []",
+            "action put(n in Node)\n  when len(v.x) «<|<=» MAX\n  v.x += n",
+        ),
+    ),
+    "a set over an open sort": (
+        "capacity",
+        file(
+            "x: set of Node up to 2 = {}",
+            "action put(n in Node)\n  when size(v.x) «<|<=» 2\n  v.x += n",
+        ),
+    ),
+    "a set of each member": (
+        "capacity",
+        file(
+            "x: map Node to set of Node up to 1 = {}",
+            "action put(n in Node, m in Node)\n  v.x[n] «:= {m}|+= m»",
+        ),
+    ),
+    "a sequence inside a set": (
+        "capacity",
+        file(
+            "x: set of Log = {}",
+            "action put(n in Node)\n  v.x += {[n«|, n»]}",
+            "type Log = seq of Node up to 1",
+        ),
+    ),
+    "an index in a header": (
+        "undefined",
+        file(
+            "x: seq of bool = [true]",
+            "action go(i in 1..len(v.x)«| + 1» where v.x[i])\n  v.on := true",
+        ),
+    ),
+    "the domain of a header that is empty": (
+        "undefined",
+        file("", "action go(b in prefix([[true][«1|2»]], 0))\n  v.on := b"),
+    ),
+    "a key under a quantifier in a guard": (
+        "undefined",
+        file(
+            "x: map Slot to bool = true",
+            "action go\n  when forall s in Slot: v.x[s«| + 1»]\n  v.on := true",
+        ),
+    ),
+    "a key in a loop": (
+        "undefined",
+        file(
+            "x: map Slot to bool = true", "action all\n  for s in «1|0»..MAX\n    v.x[s] := false"
+        ),
+    ),
+    "the largest of none": (
+        "undefined",
+        file(
+            "x: set of Slot = {}",
+            "action go\n  when «not empty(v.x)|true»\n  v.on := max(v.x) > 1",
+        ),
+    ),
+    "a line of init": (
+        "undefined",
+        file("x: 0..MAX in 0..MAX", "init\n  «v.x == 1 and |»[true][v.x]"),
+    ),
+    "a computed initial value": ("range", file("x: Slot in Slot\n    y: Slot = v.x«| + 1»", "")),
+    "a computed entry at every key": (
+        "range",
+        file("x: Slot in Slot\n    y: map Node to Slot = v.x«| + 1»", ""),
+    ),
+    "two members that are one": (
+        "two-writes",
+        file(NODES, "action set_(n in Node, m in Node« where n != m|»)\n  n.k := 0\n  m.k := 1"),
+    ),
+    "a loop and another write": (
+        "two-writes",
+        file(
+            NODES,
+            "action all(m in Node)\n  m.k := 0\n  for n in Node« where n != m|»\n    n.k := 1",
+        ),
+    ),
+    "two loops": (
+        "two-writes",
+        file(
+            "x: map Slot to bool = true",
+            "action all\n  for s in Slot where s «<|<=» 2\n    v.x[s] := true\n"
+            "  for t in Slot where t >= 2\n    v.x[t] := false",
+        ),
+    ),
+}
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("name", PAIRS)
+def test_a_protocol_without_the_error_is_proved(name: str) -> None:
+    assert proved(either(PAIRS[name][1], safe=True)).standing is Standing.PROVED
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("name", PAIRS)
+def test_a_protocol_with_the_error_is_violated(name: str) -> None:
+    kind, text = PAIRS[name]
+    result = proved(either(text, safe=False), suggest=True, self_check=False)
+    assert result.standing is result.runtime_errors.standing is Standing.VIOLATED
+    assert [each.standing for each in result.concluded] == [Standing.CONDITIONAL]
+    met = result.runtime_errors.counterexample
+    assert met is not None and met.failure is not None and met.failure.kind == kind
+    assert f"violated[{kind}]" in proof.report(result)
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("method", ["induction", "k-induction 2", "k-induction 3", "pdr"])
+@pytest.mark.parametrize("safe", [True, False])
+def test_every_method_excludes_runtime_errors(method: str, safe: bool) -> None:
+    result = proved(either(file("x: 0..MAX = 0", UP, method=method), safe), self_check=False)
+    assert result.standing is (Standing.PROVED if safe else Standing.VIOLATED)
+
+
+def test_k_induction_sees_an_error_that_only_the_first_step_can_have() -> None:
+    once = "action first\n  when not v.x\n  v.x := true\n  v.on := [true][2]"
+    text = file("x: bool = false", once, method="k-induction 2")
+    text = text.replace("v.on := not v.on", "v.x := true")
+    assert proved(text, self_check=False).runtime_errors.standing is Standing.VIOLATED
+
+
+FOLLOWER = file(
+    "x: 0..MAX = 0\n    y: 0..MAX = 0", "action up\n  when v.x < MAX\n  v.x += 1\n  v.y += 1"
+)
+"""Only a lemma says that `y` stays in its range."""
+
+
+def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> None:
+    result = proved(FOLLOWER, suggest=True)
+    assert result.standing is Standing.NOT_INDUCTIVE
+    assert "unproved[range]: `v.y` would become 2, outside 0..1, in up" in proof.report(result)
+    assert result.proof.span is not None
+    (problem,) = cases.of_proof("errors.model", result.proof.span, result, "failed", "").problems
+    assert problem.title.startswith("no lemma excludes a runtime error")
+    met = result.runtime_errors.counterexample
+    assert met is not None and met.suggestion is not None and met.suggestion.proves
+    repaired = f"{FOLLOWER}  Suggested by induction\n{met.suggestion.text}\n"
+    assert proved(repaired).standing is Standing.PROVED
+
+
+def test_pdr_finds_the_lemma_that_a_bound_needs() -> None:
+    result = proved(FOLLOWER.replace("by induction", "by pdr"))
+    assert result.standing is Standing.PROVED and result.runtime_errors.found is not None
+
+
+def test_a_line_that_fails_is_not_followed_by_a_second_counterexample_to_induction() -> None:
+    result = proved(FOLLOWER.replace("v.on or not v.on", "v.y < MAX or v.x == MAX"))
+    assert result.concluded[0].standing is Standing.NOT_INDUCTIVE
+    assert result.runtime_errors.counterexample is None
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("variable", "most"),
+    [
+        ("x: 0..3 = MAX", 3),
+        ("x: 0..70 in 0..MAX", 70),
+        ("x: map Node to 0..3 = MAX", 3),
+        ("x: set of 0..3 = {MAX}", 3),
+        ("x: Few? in 0..MAX", 3),
+        ("x: set of Slot up to 2 in subset of Slot", 2),
+    ],
+)
+def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: int) -> None:
+    text = file(variable, "", "type Few = 0..3" * ("Few" in variable))
+    result = proved(text)
+    rejected = result.runtime_errors.rejected
+    assert result.standing is Standing.VIOLATED and rejected is not None
+    assert dict(rejected.instance)["MAX"] == str(most + 1)
+    assert "the initial value of `v.x`" in proof.report(result)
+    within = text.replace("MAX >= 1", f"MAX >= 1 and MAX <= {most}")
+    assert proved(within).standing is Standing.PROVED
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    "start", ["set of Node up to 1 = SOME", "set of Node up to 1 in subset of SOME"]
+)
+def test_an_initial_value_does_not_restrict_an_open_set(start: str) -> None:
+    text = file(f"x: {start}", "", "param SOME: set of Node").replace("any Node", "any SOME, Node")
+    assert proved(text).standing is Standing.VIOLATED
+
+
+def test_the_type_of_a_parameter_is_known_to_the_proof() -> None:
+    text = file("x: 0..3 = 0", "action put\n  v.x := MAX").replace("MAX: int", "MAX: 1..«3|4»")
+    assert proved(either(text, safe=True)).standing is Standing.PROVED
+    assert proved(either(text, safe=False)).standing is Standing.VIOLATED
+
+
+def test_the_verdict_names_every_assumption() -> None:
+    actions = "action up\n  limit v.x < MAX\n  v.x += 1\nfault reset at most 2\n  v.x := 0"
+    result = proved(file("x: 0..MAX = 0", actions))
+    expected = ["axiom Positive", "limit v.x < MAX", "reset at most 2"]
+    assert proof_json.record(result)["assumptions"] == expected
+    assert proof.report(result).splitlines()[-1].strip() == f"assuming {'; '.join(expected)}"
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("method", ["induction", "k-induction 2", "pdr"])
+def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> None:
+    text = file("", "", method=method).replace("v.on or not v.on", "v.on")
+    result = proved(text.replace("action flip\n", "action flip\n  when v.on\n"))
+    assert result.alive is None and result.standing is Standing.VIOLATED
+    assert "says nothing" not in proof.report(result)

@@ -1,0 +1,106 @@
+"""With a bug planted in the encoding, `prove` reports an internal error and never `proved`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+
+from modelcheck.cli import program
+from modelcheck.combine.solver_trace import Disagreement
+from modelcheck.model.proof import Standing
+from modelcheck.solver import induction
+from modelcheck.solver.formulas import next_state, system
+from modelcheck.solver.formulas.algebra import at_most
+from modelcheck.solver.formulas.scalars import value_of
+from modelcheck.solver.queries import Settings
+from modelcheck.solver.rank.prover import Prover
+
+from .tokens import opened
+
+FILE = """\
+protocol Planted
+param MAX: int
+sort Node
+state
+  each Node
+    x: 0..MAX = 0
+action up(n in Node)
+  when n.x {guard} MAX
+  n.x += 1
+{goal}
+proof Any
+  for any Node, MAX
+  Goal by {method}
+"""
+TRUE = "invariant Goal\n  forall n in Node: n.x <= MAX"
+FALSE_FOR_TWO = "invariant Goal\n  forall n in Node, m in Node: n.x == m.x"
+
+
+def standing(text: str, *, self_check: bool) -> Standing:
+    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=self_check))
+    return result.standing
+
+
+def assert_only_the_self_check_notices(text: str, match: str) -> None:
+    assert standing(text, self_check=False) is Standing.PROVED
+    with pytest.raises(Disagreement, match=match):
+        standing(text, self_check=True)
+
+
+def test_a_false_invariant_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(induction, "broken", lambda *_: False)
+    text = FILE.format(guard="<", goal=FALSE_FOR_TWO, method="induction")
+    assert_only_the_self_check_notices(text, "`Goal` fails in the instance Node = 2, MAX = 2")
+
+
+def test_a_violation_beyond_the_reference_engine_is_noticed(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(induction, "broken", lambda *_: False)
+    text = FILE.format(guard="<", goal=TRUE, method="induction").replace("<= MAX", "< 900")
+    text = text.replace("0..MAX", "0..MAX + 999").replace("< MAX", "< MAX + 999")
+    assert_only_the_self_check_notices(text, "`Goal` fails")
+
+
+def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(next_state, "_judge", lambda *_: None)
+    text = FILE.format(guard="<=", goal="invariant Goal\n  true", method="induction")
+    assert_only_the_self_check_notices(text, "runtime error `range`")
+
+
+def test_a_false_liveness_property_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Prover, "unmet", lambda _: None)
+    goal = "liveness Goal\n  eventually exists n in Node: n.x == MAX"
+    assert_only_the_self_check_notices(
+        FILE.format(guard="<", goal=goal, method="rank 0"), "livelocks"
+    )
+
+
+def test_initial_states_that_vanish_are_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The goal is false only in large instances, so no search of small ones could tell."""
+    text = FILE.format(guard="<", goal="invariant Goal\n  MAX < 50", method="induction")
+    begins = system._begins
+
+    def never_in_an_open_model(variable: Any, *rest: Any) -> Any:
+        high = variable.type.high
+        return begins(variable, *rest) if isinstance(high, int) else at_most(value_of(high), -1)
+
+    monkeypatch.setattr(system, "_begins", never_in_an_open_model)
+    assert_only_the_self_check_notices(text, "denies the initial states")
+
+
+def test_the_command_exits_with_70_and_saves_a_reproducer(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setattr(induction, "broken", lambda *_: False)
+    monkeypatch.chdir(tmp_path)
+    text = FILE.format(guard="<", goal=FALSE_FOR_TWO, method="induction")
+    Path("planted.model").write_text(text, "utf-8")
+    result = CliRunner().invoke(program, ["prove", "planted.model"], standalone_mode=False)
+    assert result.return_value == 70 and "proved" not in result.stdout
+    saved = tmp_path / "modelcheck-bug-planted"
+    assert (saved / "planted.model").read_text("utf-8") == text
+    assert (saved / "command.txt").read_text("utf-8") == "modelcheck prove planted.model Any\n"
