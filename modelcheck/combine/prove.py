@@ -36,11 +36,11 @@ from modelcheck.model.proof import (
     Reach,
     Standing,
 )
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.trace import Trace
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
-from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.queries import TIME_UP, Settings
 
 
@@ -65,7 +65,7 @@ def prove(
         certificate = Certificate(settings.certificate / proof.name, proof.name)
     run = _Run(proof, instances, settings, certificate, told or (lambda _: None))
     try:
-        with building_until(settings.deadline):
+        with settings.stopping():
             run.carry_out(early)
     except OutOfTime:
         return run.result(TIME_UP)

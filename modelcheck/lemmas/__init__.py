@@ -13,11 +13,11 @@ from modelcheck.lemmas.search import Search
 from modelcheck.lemmas.text import declaration
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Instances, Proof, Suggestion
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.terms import Term
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example
 from modelcheck.solver.engine import Judged, judge
-from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer
@@ -44,7 +44,7 @@ def judge_pdr(
     """
     limited = settings.within(settings.pdr_seconds)
     try:
-        with building_until(limited.deadline):
+        with limited.stopping():
             lines = Search(proof, argument, known, instances, limited, told).lemmas()
     except Violated as violated:
         reason = "a run of a small instance breaks a goal or a lemma"
@@ -88,7 +88,7 @@ def suggest_lemma(
     limited = settings.within(SUGGESTION_SECONDS)
     whole = Search(proof, argument, known, instances, limited, told)
     with suppress(Violated, NoAnswer, OutOfTime, Unsupported):
-        with suppress(NoAnswer, OutOfTime, Unsupported), building_until(limited.deadline):
+        with suppress(NoAnswer, OutOfTime, Unsupported), limited.stopping():
             if lines := whole.lemmas():
                 return suggestion(lines, not argument.rankings)  # a rank is judged after its lemmas
         limited = settings.within(SUGGESTION_SECONDS / 2)
@@ -97,7 +97,7 @@ def suggest_lemma(
             alone = Argument((), lemmas, "induction")
             return Search(proof, alone, known, instances, limited, told, whole)
 
-        with building_until(limited.deadline):
+        with limited.stopping():
             for line in search().against(example):
                 if (more := search(Invariant(name, (line,))).lemmas()) is not None:
                     return suggestion([line, *more], False)

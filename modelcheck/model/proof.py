@@ -95,7 +95,7 @@ class Proof(Documented):
     names     that have a meaning in the file: a lemma can use them, and cannot take them
     capacities  of a finite instance: the bounds that it gives to the types that have none. They
               make it smaller than the real instance, and exceeding one is no runtime error
-    resized   gives the same instance with other capacities; None if it has none. Raises Refused
+    resized   gives the same instance with other capacities, or None if the file rejects those
     """
 
     name: str
@@ -113,7 +113,7 @@ class Proof(Documented):
     lets: tuple[Function, ...] = field(default=(), repr=False)
     names: frozenset[str] = field(default=frozenset(), repr=False)
     capacities: tuple[tuple[Inferred, int], ...] = ()
-    resized: Callable[[dict[Inferred, int]], Proof] | None = field(
+    resized: Callable[[dict[Inferred, int]], Proof | None] | None = field(
         default=None, eq=False, repr=False
     )
 

@@ -62,14 +62,17 @@ def elaborate_proof(
         closing.terms.types.capacities = used
         closing.terms.types.first_sizes = {kind: each[0] for kind, each in SIZES.items()}
 
-    def resized(new: dict[Inferred, int]) -> Proof:
-        return elaborate_proof(module, table, name, sizes, others, new)
+    def resized(new: dict[Inferred, int]) -> Proof | None:
+        try:
+            return elaborate_proof(module, table, name, sizes, others, new)
+        except Refused:
+            return None
 
     try:
         proof = _Proving(module, table, declared, closing, sizes is not None).proof()
     except Refused as refused:
         if enlarge_for_constant(refused.diagnostics[0], used):
-            return resized(used)
+            return elaborate_proof(module, table, name, sizes, others, used)
         raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
     if not used:
         return proof

@@ -28,6 +28,7 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.stuttering import without_ghosts
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
@@ -44,7 +45,6 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     some,
 )
-from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
@@ -103,7 +103,7 @@ def search(
     deadline = None if seconds is None else began + seconds
     late = () if seconds is None else (Stop(StopReason.SECONDS, round(seconds, 1)),)
     try:
-        with building_until(deadline):
+        with settings.within(seconds).stopping():
             formulas = Formulas.of(check.model)
     except OutOfTime:
         return Bounded(-1, {}, {}, late, time.monotonic() - began)

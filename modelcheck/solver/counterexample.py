@@ -24,10 +24,10 @@ from modelcheck.model.proof import (
     Proof,
 )
 from modelcheck.model.query_subject import InductiveStep
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
 from modelcheck.solver.formulas.algebra import total
-from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction, Situation
@@ -245,7 +245,7 @@ def _in_instance(
     induction = Induction(instance, in_instance(general.argument, instance), known, strict=True)
     try:
         # Building the question gets as much time as answering it.
-        with building_until(settings.within(settings.seconds).deadline):
+        with settings.within(settings.seconds).stopping():
             situation = induction.situation_of(asked.about, asked.name, asked.line)
         solution = None if situation is None else smallest(situation, settings)
     except (Unsupported, OutOfTime):

@@ -13,7 +13,6 @@ from typing import Any
 import z3
 from attrs import evolve
 
-from modelcheck.diagnostics import Refused
 from modelcheck.model.constant import constant
 from modelcheck.model.model import Initial
 from modelcheck.model.proof import Proof
@@ -151,9 +150,8 @@ def with_capacities(instance: Proof, least: Mapping[str, int]) -> Proof:
     sizes = {each: max(size, least[each.kind]) for each, size in instance.capacities}
     if instance.resized is None or sizes == dict(instance.capacities):
         return instance
-    try:
-        larger = instance.resized(sizes)
-    except Refused:
+    larger = instance.resized(sizes)
+    if larger is None:
         return instance
     # Open sets and maps keep the values that `searchable` has chosen for them.
     initial = list(larger.model.initial)

@@ -12,6 +12,7 @@ import time
 from collections import deque
 from collections.abc import Generator, Iterable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import AbstractContextManager
 from math import ceil
 from pathlib import Path
 from threading import Event, Lock
@@ -22,6 +23,7 @@ from attrs import evolve
 
 from modelcheck.classes import frozen
 from modelcheck.model.query_subject import Subject
+from modelcheck.model.stopping import stopping_when
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
 from modelcheck.solver.formulas.finite_sets import is_costly
@@ -81,6 +83,14 @@ class Settings:
     def late(self) -> bool:
         """Whether the deadline has passed."""
         return self.left() == 0
+
+    def stopping(self) -> AbstractContextManager[None]:
+        """A block in which building formulas, and evaluating, raise OutOfTime at the deadline.
+
+        Building a formula can take far longer than solving it: three nested quantifiers over a
+        table of 216 rows make ten million subformulas.
+        """
+        return stopping_when(lambda: self.late)
 
 
 def _least(*limits: float | None) -> float | None:

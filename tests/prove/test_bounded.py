@@ -22,12 +22,13 @@ from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.referee.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.solver import bounded
-from modelcheck.solver.formulas.deadline import OutOfTime, building_until
 from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
 from tests.generate.drawn import draft
 
 from .corpus import FILES
+from .test_deadlines import FILE as SLOW
+from .tokens import opened
 
 MOST_STEPS = 4
 HARD = ("two_sinks", "zab")
@@ -198,9 +199,14 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
 def test_the_time_may_be_up() -> None:
     found = bounded.search(counter("long"), 5, Settings(), seconds=0.0)
     assert stop_texts(found.limits) == ("seconds: 0",)
-    with pytest.raises(OutOfTime), building_until(0.0):  # it counts for building formulas too
-        bounded.Formulas.of(counter("long").model)
     assert found.steps == -1
+
+
+def test_the_time_counts_for_building_the_formulas_too() -> None:
+    check = opened(SLOW.format(top=5, method="induction") + "check c\n  N = 5\n  expect holds\n")[
+        "c"
+    ]
+    assert bounded.search(check, 5, Settings(), seconds=0.2).steps == -1
 
 
 def test_a_history_has_no_formula() -> None:

@@ -16,7 +16,7 @@ from typing import Any, TypeAlias
 
 import z3
 
-from modelcheck.solver.formulas.deadline import check_deadline
+from modelcheck.model.stopping import poll
 
 Expr: TypeAlias = "z3.ExprRef | bool | int"
 
@@ -45,7 +45,7 @@ def _truth(make: Any, *operands: Expr) -> Any:
 
 def applied(name: str, sort: Any, arguments: Sequence[Expr]) -> Any:
     """The unknown function of this name at the arguments; without any, a constant."""
-    check_deadline()
+    poll()
     sorts = [z3.Z3_get_sort(_C, term_of(each).ast) for each in arguments]
     domain = (z3.Sort * len(sorts))(*sorts)
     symbol = z3.Z3_mk_string_symbol(_C, name)
@@ -91,7 +91,7 @@ def some(operands: Iterable[Expr]) -> Any:
 
 
 def _joined(make: Any, operands: list[Any]) -> Any:
-    check_deadline()
+    poll()
     if len(operands) == 1:
         return operands[0]
     return z3.BoolRef(make(_C, len(operands), _array(operands)), _CONTEXT)

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple, assert_never
 import z3
 
 from modelcheck.model.members import is_unordered, types_in
+from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Binder,
     Collect,
@@ -49,7 +50,6 @@ from modelcheck.solver.formulas.algebra import (
     some,
     total,
 )
-from modelcheck.solver.formulas.deadline import check_deadline
 from modelcheck.solver.formulas.finite_sets import Whole
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.renaming import renamed, renamed_expr
@@ -210,7 +210,7 @@ def _of_interval(first: Any, last: Any, low: Type, high: Type) -> list[Alternati
     if lowest is not None and highest is not None:
         numbers = []
         for i in range(lowest, highest + 1):
-            check_deadline()
+            poll()
             numbers.append(Alternative(i, both(at_most(first, i), at_most(i, last))))
         return numbers
     (shape,) = shapes(Int(), "i")

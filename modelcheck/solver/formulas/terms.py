@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, TypeAlias, assert_never
 
+from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Absent,
     And,
@@ -82,7 +83,6 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
-from modelcheck.solver.formulas.deadline import check_deadline
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.scalars import value_of
@@ -106,7 +106,7 @@ _Relation: TypeAlias = Equal | Compare | Arithmetic | ExtremeOfTwo
 
 def evaluate(term: Term, frame: Frame) -> Sym:
     """The term's value; where it has none, any, and the frame's `reach` knows when."""
-    check_deadline()
+    poll()
     match term:
         case Truth() | Number():
             return term.value
