@@ -127,15 +127,18 @@ def _judge_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], fr
     with reach.quantified(write.variables, write.condition):
         _resolve(base, write, frame)
     # Two writes of one loop share its variables, but may conflict in different iterations.
+    # Both get new variables: a renamed map would also rename a key that it is asked for.
     other = _another_iteration(write)
-    for first in earlier:
-        if reach.strict or not first.variables:
+    for each in earlier:
+        if reach.strict or not each.variables:
+            first = _another_iteration(each)
             with reach.quantified((*first.variables, *other.variables), True):
                 reach.fail("two-writes", _clash(first, other, frame))
     if write.variables:
-        same_iteration = every(map(equal, write.variables, other.variables))
-        with reach.quantified((*write.variables, *other.variables), negated(same_iteration)):
-            reach.fail("two-writes", _clash(write, other, frame))
+        first = _another_iteration(write)
+        same_iteration = every(map(equal, first.variables, other.variables))
+        with reach.quantified((*first.variables, *other.variables), negated(same_iteration)):
+            reach.fail("two-writes", _clash(first, other, frame))
 
 
 def _another_iteration(write: Write) -> Write:
