@@ -1,0 +1,29 @@
+"""Compares the protocols of the seeds from FIRST up to LAST. Exits with 1 if there is a finding."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections import Counter
+
+from .comparison import compare_seed
+from .protocols import draw
+
+
+def main(first: int, last: int) -> int:
+    counts = Counter[str](findings=0)
+    for seed in range(first, last + 1):
+        result = compare_seed(seed)
+        counts.update(result.counts, findings=len(result.findings))
+        if result.findings:
+            drawn = draw(seed)
+            print(f"--- seed {seed}, without {list(drawn.without)}", *result.findings, sep="\n")
+            print(drawn.text, flush=True)
+    for name, count in sorted(counts.items()):
+        print(f"{count:7,} {name}")
+    print(f"{time.process_time():7,.0f} seconds of processor time")
+    return 1 if counts["findings"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(int(sys.argv[1]), int(sys.argv[2])))

@@ -1,0 +1,113 @@
+"""Compares what the prover claims of a drawn protocol with what the oracle finds."""
+
+from __future__ import annotations
+
+import traceback
+from collections import Counter
+from collections.abc import Iterator
+
+from attrs import Factory, define
+
+from modelcheck import api
+from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Concluded, Proved, Standing
+from modelcheck.parse.parser import parse
+from modelcheck.source import Source
+
+from . import oracle, provers
+from .protocols import Drawn, draw
+
+WHOLE_PIPELINE_EVERY = 25
+MEASURED_EVERY = 5
+"""Of every so many protocols all goals are searched, proved or not, to count the false ones."""
+
+_CONFIRMING = Limits(states=2_000)
+
+
+@define
+class Result:
+    """
+    counts    of protocols and goals, by what became of them
+    findings  each is a bug in modelcheck
+    """
+
+    counts: Counter[str] = Factory(Counter)
+    findings: list[str] = Factory(list)
+
+
+def compare_seed(seed: int, *, whole_pipeline: bool = True) -> Result:
+    """The result for the protocol of a seed.
+
+    whole_pipeline  whether some seeds go through it; its time limits make the counts vary
+    """
+    is_whole = whole_pipeline and seed % WHOLE_PIPELINE_EVERY == 0
+    return compare(draw(seed), is_whole=is_whole, is_measured=seed % MEASURED_EVERY == 0)
+
+
+def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) -> Result:
+    """The result for one protocol."""
+    result = Result()
+    try:
+        file = _load(drawn.text)
+        proved = (provers.whole_pipeline if is_whole else provers.verdicts_only)(file, drawn)
+    except Refused:
+        result.counts["rejected protocols"] += 1
+        return result
+    except Exception:
+        result.findings.append(f"the prover raised an exception:\n{traceback.format_exc()}")
+        return result
+    goals = [name for line in proved.concluded for name in line.argument.names]
+    claims = set(_claims(proved))
+    wanted = {*goals, NO_RUNTIME_ERRORS.name, *claims} if is_measured else claims
+    false = oracle.false_claims(file, drawn, wanted)
+    for name in sorted(claims & false.keys()):
+        result.counts["false claims"] += 1
+        result.findings.append(f"`{name}` is proved, and false for {false[name]}")
+    for line in proved.lines:
+        if line.standing is Standing.VIOLATED and not _is_confirmed(file, drawn, line):
+            result.findings.append(f"{line.argument.names} is violated for the prover only")
+    result.counts["protocols"] += 1
+    result.counts["protocols through the whole pipeline"] += is_whole
+    result.counts["goals"] += len(goals)
+    for line in proved.concluded:
+        result.counts[f"goals {line.standing.value}"] += 1
+        if line.standing is Standing.PROVED:
+            result.counts[f"goals proved by {line.argument.method}"] += 1
+    if is_measured:
+        result.counts["measured goals"] += len(goals)
+        wrong = goals if NO_RUNTIME_ERRORS.name in false else false.keys() & goals
+        result.counts["measured goals false or erroneous"] += len(wrong)
+    return result
+
+
+def _load(text: str) -> api.File:
+    """As `api.load_source`, but without filling the user's cache of syntax trees."""
+    source = Source("drawn.model", text)
+    api.allow_deep_recursion()
+    return api.load_tree(source, parse(source), api._read_import)
+
+
+def _claims(proved: Proved) -> Iterator[str]:
+    """What the prover says is true in every instance.
+
+    A conditional line holds if steps with errors are not taken, and the search does not take them.
+    A rank, however, may count on such a step.
+    """
+    for line in proved.lines:
+        if line.standing in (Standing.PROVED, Standing.CONDITIONAL):
+            yield from (each.name for each in (*line.argument.goals, *line.argument.lemmas))
+        if line.standing is Standing.PROVED:
+            yield from (each.name for each in line.argument.rankings)
+
+
+def _is_confirmed(file: api.File, drawn: Drawn, line: Concluded) -> bool:
+    """Whether `check` finds the violation too, in the instance that the prover names."""
+    if drawn.given:
+        return True  # the value of `GIVEN` is part of the run, and a check may be unable to say it
+    if line.rejected is not None:
+        return oracle.refuted_in(file, drawn, dict(line.rejected.instance), Limits(1)) is None
+    example = line.counterexample
+    assert example is not None
+    refuted = oracle.refuted_in(file, drawn, dict(example.instance), _CONFIRMING)
+    return refuted is not None and example.name in refuted

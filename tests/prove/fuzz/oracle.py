@@ -1,0 +1,88 @@
+"""What the reference engine finds in small instances of a drawn protocol.
+
+The instances are those of an ordinary `check`, so nothing here depends on the prover's code.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+
+from modelcheck import api
+from modelcheck.diagnostics import Refused
+from modelcheck.model.capacities import AMPLE
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Liveness, Model
+from modelcheck.model.outcome import VIOLATED, Failure
+from modelcheck.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.model.values import State
+from modelcheck.referee.search import explore
+from modelcheck.referee.semantics import Instance, Semantics
+from modelcheck.referee.verdicts import Case, find_all
+
+from .protocols import CHECK, Drawn
+
+SIZES = tuple(
+    {"Node": str(nodes), "N": str(n), "M": str(m)}
+    for nodes, n, m in ((1, 0, 1), (1, 1, 1), (2, 2, 1), (3, 1, 2), (1, 3, 3), (4, 4, 2))
+)
+
+BUDGET = Limits(states=25, depth=5)
+"""Of one search, which ends after the level in which it has found so many states."""
+
+
+class _Watched(Semantics):
+    """Keeps the runtime errors of steps. A search mixes them with those of properties."""
+
+    def __init__(self, model: Model) -> None:
+        super().__init__(model)
+        self.failures: list[Failure] = []
+
+    def successors(self, state: State) -> Iterator[Instance]:
+        for step in super().successors(state):
+            if step.failure is not None:
+                self.failures.append(step.failure)
+            yield step
+
+
+def false_claims(file: api.File, drawn: Drawn, claims: Collection[str]) -> dict[str, str]:
+    """Those of the claims that some small instance refutes, each with that instance.
+
+    claims  names of properties, and that of `NO_RUNTIME_ERRORS`
+    """
+    found: dict[str, str] = {}
+    for number, sizes in enumerate(SIZES):
+        if all(each in found for each in claims):
+            break
+        given = {"GIVEN": drawn.given[number % len(drawn.given)]} if drawn.given else {}
+        for name in refuted_in(file, drawn, sizes | given, BUDGET) or ():
+            if name in claims:
+                found.setdefault(name, ", ".join(f"{k} = {v}" for k, v in (sizes | given).items()))
+    return found
+
+
+def refuted_in(
+    file: api.File, drawn: Drawn, settings: Mapping[str, str], limits: Limits
+) -> set[str] | None:
+    """All claims that a search refutes in one instance; None if `check` rejects the instance."""
+    try:
+        model = _instance(file, drawn, settings)
+    except Refused:
+        return None
+    semantics = _Watched(model)
+    run = explore(semantics, limits, lambda _: False)
+    safety = run.safety
+    refuted = {name for name, targets in safety.violated.items() if targets} | safety.unclear
+    failures = [*semantics.failures, *(failure for _, failure in run.no_initial)]
+    if any(not each.exceeds_inferred_bound for each in failures):
+        refuted.add(NO_RUNTIME_ERRORS.name)
+    if run.complete and not failures and any(isinstance(e, Liveness) for e in model.properties):
+        liveness = (each for each in find_all(Case(run, None)) if each.kind == "liveness")
+        refuted |= {each.name for each in liveness if each.verdict in VIOLATED}
+    return refuted
+
+
+def _instance(file: api.File, drawn: Drawn, settings: Mapping[str, str]) -> Model:
+    check = file.instance(CHECK, list(settings.items()), without=drawn.without)
+    if check.resized is None:
+        return check.model
+    return check.resized({each: AMPLE[each.kind] for each in check.model.inferred})

@@ -1,0 +1,55 @@
+"""Two ways to run the prover on a drawn protocol. Both switch its self-check off."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from unittest.mock import patch
+
+from modelcheck import api
+from modelcheck.combine import prove, rank
+from modelcheck.model.proof import Proved
+from modelcheck.solver import engine, queries
+from modelcheck.solver.queries import Settings
+from modelcheck.solver.rank import prover
+
+from .protocols import PROOF, Drawn
+
+_WAYS = (
+    queries._Way(1.0, {"rlimit": 20_000}, costly=True),
+    queries._Way(1.0, {"rlimit": 20_000}, order=True),
+)
+"""Limited by the solver's count of its work, so that the load of the machine does not matter."""
+
+
+def whole_pipeline(file: api.File, drawn: Drawn) -> Proved:
+    """As `modelcheck prove` does it, with counterexamples and searches, for a few seconds."""
+    settings = Settings(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
+    return _prove(file, drawn, settings.within(3.0))
+
+
+def verdicts_only(file: api.File, drawn: Drawn) -> Proved:
+    """The same queries about any size, but no work in finite instances: many times faster.
+
+    A line that does not go through is `unknown`, and so is the proof as a whole.
+    """
+    with _without_instances():
+        return _prove(file, drawn, Settings(2.0, suggest=False, self_check=False, pdr_seconds=0.5))
+
+
+def _prove(file: api.File, drawn: Drawn, settings: Settings) -> Proved:
+    without = [(each, "without") for each in drawn.without]
+    (proved,) = api.prove(file, PROOF, settings, replaced=without)
+    return proved
+
+
+@contextmanager
+def _without_instances() -> Iterator[None]:
+    with ExitStack() as stack:
+        stack.enter_context(patch.object(queries, "_WAYS", _WAYS))
+        for module in (prove, rank, engine, prover):
+            stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
+        for module in (engine, prover):
+            stack.enter_context(patch.object(module, "solvers_sizes", lambda *_: None))
+        stack.enter_context(patch.object(engine, "example", lambda *_: None))
+        yield
