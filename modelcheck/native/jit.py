@@ -25,7 +25,7 @@ _BITCODE = FOLDER / "bitcode"
 
 _INTERFACE = (
     "step",
-    "judge",
+    "check_properties",
     "inside",
     "accept",
     "map",

@@ -21,7 +21,7 @@ from modelcheck.native.search.store import SearchCode
 Successors: TypeAlias = Iterable[tuple[int, int]]
 """Action and packed state."""
 
-JUDGE = "void @judge(ptr noalias readonly %s, ptr noalias %hits)"
+JUDGE = "void @check_properties(ptr noalias readonly %s, ptr noalias %hits)"
 INSIDE = "zeroext i1 @inside(ptr noalias readonly %s)"
 STEP = (
     "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, ptr noalias %hits, ptr noalias %counts)"

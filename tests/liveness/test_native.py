@@ -97,7 +97,7 @@ def test_without_room_for_unvisited_successors_they_are_looked_up_again(
     whole = components.ComponentFinder.components
 
     def cramped(self: components.ComponentFinder, *arguments: object) -> components.Components:
-        self.c.unvisited_room = 1
+        self.c.unvisited_capacity = 1
         return whole(self, *arguments)  # type: ignore[arg-type]
 
     cases = [random_case(seed, FORMULAS)[2] for seed in range(300, 306)]

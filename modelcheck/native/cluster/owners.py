@@ -42,7 +42,7 @@ class Owners:
 
     def outbox(self, own: int, store: Store, enough: int, room: int) -> Struct:
         """The kernel's `Outbox` for a thread of a part. Raises OutOfMemory."""
-        shape, box = store.shape, struct("Outbox", own=own, enough=enough, room=room)
+        shape, box = store.shape, struct("Outbox", own=own, enough=enough, capacity=room)
         box.point("mask", state_words(self.mask % (1 << 64 * shape.words), shape.words))
         table = (ctypes.c_uint32 * C.BUCKETS)(*self.parts)
         as_bytes(box.allocate("owners", C.BUCKETS // 2))[:] = bytes(table)

@@ -258,12 +258,12 @@ class Part(Searcher):
     def _make_room(self) -> None:
         """An outbox grows if the successors of one state do not fit."""
         size = 8 * self.program.shape.words
-        for box in (each for each in self._outboxes if each.count == each.room):
-            self._store.reserve(2 * box.room * size)
-            larger = allocate(2 * box.room * size // 8)
-            ctypes.memmove(larger, box.states, box.room * size)
+        for box in (each for each in self._outboxes if each.count == each.capacity):
+            self._store.reserve(2 * box.capacity * size)
+            larger = allocate(2 * box.capacity * size // 8)
+            ctypes.memmove(larger, box.states, box.capacity * size)
             box.point("states", larger)
-            box.room *= 2
+            box.capacity *= 2
         super()._make_room()
 
     def _tick(self) -> None:

@@ -85,7 +85,7 @@ class ComponentFinder:
         self.c = c = stepping_place(program).c
         c.store, c.marks = store.c.address, self._marks.address
         c.frames, c.stack = self._path.address, self._path.address + self._path.size
-        c.unvisited, c.unvisited_room = self._unvisited.address, min(self.size, _MOST_UNVISITED)
+        c.unvisited, c.unvisited_capacity = self._unvisited.address, min(self.size, _MOST_UNVISITED)
         if members := program.symmetry.members:
             c.tree = self._region(4 * self.size).address
             c.in_tree = self._region(self.size // 8 + 8).address
@@ -109,7 +109,7 @@ class ComponentFinder:
     def _make_instances(self, room: int) -> None:
         """Empty sets and an empty table of so many instances."""
         c = self.c
-        c.instance_room, c.instances, c.crowded, c.at = room, 0, False, 0
+        c.instance_capacity, c.instances, c.crowded, c.at = room, 0, False, 0
         c.allocate("table", 2 * room * (2 + self._key_words))
         for each in ("strong", "enabled", "always", "sometimes", "taken"):
             c.allocate(each, room // 64)
@@ -177,6 +177,6 @@ class ComponentFinder:
                     return
                 if status is Status.STOPPED:
                     raise OutOfTime
-                self._make_instances(2 * c.instance_room)
+                self._make_instances(2 * c.instance_capacity)
         finally:
             pool.close()

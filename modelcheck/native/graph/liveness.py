@@ -194,14 +194,16 @@ class Obligations:
         places = [stepping_place(self._finder.program) for _ in runs.code.places]
         for c in (place.c for place in places):
             c.allocate("obligations", len(obligations))[:] = [each.address for each in obligations]
-            c.allocate("owed", len(obligations))
+            c.allocate("pending", len(obligations))
             c.obligation_count, c.dirty, c.roots = len(obligations), dirty.address, roots.address
         with closing(Passes(self.run.store, places, runs.deadline)) as passes:
             while dirty:
                 passes.go(runs.code.native, "sweep", self.run.store.used())
                 # What one pass in the order of the arena has left over is followed depth first.
                 for place in places:
-                    place.c.unvisited_room = 2 * len(place.c.allocate("unvisited", _STACK_WORDS))
+                    place.c.unvisited_capacity = 2 * len(
+                        place.c.allocate("unvisited", _STACK_WORDS)
+                    )
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:

@@ -28,7 +28,7 @@ class Pass:
     def __init__(self, shape: Shape, kind: str = "Pass") -> None:
         self.c = struct(kind)
         self.c.allocate("out", C.TOGETHER * shape.words + 1)
-        self.c.allocate("room", shape.words + 1)
+        self.c.allocate("buffer", shape.words + 1)
         self.hits, self.counts = shape.allocate_reports(self.c)
 
 

@@ -37,7 +37,7 @@ class Status(IntEnum):
 
     DONE = C.DONE
     STOPPED = C.STOPPED
-    NEED_ROOM = C.NEED_ROOM
+    NEED_CAPACITY = C.NEED_CAPACITY
     CROWDED = C.CROWDED
     """The table could not grow in place, and must be filled anew."""
     EVENT = C.EVENT

@@ -56,10 +56,10 @@ typedef struct {
   struct frame *frames;
   u32 *stack; /* finished states without a component; it grows down, towards the frames */
   u32 *unvisited;
-  u64 depth, unvisited_count, unvisited_room, stacked;
+  u64 depth, unvisited_count, unvisited_capacity, stacked;
   /* The state that is being stepped. */
   const u64 *source, *stored;
-  u64 *room, *out, *counts;
+  u64 *buffer, *out, *counts;
   u8 *hits;
   u64 index, waiting, sees_fair;
   u8 *names; /* by which each waiting successor became a representative */
@@ -68,7 +68,7 @@ typedef struct {
   /* The component on top of the stack, and how many of its states have been stepped. */
   u64 size, at;
   /* Instances get numbers as they come up.  An entry: the action plus 1, the number, the key. */
-  u64 *table, instances, instance_room, crowded;
+  u64 *table, instances, instance_capacity, crowded;
   u64 *strong, *enabled, *always, *sometimes, *taken; /* sets of instances */
   /* With MEMBERS: the states of the spanning tree as a queue and a set, and each one's translation. */
   u32 *tree;
@@ -78,7 +78,7 @@ typedef struct {
   u64 loop_count;
   /* For `sweep`. */
   Obligation **obligations;
-  u64 obligation_count, *owed, owed_count; /* `owed` are pending in the state that is stepped */
+  u64 obligation_count, *pending, pending_count; /* `pending` are pending in the state that is stepped */
   u64 *dirty, down;                        /* the states to be stepped, and in which direction */
 } Components;
 
@@ -90,12 +90,12 @@ static INLINE u32 *stack_top(const Components *c) { return c->stack - c->stacked
 
 static NOINLINE i64 number_of(Components *c, u64 action, u64 strong, const u64 *key, u64 words) {
   for (u64 at = hash_words(action * K3, key, words);; at++) {
-    u64 *entry = c->table + (at & (2 * c->instance_room - 1)) * (2 + KEY_WORDS);
+    u64 *entry = c->table + (at & (2 * c->instance_capacity - 1)) * (2 + KEY_WORDS);
     u64 differs = entry[0] ^ (action + 1);
     for (u64 i = 0; i < words; i++) differs |= entry[2 + i] ^ key[i];
     if (!differs) return entry[1];
     if (entry[0]) continue;
-    if ((c->crowded = c->instances == c->instance_room)) return -1;
+    if ((c->crowded = c->instances == c->instance_capacity)) return -1;
     entry[0] = action + 1;
     copy(entry + 2, key, words);
     if (strong) add(c->strong, c->instances);
@@ -122,7 +122,7 @@ extern INLINE void fair(Components *c, u64 action, u64 strong, const u64 *key, u
 
 /* Whether a strong (or a weak) instance of the set is never taken. */
 static bool starves(const Components *c, const u64 *set, bool strong) {
-  for (u64 i = 0; i < c->instance_room / 64; i++)
+  for (u64 i = 0; i < c->instance_capacity / 64; i++)
     if (set[i] & ~c->taken[i] & (strong ? c->strong[i] : ~c->strong[i])) return true;
   return false;
 }
@@ -169,7 +169,7 @@ static void follow_renaming(Components *c, u64 successor, const u8 *names) {
 static void close_under_loops(Components *c) {
   for (bool changed = c->loop_count; changed;) {
     changed = false;
-    for (u64 at = 0; at < 2 * c->instance_room; at++) {
+    for (u64 at = 0; at < 2 * c->instance_capacity; at++) {
       u64 *entry = c->table + at * (2 + KEY_WORDS), one = entry[1];
       if (!entry[0] || !(has(c->taken, one) || has(c->always, one))) continue;
       for (u64 i = 0; i < c->loop_count; i++) {
@@ -189,8 +189,8 @@ static void close_under_loops(Components *c) {
 
 /* Release: whoever sees that the successor is dirty sees why. */
 static INLINE void pass_on(Components *c, u64 successor, const u8 *names) {
-  for (u64 i = 0; i < c->owed_count; i++) {
-    const Obligation *each = c->obligations[c->owed[i]];
+  for (u64 i = 0; i < c->pending_count; i++) {
+    const Obligation *each = c->obligations[c->pending[i]];
     if (MEMBERS && each->arity) {
       u64 digits = 0;
       for (u64 k = 0; k < each->arity; k++) digits = digits * MEMBERS + names[each->members[k]];
@@ -201,7 +201,7 @@ static INLINE void pass_on(Components *c, u64 successor, const u8 *names) {
     if (has(each->pending, successor)) continue;
     add_shared(each->pending, successor);
     __atomic_fetch_or(c->dirty + successor / 64, 1ull << successor % 64, __ATOMIC_RELEASE);
-    if (c->unvisited_count < c->unvisited_room) c->unvisited[c->unvisited_count++] = successor;
+    if (c->unvisited_count < c->unvisited_capacity) c->unvisited[c->unvisited_count++] = successor;
   }
 }
 
@@ -214,7 +214,7 @@ static void lower_to(Components *c, u32 mark) {
 }
 
 static void remember(Components *c, u32 successor) {
-  if (c->phase == VISIT && c->unvisited_count < c->unvisited_room) {
+  if (c->phase == VISIT && c->unvisited_count < c->unvisited_capacity) {
     c->unvisited[c->unvisited_count++] = successor;
     top(c)->unvisited++;
   } else {
@@ -258,8 +258,8 @@ u64 *emit(Components *c, u64 *out) {
 static NOINLINE void step_state(Components *c, u64 index) {
   c->sees_fair = false;
   c->instance = c->child = -1;
-  if (c->phase >= CHECK) zero(c->enabled, c->instance_room / 64);
-  c->source = from_stored(c->store, c->stored = stored_at(c->store, c->index = index), c->room);
+  if (c->phase >= CHECK) zero(c->enabled, c->instance_capacity / 64);
+  c->source = from_stored(c->store, c->stored = stored_at(c->store, c->index = index), c->buffer);
   step(c->source, c, c->out, c->hits, c->counts);
   look_up_successors(c);
 }
@@ -275,10 +275,10 @@ u64 sweep(Components *c, u64 first, u64 end) {
     if (!has(c->dirty, index)) continue;
     if (LOAD(&c->store->stop, RELAXED)) return STOPPED;
     __atomic_fetch_and(c->dirty + index / 64, ~(1ull << index % 64), __ATOMIC_ACQUIRE);
-    c->owed_count = 0;
+    c->pending_count = 0;
     for (u64 i = 0; i < c->obligation_count; i++) {
-      c->owed[c->owed_count] = i;
-      c->owed_count += has(c->obligations[i]->pending, index);
+      c->pending[c->pending_count] = i;
+      c->pending_count += has(c->obligations[i]->pending, index);
     }
     step_state(c, index);
     if (!c->sees_fair) add_shared(c->roots, index);
@@ -296,7 +296,7 @@ static void close_component(Components *c, bool is_fair) {
 
 /* If the instances outgrow their room, Python doubles it and sets `at` to 0. */
 static void check_state(Components *c) {
-  u64 words = c->instance_room / 64;
+  u64 words = c->instance_capacity / 64;
   for (u64 i = 0; c->at == 0 && i < words; i++) {
     c->always[i] = ~0ull;
     c->sometimes[i] = c->taken[i] = 0;
@@ -396,7 +396,7 @@ u64 components(Components *c) {
     else if (c->depth || enter_next_root(c)) advance(c);
     else return DONE;
   }
-  return NEED_ROOM;
+  return NEED_CAPACITY;
 }
 
 /* Makes the states that are left for the next round unvisited. */

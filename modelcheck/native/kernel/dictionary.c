@@ -6,8 +6,8 @@
 #include "kernel.h"
 
 typedef struct {
-  u64 *values, room;
-  u32 *slots; /* twice as many as `room`: a number plus 1, or 0 */
+  u64 *values, capacity;
+  u32 *slots; /* twice as many as `capacity`: a number plus 1, or 0 */
   u64 padding[5];
   u64 lock, count;
 } Dictionary;
@@ -20,14 +20,14 @@ static INLINE bool same(const u64 *known, const volatile u64 *value, u64 words) 
 }
 
 static INLINE u64 home_slot(const Dictionary *d, const u64 *value, u64 words) {
-  return SAME_HASH ? 0 : scale(hash_words(K3, value, words), 2 * d->room);
+  return SAME_HASH ? 0 : scale(hash_words(K3, value, words), 2 * d->capacity);
 }
 
 /* The number of the value; or -1, and in `free` the slot where it belongs. */
 static INLINE i64 seek(const Dictionary *d, u64 at, const u64 *value, u64 words, u32 **free) {
   const u64 *values = d->values;
   u32 *slots = d->slots;
-  for (u64 size = 2 * d->room;; at = at + 1 < size ? at + 1 : 0) {
+  for (u64 size = 2 * d->capacity;; at = at + 1 < size ? at + 1 : 0) {
     i64 number = (i64)LOAD(*free = slots + at, ACQUIRE) - 1;
     if (number < 0 || same(values + number * words, value, words)) return number;
   }
@@ -37,7 +37,7 @@ static NOINLINE i64 add_value(Dictionary *d, u64 home, const u64 *value, u64 wor
   while (LOAD(&d->lock, RELAXED) || !COMPARE_AND_SWAP(&d->lock, 0, 1, ACQUIRE)) {}
   u32 *free;
   i64 number = seek(d, home, value, words, &free);
-  if (number < 0 && d->count < d->room) {
+  if (number < 0 && d->count < d->capacity) {
     copy(d->values + (number = d->count++) * words, value, words);
     STORE(free, number + 1, RELEASE);
   }
@@ -101,7 +101,7 @@ extern INLINE const u64 *value_of_number(Dictionary **all, u64 which, u64 number
 void index_values(Dictionary *d, u64 words) {
   for (u64 i = 0; i < d->count; i++) {
     u64 at = home_slot(d, d->values + i * words, words);
-    while (d->slots[at]) at = at + 1 < 2 * d->room ? at + 1 : 0;
+    while (d->slots[at]) at = at + 1 < 2 * d->capacity ? at + 1 : 0;
     d->slots[at] = i + 1;
   }
 }

@@ -22,7 +22,7 @@ typedef uint8_t u8;
 #define COMPARE_AND_SWAP(place, old, new, order) \
   __atomic_compare_exchange_n(place, &(u64){old}, new, false, __ATOMIC_##order, __ATOMIC_RELAXED)
 
-enum { DONE, STOPPED, NEED_ROOM, CROWDED, EVENT, NEED_STARTS }; /* see Status in abi.py */
+enum { DONE, STOPPED, NEED_CAPACITY, CROWDED, EVENT, NEED_STARTS }; /* see Status in abi.py */
 
 /* --- the model ---
 
@@ -36,7 +36,7 @@ bool inside(const u64 *state); /* whether it satisfies the constraint */
 void arrive(u64 *state);       /* if ARRIVES: completes a state before anybody looks at it */
 #ifndef DETAILED
 bool accept(u64 *state, u8 *hits);       /* solves the equations of `init`; whether it holds */
-void judge(const u64 *state, u8 *hits);  /* evaluates the invariants */
+void check_properties(const u64 *state, u8 *hits);  /* evaluates the invariants */
 /* Builds each successor at `out` and calls `out = emit(context, out)`.  Returns the last `out`.
    Adds the number of enabled instances of each action to `counts`.  In a reduced search the
    `twins` of the state follow the counts, and one twin steps for all. */
@@ -147,14 +147,14 @@ static INLINE u64 *stored_at(const Store *store, u64 index) {
   return store->segments[index >> SEGMENT_BITS] + (index & ((1ull << SEGMENT_BITS) - 1)) * STORED_WORDS;
 }
 
-/* The state as the model reads it; `room` has WORDS + 1 words. */
-static INLINE const u64 *from_stored(const Store *store, const u64 *stored, u64 *room) {
-  if (COMPRESSED) store->decompress(store->dictionaries, stored, room);
-  return COMPRESSED ? room : stored;
+/* The state as the model reads it; `buffer` has WORDS + 1 words. */
+static INLINE const u64 *from_stored(const Store *store, const u64 *stored, u64 *buffer) {
+  if (COMPRESSED) store->decompress(store->dictionaries, stored, buffer);
+  return COMPRESSED ? buffer : stored;
 }
 
-static INLINE const u64 *state_at(const Store *store, u64 index, u64 *room) {
-  return from_stored(store, stored_at(store, index), room);
+static INLINE const u64 *state_at(const Store *store, u64 index, u64 *buffer) {
+  return from_stored(store, stored_at(store, index), buffer);
 }
 
 /* Turns a state into its representative.  `names` may be null. */

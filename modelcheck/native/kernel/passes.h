@@ -22,7 +22,7 @@ typedef struct {
 typedef struct {
   Store *store;
   u64 *out; /* room for TOGETHER successors */
-  u64 *room; /* for the state itself */
+  u64 *buffer; /* for the state itself */
   u8 *hits;
   u64 *counts;
   u64 predicates, **truths; /* for `evaluate` */
@@ -58,8 +58,8 @@ u64 is_clear(const u64 *set, const u64 *state, u64 index) { return !has(set, ind
 u64 evaluate(Pass *pass, u64 first, u64 end) {
   for (u64 index = first; index < end; index++) {
     if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
-    const u64 *state = state_at(pass->store, index, pass->room);
-    judge(state, pass->hits);
+    const u64 *state = state_at(pass->store, index, pass->buffer);
+    check_properties(state, pass->hits);
     bool outside = !inside(state);
     for (u64 i = 0; i < pass->predicates; i++) {
       if (outside || !pass->hits[i]) add_shared(pass->truths[i], index);

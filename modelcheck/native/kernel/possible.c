@@ -71,7 +71,7 @@ u64 *emit(Pass *pass, u64 *out) {
 /* Steps a state, and returns whether one of its successors is in `reaches`. */
 static NOINLINE bool steps_into_set(Pass *pass, u64 index) {
   pass->stored = stored_at(pass->store, index);
-  pass->source = from_stored(pass->store, pass->stored, pass->room);
+  pass->source = from_stored(pass->store, pass->stored, pass->buffer);
   pass->found = false;
   look_up_successors(pass, step(pass->source, pass, pass->out, pass->hits, pass->counts));
   return pass->found;

@@ -23,7 +23,7 @@ u64 *emit(Pass *pass, u64 *out) {
 u64 refine(Pass *pass, u64 first, u64 end) {
   for (u64 index = first; index < end; index++) {
     if (LOAD(&pass->store->stop, RELAXED)) return STOPPED;
-    const u64 *state = state_at(pass->store, index, pass->room);
+    const u64 *state = state_at(pass->store, index, pass->buffer);
     u64 result = map_state(pass, state);
     if (result >= FIRST_ERROR) pass->failed |= 1 << (result - FIRST_ERROR);
     else if (result == MISFIT) pass->misfit = true;

@@ -54,26 +54,26 @@ static INLINE u64 *step_orbit(Thread *t, const u64 *state, u64 *out) {
 /* --- insertion --- */
 
 static NOINLINE void judge_new_states(Thread *t) {
-  u64 count = t->next - t->judged, within = 0, room[WORDS + 1];
+  u64 count = t->next - t->checked, within = 0, buffer[WORDS + 1];
   if (!count) return;
-  const u64 *stored = stored_at(t->store, t->judged);
+  const u64 *stored = stored_at(t->store, t->checked);
   u8 *hits = t->hits;
   for (u64 i = 0; i < count; i++, stored += STORED_WORDS) {
-    const u64 *state = from_stored(t->store, stored, room);
-    judge(state, hits);
+    const u64 *state = from_stored(t->store, stored, buffer);
+    check_properties(state, hits);
     bool is_inside = !HAS_CONSTRAINT || inside(state);
     within += is_inside;
     if (MEMBERS) count_orbit(t, state, is_inside);
   }
   t->inserted += count;
   t->inside += within;
-  t->judged = t->next;
+  t->checked = t->next;
 }
 
 /* Abandons the batch, and asks all threads to stop. */
 static NOINLINE void need_room(Thread *t) {
-  if (t->abandoned == NEED_ROOM) return;
-  t->abandoned = NEED_ROOM;
+  if (t->abandoned == NEED_CAPACITY) return;
+  t->abandoned = NEED_CAPACITY;
   STORE(&t->store->stop, 1, RELAXED);
   zero(t->recent, RECENT * (DIRECT && !MEMBERS ? 1 : STORED_WORDS + 1)); /* (2) */
 }
@@ -83,7 +83,7 @@ static NOINLINE bool reserve_block(Thread *t) {
   judge_new_states(t);
   for (u64 first; (first = LOAD(&store->next, RELAXED)) + BLOCK <= store->limit;) {
     if (!COMPARE_AND_SWAP(&store->next, first, first + BLOCK, RELAXED)) continue;
-    t->judged = t->next = first;
+    t->checked = t->next = first;
     t->block_end = first + BLOCK;
     return true;
   }
@@ -127,7 +127,7 @@ static INLINE u64 owner(const Outbox *box, const u64 *state) { return box->owner
 static bool send(Thread *t, const u64 *state) {
   Outbox *box = t->outbox;
   if (owner(box, state) == box->own) return false;
-  if (box->count == box->room) {
+  if (box->count == box->capacity) {
     need_room(t);
   } else if (!COMPRESSED || !RECENT || !seen_lately(box->recent, state, WORDS, hash(state, WORDS))) {
     copy(box->states + box->count++ * WORDS, state, WORDS);
@@ -276,7 +276,7 @@ i64 find(const Store *store, u64 *state) {
 
 /* Steps the states of a job, and inserts their successors. */
 NOINLINE u64 expand(Thread *t, Job *job) {
-  u64 *counts = t->counts, *enough = t->batch + BATCH * 3 / 4 * STORED_WORDS, room[WORDS + 1];
+  u64 *counts = t->counts, *enough = t->batch + BATCH * 3 / 4 * STORED_WORDS, buffer[WORDS + 1];
   u8 *hits = t->hits;
   while (has_chunk(t, job)) {
     if (must_return(t)) return STOPPED;
@@ -284,7 +284,7 @@ NOINLINE u64 expand(Thread *t, Job *job) {
     const u64 *stored = stored_at(t->store, index);
     copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);
     for (; done < count && out < enough; done++, stored += STORED_WORDS) {
-      const u64 *state = from_stored(t->store, stored, room);
+      const u64 *state = from_stored(t->store, stored, buffer);
       if (HAS_CONSTRAINT && !inside(state)) continue;
       if (MEMBERS || COMPRESSED) t->source = state, t->stored = stored;
       out = MEMBERS ? step_orbit(t, state, out) : step(state, t, out, hits, counts);
@@ -305,7 +305,7 @@ typedef struct {
   u8 *known;                  /* the events that Python has seen */
   u64 large, most_inside;     /* return before so large a level, or with so many states */
   u64 others, others_inside;  /* the statistics of the resting threads */
-  u64 *log, logged, log_room; /* the number of states after each level */
+  u64 *log, logged, log_capacity; /* the number of states after each level */
   /* When the current level began: the fields of the thread, and `next` of the store. */
   u64 begun_next, begun_block_end, begun_inside, *begun_counts, begun_shared;
   u64 level_inside; /* states of the current level within the constraint */
@@ -335,7 +335,7 @@ u64 levels(Thread *t, SmallLevels *run) {
     if (status != DONE) return status;
     run->log[run->logged++] = t->inserted + run->others;
     begin_next_level(t, run);
-  } while (run->level_inside && run->job->total < run->large && run->logged < run->log_room &&
+  } while (run->level_inside && run->job->total < run->large && run->logged < run->log_capacity &&
            t->inside + run->others_inside < run->most_inside &&
            !has_new_event(t->hits, run->known));
   return DONE;
@@ -361,15 +361,15 @@ u64 absorb(Thread *t, Inbox *box) {
       similar = state, stored = out, out += STORED_WORDS;
     }
     if (!t->abandoned) insert_representatives(t, out);
-    if (take_status(t) != DONE) return NEED_ROOM;
+    if (take_status(t) != DONE) return NEED_CAPACITY;
     box->done += count;
   }
   return DONE;
 }
 
 void copy_states(const Store *store, u64 first, u64 end, u64 *out) {
-  u64 room[WORDS + 1];
-  for (; first < end; first++, out += WORDS) copy(out, state_at(store, first, room), WORDS);
+  u64 buffer[WORDS + 1];
+  for (; first < end; first++, out += WORDS) copy(out, state_at(store, first, buffer), WORDS);
 }
 
 /* Empties the outbox into `out`, part by part.  `ends` comes as zeros, and then says where the
@@ -405,16 +405,16 @@ static bool next_combination(Initial *all) {
 /* Puts the next initial states into the batch, and counts them. */
 static u64 fill_batch(Thread *t, Initial *all) {
   u64 known = MEMBERS ? t->generated : t->inside;
-  u64 count = 0, room = min(all->most_inside - known, BATCH); /* all of them may be new */
-  for (int tried = 0; tried < 4096 && !all->done && (count < room || !room); tried++) {
+  u64 count = 0, buffer = min(all->most_inside - known, BATCH); /* all of them may be new */
+  for (int tried = 0; tried < 4096 && !all->done && (count < buffer || !buffer); tried++) {
     bool is_initial = accept(all->state, t->hits);
-    if (is_initial && room) {
+    if (is_initial && buffer) {
       u64 *out = t->batch + count++ * STORED_WORDS;
       copy(out, all->state, WORDS);
       if (ARRIVES) arrive(out);
       if (COMPRESSED && !to_stored(t->store, out, t->store->zeros, t->store->zeros, 0)) need_room(t);
     }
-    all->limited = is_initial && !room;
+    all->limited = is_initial && !buffer;
     all->done = all->limited || !next_combination(all);
   }
   return count;
@@ -438,7 +438,7 @@ u64 initial(Thread *t, Initial *all) {
 
 /* The first of the initial states that a stored one stands for. */
 void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
-  u64 stored[WORDS + 1], room[WORDS + 1], hits[HIT_WORDS];
+  u64 stored[WORDS + 1], buffer[WORDS + 1], hits[HIT_WORDS];
   zero(all->digits, all->count);
   combine(all);
   do {
@@ -447,7 +447,7 @@ void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
     if (ARRIVES) arrive(out);
     copy(stored, out, WORDS + 1);
     represent(store, stored, 0);
-    if (equal(stored, state_at(store, index, room), WORDS)) return;
+    if (equal(stored, state_at(store, index, buffer), WORDS)) return;
   } while (next_combination(all));
 }
 
@@ -518,7 +518,7 @@ static u64 place_in_window(const Store *store, u64 first, u64 lines, u64 *slots,
    overflowed, or wrap around) wait until the end.  Unless it returns DONE, the table is lost. */
 u64 spread(Thread *t, u64 old) {
   const Store store = {.table = t->store->table, .lines = t->store->lines};
-  u64 taken[SPREAD_LINES * LINE_SLOTS], aside[ASIDE_ROOM], waiting = 0;
+  u64 taken[SPREAD_LINES * LINE_SLOTS], aside[ASIDE_CAPACITY], waiting = 0;
   for (double growth = (double)store.lines / old; old;) {
     if (must_stop(t)) return STOPPED;
     u64 lines = min(old, SPREAD_LINES), *lowest = store.table + LINE_SLOTS * (old -= lines), count = 0;
@@ -528,7 +528,7 @@ u64 spread(Thread *t, u64 old) {
     for (count = place_in_window(&store, first, wide, taken, count); count--;) {
       u64 *home = home_of_slot(&store, taken[count]), *free;
       if (home >= lowest && (free = free_slot(&store, home)) >= home) *free = taken[count];
-      else if (waiting < ASIDE_ROOM) aside[waiting++] = taken[count];
+      else if (waiting < ASIDE_CAPACITY) aside[waiting++] = taken[count];
       else return CROWDED;
     }
   }

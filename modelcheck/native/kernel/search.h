@@ -6,7 +6,7 @@ extern const u64 DIRECT, BATCH, BLOCK, RECENT; /* see Shape in shape.py */
 /* Renaming is dear, so a batch and the cache hold successors as they came, unless these are wide. */
 #define RENAMES_BATCH (MEMBERS && !COMPRESSED)
 #define CACHES_STORED (RECENT && !RENAMES_BATCH)
-enum { LOOK_AHEAD = 24, ASIDE_ROOM = 4096, BUCKETS = 4096 };
+enum { LOOK_AHEAD = 24, ASIDE_CAPACITY = 4096, BUCKETS = 4096 };
 
 /* The states that a thread has found for other parts. */
 typedef struct {
@@ -14,7 +14,7 @@ typedef struct {
   u32 *owners; /* of each bucket, its part */
   u64 own;     /* the number of this part */
   u64 *states, count;
-  u64 enough, room; /* with so many states the threads pause; there is room for so many */
+  u64 enough, capacity; /* with so many states the threads pause; there is room for so many */
   u64 *recent;      /* if COMPRESSED: a cache of the states that were sent */
 } Outbox;
 
@@ -25,7 +25,7 @@ typedef struct {
   u64 *hashes, **fetched; /* for each state of the batch; what has been prefetched for it */
   u64 *recent;            /* the cache */
   u64 *queue;             /* if COMPRESSED: the look-ups that the batch waits for */
-  u64 judged, next, block_end; /* its block of the arena: judged, then inserted, then free */
+  u64 checked, next, block_end; /* its block of the arena: judged, then inserted, then free */
   u64 position, end;           /* what is left of its chunk of the job */
   u64 abandoned;               /* if not 0, the status to return instead of finishing the batch */
   u8 *hits;

@@ -12,7 +12,7 @@ enum { TAKEN, NOT_TAKEN, STEP_PROPERTY }; /* the kinds of records that are steps
 struct record { i64 what, action, kind, site, process, bound, result, property; u64 arguments[]; };
 
 bool accept(u64 *state, u8 *hits, struct record *, void *context);
-void judge(const u64 *state, u8 *hits, struct record *, void *context);
+void check_properties(const u64 *state, u8 *hits, struct record *, void *context);
 u64 *step(const u64 *state, void *context, u64 *out, u8 *hits, u64 *counts, struct record *);
 
 /* All that is given must match; -1 and null match anything. */
@@ -35,7 +35,7 @@ typedef struct {
   u64 *faults, *collective; /* of each action: its cost; whether it counts as the last process */
   u64 process;              /* for `find_mark` */
   /* The goal, as far as this level can show it: events (or -1) and tests (or null). */
-  i64 judging, expanding, stepping;
+  i64 checking, expanding, stepping;
   StateTest state_test;
   StepTest step_test;
   void *state_data, *step_data;
@@ -48,7 +48,7 @@ typedef struct {
   u64 *state, *out, *counts;
   u8 *hits;
   struct record *record;
-  u64 *list, count, room; /* an entry: a record, the state after it, the hits of the properties */
+  u64 *list, count, capacity; /* an entry: a record, the state after it, the hits of the properties */
   Filter *filter;         /* at most one of these two */
   Marks *marks;
 } Stepper;
@@ -67,12 +67,12 @@ static bool take_hit(Stepper *s, i64 event) {
 /* --- listing --- */
 
 void list_steps(Stepper *s) { step_state(s, s->state); }
-void list_judged(Stepper *s) { judge(s->state, s->hits, s->record, s); }
+void list_checked(Stepper *s) { check_properties(s->state, s->hits, s->record, s); }
 u64 list_init(Stepper *s) { return accept(s->state, s->hits, s->record, s); }
 u64 is_inside(Stepper *s) { return inside(s->state); }
 
 static void append(Stepper *s, const struct record *record, const u64 *after) {
-  if (s->count++ >= s->room) return;
+  if (s->count++ >= s->capacity) return;
   u64 *entry = s->list + (s->count - 1) * ENTRY_WORDS;
   copy(entry, (const u64 *)record, RECORD_WORDS);
   if (after) copy(entry + RECORD_WORDS, after, WORDS);
@@ -100,9 +100,9 @@ u64 expand(Stepper *s, i64 event) {
   s->filter->work++;
   step_state(s, s->state);
   bool hit = take_hit(s, event);
-  for (u64 i = 0; event >= 0 && i < min(s->count, s->room); i++) {
+  for (u64 i = 0; event >= 0 && i < min(s->count, s->capacity); i++) {
     u64 *entry = s->list + i * ENTRY_WORDS;
-    judge(entry + RECORD_WORDS, s->hits, s->record, s);
+    check_properties(entry + RECORD_WORDS, s->hits, s->record, s);
     entry[0] = take_hit(s, event);
   }
   return hit;
@@ -122,31 +122,31 @@ u64 replay(Stepper *s, u64 event, u64 *labels, u64 count, u64 *log) {
     entry[0] = i;
     copy(entry + 1, s->list + RECORD_WORDS, WORDS);
     copy(s->state, entry + 1, WORDS);
-    list_judged(s);
+    list_checked(s);
   }
   return taken;
 }
 
 /* --- marking shortest paths --- */
 
-enum { CHANGE_BIT = 32, NO_WAY_BIT = 62 };
+enum { CHANGE_BIT = 32, NO_PATH_BIT = 62 };
 
-static INLINE const u64 *next_state(const Marks *m, u64 row, u64 *room) {
-  return m->next_indices ? state_at(m->store, m->next_indices[row], room) : m->next_states + row * WORDS;
+static INLINE const u64 *next_state(const Marks *m, u64 row, u64 *buffer) {
+  return m->next_indices ? state_at(m->store, m->next_indices[row], buffer) : m->next_states + row * WORDS;
 }
 
 static u64 *slot_of(const Marks *m, const u64 *state) {
-  u64 room[WORDS + 1];
+  u64 buffer[WORDS + 1];
   for (u64 at = hash(state, WORDS) >> 8;; at++) {
     u64 *slot = m->table + (at & m->mask);
-    if (!*slot || equal(next_state(m, *slot - 1, room), state, WORDS)) return slot;
+    if (!*slot || equal(next_state(m, *slot - 1, buffer), state, WORDS)) return slot;
   }
 }
 
 void index_marks(Marks *m) {
-  u64 room[WORDS + 1];
+  u64 buffer[WORDS + 1];
   for (u64 row = 0; row < m->next_count; row++)
-    *slot_of(m, next_state(m, row, room)) = row + 1;
+    *slot_of(m, next_state(m, row, buffer)) = row + 1;
 }
 
 /* The row of a state in the next level, or -1.  Gives `process` the name that it has there. */
@@ -187,14 +187,14 @@ void mark(Stepper *s, u64 first, u64 end) {
   for (u64 index = first; index < end; index++) {
     const u64 *state = state_at(m->store, index, s->state);
     u64 *row = m->rows + m->count * (PROCESSES + 2);
-    for (u64 i = 0; i < PROCESSES + 2; i++) row[i] = 1ull << NO_WAY_BIT;
+    for (u64 i = 0; i < PROCESSES + 2; i++) row[i] = 1ull << NO_PATH_BIT;
     zero(s->hits, HIT_WORDS);
-    if (m->judging >= 0) judge(state, s->hits, s->record, s);
+    if (m->checking >= 0) check_properties(state, s->hits, s->record, s);
     if (steps && inside(state)) step_state(s, state);
-    bool is_goal = take_hit(s, m->judging) || take_hit(s, m->expanding) ||
+    bool is_goal = take_hit(s, m->checking) || take_hit(s, m->expanding) ||
                    (m->state_test && m->state_test(m->state_data, state, index));
     if (is_goal) row[PROCESSES + 1] = 0;
-    if (is_goal || row[0] < 1ull << NO_WAY_BIT) m->indices[m->count++] = index;
+    if (is_goal || row[0] < 1ull << NO_PATH_BIT) m->indices[m->count++] = index;
   }
 }
 

@@ -135,7 +135,7 @@ static u64 reach_leaf(struct labelling *l, const struct cells *c, u64 depth) {
       l->equal_ways[fork] += l->ways[fork];
     return fork;
   }
-  u64 room = SAME_HASH ? 1 : KEPT_LEAVES, at = min(l->leaf_count, room);
+  u64 buffer = SAME_HASH ? 1 : KEPT_LEAVES, at = min(l->leaf_count, buffer);
   bool is_least = !l->leaf_count || less(l->image, l->least);
   if (is_least) {
     copy(l->least, l->image, WORDS);
@@ -143,7 +143,7 @@ static u64 reach_leaf(struct labelling *l, const struct cells *c, u64 depth) {
     l->cells = *c;
     l->least_leaf = at;
   }
-  if (is_least || at < room) {
+  if (is_least || at < buffer) {
     __builtin_memcpy(leaf.path, l->path, depth);
     l->leaves[at] = leaf;
     l->leaf_count = at + 1;
@@ -175,9 +175,9 @@ static u64 branch(struct labelling *l, struct cells *c, u64 depth) {
 
 /* Finds the cells of the least leaf.  Nearly every state has only one leaf. */
 static NOINLINE void label(struct labelling *l, const Group *group, const u64 *state) {
-  u64 room[3][WORDS + 1], keys[MOST_MEMBERS];
+  u64 buffer[3][WORDS + 1], keys[MOST_MEMBERS];
   l->group = group, l->state = state, l->depth = l->leaf_count = 0;
-  l->image = room[0], l->other = room[1], l->least = room[2];
+  l->image = buffer[0], l->other = buffer[1], l->least = buffer[2];
   __builtin_memcpy(l->cells.order, group->order, MEMBERS);
   __builtin_memcpy(l->cells.ends, group->ends, MEMBERS);
   own(state, keys);

@@ -6,7 +6,7 @@
    choice is uniform and needs no list. */
 #include "kernel.h"
 
-enum { BEFORE, JUDGED, STEPPED }; /* a run has not begun; its state is judged; a step is chosen */
+enum { BEFORE, CHECKED, STEPPED }; /* a run has not begun; its state is judged; a step is chosen */
 
 typedef struct {
   u64 stop, seed, random;
@@ -94,8 +94,8 @@ static void judge_state(Walk *w) {
     entry[0] = w->position;
     copy(entry + 1, w->source, WORDS);
   }
-  judge(w->source, w->hits);
-  w->stage = JUDGED;
+  check_properties(w->source, w->hits);
+  w->stage = CHECKED;
 }
 
 /* This and the next return false if the run is over. */
@@ -134,7 +134,7 @@ u64 walk(Walk *w) {
       if (status == DONE) judge_state(w);
       else if (status == EVENT || w->starts_count < 0) return status;
       else w->lost++, w->run++;
-    } else if (!(w->stage == JUDGED ? choose_step(w) : take_step(w))) {
+    } else if (!(w->stage == CHECKED ? choose_step(w) : take_step(w))) {
       if (w->step > w->longest) w->longest = w->step;
       w->runs++;
       w->run++;

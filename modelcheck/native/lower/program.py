@@ -1,6 +1,7 @@
 """A whole model as code.
 
-    void @judge(ptr s, ptr hits)       a new state: its properties
+    void @check_properties(ptr s, ptr hits)
+                                       evaluates the properties of a new state
     i1   @inside(ptr s)                whether it satisfies the constraint
     i1   @accept(ptr s, ptr hits)      solves the equations; whether `init` lets the state pass
     ptr  @step(...)                    see `steps`
@@ -175,7 +176,7 @@ def _refuse_too_much(c: Context) -> None:
 
 def _judge_function(c: Context, judge: Judge) -> None:
     extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
-    heading = f"void @judge(ptr noalias readonly %s, {hits_operand(c)}{extra})"
+    heading = f"void @check_properties(ptr noalias readonly %s, {hits_operand(c)}{extra})"
     f = c.f = Function(c.module, heading)
     if c.detailed:
         f.line("%at = alloca ptr, align 8")

@@ -296,7 +296,7 @@ class Search(Searcher):
         small.begun_inside = worker.inside
         small.others = store.inserted - worker.inserted
         small.others_inside = store.inside - worker.inside
-        small.log_room, small.most_inside = room, self.most_inside
+        small.log_capacity, small.most_inside = room, self.most_inside
         if self.checkpoint is not None:
             small.most_inside = min(self.most_inside, store.inside + _STATES_A_RECORD)
         self._begin_level()

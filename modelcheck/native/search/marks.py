@@ -132,7 +132,7 @@ class Marker:
         self.look_among(after)
         c = self._next
         events = goal.judging, goal.expanding, goal.stepping
-        c.judging, c.expanding, c.stepping = (-1 if each is None else each for each in events)
+        c.checking, c.expanding, c.stepping = (-1 if each is None else each for each in events)
         c.state_test, c.state_data = (goal.state.address, goal.state.data) if goal.state else (0, 0)
         c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
         # Of a level that was cut short, only the expanded states have steps.
@@ -201,7 +201,7 @@ class Marker:
 
 
 _OF_THE_LEVEL: Sequence[str] = (
-    *("judging", "expanding", "stepping", "state_test", "state_data", "step_test", "step_data"),
+    *("checking", "expanding", "stepping", "state_test", "state_data", "step_test", "step_data"),
     *("next_count", "next_indices", "next_states", "next_rows", "table", "mask"),
 )
 

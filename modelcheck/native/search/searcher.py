@@ -204,7 +204,7 @@ class Searcher:
                 self._forget_unchecked()
                 return False
             left = [c for c, status in zip(left, statuses, strict=True) if status != Status.DONE]
-            if Status.NEED_ROOM in statuses:
+            if Status.NEED_CAPACITY in statuses:
                 store.c.stop = 0
                 self.growing = True
                 try:
@@ -224,7 +224,7 @@ class Searcher:
         """
         self.was_cancelled, self._store.sound = True, False
         for worker in self._store.workers:
-            worker.c.next = worker.c.judged
+            worker.c.next = worker.c.checked
 
     def _make_room(self) -> None:
         self._store.make_room(self.pool)

@@ -118,7 +118,10 @@ class Stepper:
 
     def make_room(self, entries: int) -> None:
         """An empty list for so many records."""
-        self.entries, self.c.room = self.c.allocate("list", entries * self.entry_words + 1), entries
+        self.entries, self.c.capacity = (
+            self.c.allocate("list", entries * self.entry_words + 1),
+            entries,
+        )
 
     def call(self, name: str, state: State | int | bytes, *arguments: int) -> int:
         """Run a function of `kernel/stepper.c` on a state, with nothing listed or reported yet."""
@@ -140,7 +143,7 @@ class Stepper:
 
     def judge(self, state: State | int) -> list[Record]:
         """The failures of judging a state; `hits` has what holds and what does not."""
-        return self._collect("list_judged", state)[1]
+        return self._collect("list_checked", state)[1]
 
     @property
     def code(self) -> int:
@@ -163,7 +166,7 @@ class Stepper:
             answer = self.call(name, state)
             if self._histories is not None:
                 self._histories.raise_if_broken()
-            if self.c.count <= self.c.room:
+            if self.c.count <= self.c.capacity:
                 return bool(answer), list(self._read(self.c.count))
             self.make_room(2 * self.c.count)
 

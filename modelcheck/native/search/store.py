@@ -228,20 +228,20 @@ class Store:
 
     @property
     def has_full_dictionary(self) -> bool:
-        return any(c.count >= c.room for c, _ in self._dictionaries)
+        return any(c.count >= c.capacity for c, _ in self._dictionaries)
 
     def _grow_dictionaries(self) -> None:
         for c, words in self._dictionaries:
-            if c.count < c.room:
+            if c.count < c.capacity:
                 continue
-            room, each = int(c.room * _GROWTH) + self.shape.block, 8 * (words + 1)
+            room, each = int(c.capacity * _GROWTH) + self.shape.block, 8 * (words + 1)
             if room >> NUMBER_BITS:
                 raise OutOfMemory("the values of a part of a state have 32-bit numbers")
             self._check(room * each)
             values, slots = allocate(room * words), allocate(room + 1)
-            ctypes.memmove(values, c.values, 8 * words * c.room)
-            self._elsewhere += (room - c.room) * each
-            c.room = room
+            ctypes.memmove(values, c.values, 8 * words * c.capacity)
+            self._elsewhere += (room - c.capacity) * each
+            c.capacity = room
             c.point("values", values)
             c.point("slots", slots)
             self.program.native.function("index_values", 2)(c.address, words)

@@ -37,7 +37,7 @@ from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.threads import stoppable
 
 CHANGE: int = 1 << C.CHANGE_BIT
-NO_WAY: int = 1 << C.NO_WAY_BIT
+NO_PATH: int = 1 << C.NO_PATH_BIT
 
 
 @frozen(eq=False)
@@ -111,7 +111,7 @@ class Backtracker:
         while True:
             level = marked[len(steps)]
             cost = self._costs(level, row)
-            if len(steps) == goal.steps and cost[self.columns] < NO_WAY:
+            if len(steps) == goal.steps and cost[self.columns] < NO_PATH:
                 return ShortestPath(Trace(tuple(states), tuple(steps)), None, states[-1])
             seen, row = self._next(goal, marked, len(steps), left, acted, states[-1])
             action = self.stepper.model.actions[seen.number]

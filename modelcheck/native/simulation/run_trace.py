@@ -22,7 +22,7 @@ from modelcheck.native.simulation.shorten import Path, Shortener
 class Occurrence:
     """Where an event was met.
 
-    stage  BEFORE, JUDGED or STEPPED, as in `kernel/walk.c`
+    stage  BEFORE, CHECKED or STEPPED, as in `kernel/walk.c`
     state  if the run had not begun: the combination of which `init` does not say whether it is
            an initial state
     """
