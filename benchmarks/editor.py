@@ -16,7 +16,7 @@ from statistics import median
 from lsprotocol import types as lsp
 
 from modelcheck import shipped
-from tests.editors.client import started
+from tests.system.editors.client import started
 
 ROUNDS = 7
 REST_SECONDS = 1.0

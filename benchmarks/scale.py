@@ -141,7 +141,7 @@ def on_paper(
 
 
 def ray(runs: int) -> None:
-    from tests.scale.nodes import Nodes
+    from tests.system.ray.nodes import Nodes
 
     def timed(check: str, *more: str) -> tuple[float, float]:
         """Seconds of the search without the start of the workers, and of the whole command."""

@@ -14,7 +14,7 @@ import pytest
 from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.report.violation import report
-from tests.compile.agreement import compare as compare_states
+from tests.differential.native.agreement import compare as compare_states
 from tests.outcomes import NEVER, compare
 
 FILES = sorted(Path(__file__).parent.glob("*.model"))

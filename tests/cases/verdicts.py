@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from tests.cases import scramble
+from . import scramble
 
 if TYPE_CHECKING:
     from modelcheck import Check, Outcome

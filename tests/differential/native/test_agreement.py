@@ -1,0 +1,83 @@
+"""Native code and the referee say the same of every state: of the files here, and of drafts."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api
+from modelcheck.native.search.prepare import FOR_LONG_SEARCHES
+from tests.fuzz.generate.drawn import draft
+
+from .agreement import WRITTEN, compare
+
+ROOT = Path(__file__).resolve().parents[3]
+FILES = sorted(
+    path
+    for pattern in (
+        "protocols/*/*.model",
+        "specs/*.model",
+        "tests/differential/calibration/*.model",
+        "benchmarks/models/*.model",
+        "tests/unit/histories/*.model",
+    )
+    for path in ROOT.glob(pattern)
+)
+
+_QUICK_FILE, _FULL_FILE = 20, 150
+_QUICK_DRAFT, _FULL_DRAFT = 8, 25
+_QUICK_CHECKS, _FULL_CHECKS = 2, 4
+"""Of the many instances of a file only the first."""
+
+
+def _name(path: Path) -> str:
+    return f"{path.parent.name}/{path.stem}"
+
+
+@pytest.mark.parametrize("path", FILES, ids=_name)
+def test_the_models_of_this_repository_agree(path):
+    file = api.load(path)
+    for name in list(file)[:_QUICK_CHECKS]:
+        compare(file[name].model, _QUICK_FILE)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("path", FILES, ids=_name)
+def test_the_models_of_this_repository_agree_in_many_states(path):
+    file = api.load(path)
+    for name in list(file)[:_FULL_CHECKS]:
+        compare(file[name].model, _FULL_FILE)
+
+
+@pytest.mark.parametrize("block", range(10))
+def test_generated_models_agree(block):
+    for seed in range(1 + 10 * block, 11 + 10 * block):
+        _agrees(seed, _QUICK_DRAFT)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("block", range(20))
+def test_many_generated_models_agree(block):
+    for seed in range(1 + 100 * block, 101 + 100 * block):
+        _agrees(seed, _FULL_DRAFT)
+
+
+@pytest.mark.slow
+def test_optimised_code_agrees():
+    for seed in range(2001, 2006):
+        _agrees(seed, _QUICK_DRAFT, level=3)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("block", range(5))
+def test_much_optimised_code_agrees(block):
+    for seed in range(2001 + 20 * block, 2021 + 20 * block):
+        _agrees(seed, _FULL_DRAFT, level=3)
+
+
+def _agrees(seed: int, states: int, level: int = 0) -> None:
+    written = [FOR_LONG_SEARCHES if level else WRITTEN[seed % 2]]
+    model = draft(seed)
+    if model is not None:
+        compare(model, states, level, initial=20, written=written)

@@ -1,0 +1,10 @@
+"""Differential fuzzing of the prover: what it proves for any size must hold in small instances.
+
+    python -m tests.fuzz.prover FIRST LAST
+
+types, expressions, statements, goals, protocols  draw a protocol with a proof from a seed
+oracle                                            searches its instances of sizes 0 to 4
+provers                                           runs the prover on it
+comparison                                        compares the two
+faults                                            bugs of the encoding that must be noticed
+"""

@@ -1,0 +1,51 @@
+"""Drawn protocols: nothing that the prover proves for any size is false in a small instance."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+
+import pytest
+
+from .comparison import compare, compare_seed
+from .faults import FAULTS
+from .protocols import draw
+
+SAMPLE = range(1, 36)
+"""The seeds that every run of CI tries."""
+
+
+def _compare_all(seeds: range, *, whole_pipeline: bool) -> None:
+    counts = Counter[str]()
+    for seed in seeds:
+        result = compare_seed(seed, whole_pipeline=whole_pipeline)
+        assert not result.findings, f"see `python -m tests.fuzz.prover {seed} {seed}`"
+        counts += result.counts
+    # A generator that drifts towards rejected, unprovable or only true goals would test nothing.
+    assert counts["protocols"] >= 0.8 * len(seeds)
+    assert counts["goals proved"] >= 0.2 * counts["goals"]
+    assert counts["measured goals false or erroneous"] >= 0.2 * counts["measured goals"]
+
+
+@pytest.mark.slow
+def test_no_proved_goal_of_the_sample_is_false() -> None:
+    _compare_all(SAMPLE, whole_pipeline=False)
+
+
+@pytest.mark.full
+def test_no_proved_goal_of_a_larger_sample_is_false() -> None:
+    _compare_all(range(SAMPLE.stop, SAMPLE.stop + 160), whole_pipeline=True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.__name__)
+def test_the_sample_notices_an_unsound_encoding(
+    fault: Callable[[], AbstractContextManager[None]],
+) -> None:
+    with fault():
+        assert any(compare(draw(seed)).counts["false claims"] for seed in SAMPLE)
+
+
+def test_a_seed_always_gives_the_same_protocol() -> None:
+    assert draw(1) == draw(1) != draw(2)

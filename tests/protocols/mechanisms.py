@@ -1,0 +1,114 @@
+"""The page of mechanisms: `python -m tests.protocols.mechanisms` writes docs/mechanisms.md anew.
+
+docs/mechanisms.toml says what is claimed and which check of which file shows it; the verdicts and
+the numbers of states are those of a run.
+"""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Iterable, Mapping
+from functools import cache
+from itertools import groupby
+from pathlib import Path
+
+from attrs import frozen
+
+from modelcheck import api, shipped
+from modelcheck.commands.record import violations
+from modelcheck.model.expectations import is_listed, wanted
+from modelcheck.model.model import ExpectHolds
+from modelcheck.model.outcome import Outcome
+from modelcheck.report.summary import counts
+from modelcheck.report.words import expectation, finding
+
+ROOT = Path(__file__).resolve().parents[2]
+PROTOCOLS = ROOT / "protocols"
+DATA, PAGE = ROOT / "docs" / "mechanisms.toml", ROOT / "docs" / "mechanisms.md"
+
+HEAD = """\
+# Mechanisms, and what became of their claims
+
+Each row is a claim about a mechanism, or a bug that was found in the field, with the check that
+shows it. Where the claim is that a rule is needed, the check leaves that rule out and fails; the
+link leads to its trace. The verdicts are those of the instances in the files: see
+[what a verdict means](guarantees.md).
+
+`python -m tests.protocols.mechanisms` writes this page from `mechanisms.toml` and a run.
+"""
+
+
+@frozen
+class Claim:
+    """
+    id       of the claim; it starts with B for a bug
+    file     as `modelcheck check` finds it
+    verdict  what the check expects, or the beginning of it: `FactStable fails`
+    source   where a bug was reported, "" for none
+    """
+
+    id: str
+    mechanism: str
+    claim: str
+    file: str
+    check: str
+    verdict: str
+    source: str = ""
+
+
+def claims() -> list[Claim]:
+    """All of them, in the order of the data file."""
+    return [Claim(**each) for each in tomllib.loads(DATA.read_text("utf-8"))["claim"]]
+
+
+@cache
+def load(file: str) -> api.File:
+    """A shipped protocol by its name, called as it is from the working directory."""
+    return api.load_file(shipped.shown(PROTOCOLS / f"{file}.model"))
+
+
+@cache
+def outcome(file: str, check: str) -> Outcome:
+    """What comes of a check as the file has it."""
+    return api.check(load(file)[check])
+
+
+def page(every: Iterable[Claim], outcomes: Mapping[Claim, Outcome]) -> str:
+    """The document."""
+    parts = [HEAD]
+    for file, here in groupby(every, key=lambda claim: claim.file):
+        parts.append(f"\n## {file}\n\n{load(file).about}\n")
+        parts.append("| | mechanism | claim | shown by | verdict | states |")
+        parts.append("|---|---|---|---|---|--:|")
+        parts += [_row(claim, outcomes[claim]) for claim in here]
+    return "\n".join(parts) + "\n"
+
+
+def _row(claim: Claim, outcome: Outcome) -> str:
+    """A line of the table."""
+    name = f"[{claim.id}]({claim.source})" if claim.source else claim.id
+    shown = f"`{claim.check}`"
+    if violations(outcome):
+        shown = f"[{shown}](../counterexamples/{claim.file}/{claim.check}.json)"
+    states = counts(outcome).split(", ")[0].removesuffix(" states")
+    cells = [name, claim.mechanism, claim.claim, shown, said(outcome), states]
+    return f"| {' | '.join(cells)} |"
+
+
+def said(outcome: Outcome) -> str:
+    """What became of the properties that the check lists, and of the others if they count."""
+    listed = [finding(each) for each in outcome.found if is_listed(outcome.check, each.name)]
+    if listed and ExpectHolds() in wanted(outcome.check.expectations):
+        listed.append("all else holds")
+    return ", ".join(listed) or "holds"
+
+
+def expected(claim: Claim) -> list[str]:
+    """What the check of the claim expects, as the file writes it."""
+    info = next(each for each in load(claim.file).checks if each.name == claim.check)
+    return [expectation(each) for each in info.expectations]
+
+
+if __name__ == "__main__":
+    every = claims()
+    PAGE.write_text(page(every, {c: outcome(c.file, c.check) for c in every}), encoding="utf-8")

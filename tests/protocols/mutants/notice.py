@@ -1,0 +1,130 @@
+"""Whether a mutant is noticed: by the resolver, by a check, or by a warning about the file."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from attrs import frozen
+
+from modelcheck import api
+from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import ERROR_KINDS, ExpectError
+from modelcheck.model.outcome import VIOLATED, Outcome
+from modelcheck.parse.parser import parse
+from modelcheck.resolve.file import resolve
+from modelcheck.source import Source
+from modelcheck.why.vacuity import file_warnings
+
+from .mutate import Mutant, mutants
+
+_FEW = 50
+SHORT = (Limits(states=_FEW), Limits(states=250))
+"""Most mutants are noticed near the initial state. A limit never makes a verdict differ."""
+WHOLE = Limits(states=160_000)
+
+LARGER = "larger"
+"""The check of a protocol that shows how far its instances go. It says nothing new of a mutant."""
+
+
+class Unfinished(Exception):
+    """A mutant has so many states that nothing can be said."""
+
+
+@frozen
+class Original:
+    """A file as it stands: what its mutants are compared with."""
+
+    path: str
+    source: Source
+    warnings: frozenset[str]
+    checks: list[str]
+    """The one that has last noticed a mutant comes first: neighbours fail alike."""
+    small: frozenset[str]
+    """The checks that a short search comes to the end of."""
+
+    @classmethod
+    def read(cls, path: Path) -> Original:
+        """The file, which must come out as it says it should."""
+        file = api.load_file(path)
+        outcomes = [api.check(file[name], surprises=True) for name in file if name != LARGER]
+        assert all(outcome.as_expected and not _surprise(outcome) for outcome in outcomes)
+        small = frozenset(each.check.name for each in outcomes if each.stats.distinct <= _FEW)
+        source = api.read_source(path)
+        return cls(path.as_posix(), source, _warnings(outcomes), _checks(file), small)
+
+
+def mutants_of(path: Path) -> list[Mutant]:
+    return mutants(parse(api.read_source(path)))
+
+
+def noticed(original: Original, mutant: Mutant, *, late: bool = False) -> str | None:
+    """How the mutant is noticed, None if it survives. Raises Unfinished.
+
+    late  a short search is known to notice nothing: it is tried only where it may be a whole one
+    """
+    try:
+        return _noticed_at_all(_file(original, mutant), original, late)
+    except Refused as refused:
+        return f"refused: {refused.diagnostics[0].id}"
+
+
+def noticed_soon(original: Original, mutant: Mutant) -> str | None:
+    """As `noticed`, but only by short searches."""
+    try:
+        return _noticed_soon(_file(original, mutant))
+    except Refused as refused:
+        return f"refused: {refused.diagnostics[0].id}"
+
+
+def _file(original: Original, mutant: Mutant) -> api.File:
+    api.allow_deep_recursion()
+    resolved = resolve(original.source, mutant.file, api._read_import)
+    return api.File(original.path, resolved)
+
+
+def _checks(file: api.File) -> list[str]:
+    return [name for name in file if name != LARGER]
+
+
+def _noticed_soon(file: api.File) -> str | None:
+    for limits in SHORT:
+        for name in _checks(file):
+            # So few states are visited before code for them would be made.
+            surprise = _surprise(api.check(file[name], limits, "referee"))
+            if surprise is not None:
+                return surprise
+    return None
+
+
+def _noticed_at_all(file: api.File, original: Original, late: bool) -> str | None:
+    outcomes = {}
+    for name in original.checks:
+        check, short = file[name], not late or name in original.small
+        if short:
+            outcomes[name] = api.check(check, SHORT[0], "referee")
+        if not short or (_surprise(outcomes[name]) is None and outcomes[name].limits):
+            outcomes[name] = api.check(check, WHOLE, surprises=True, threads=1)
+        if (surprise := _surprise(outcomes[name])) is not None:
+            original.checks.sort(key=name.__ne__)
+            return surprise
+    for name, outcome in outcomes.items():
+        if outcome.as_expected is None:
+            raise Unfinished(f"{name}: {outcome.stats.distinct} states")
+    warnings = _warnings([outcomes[name] for name in _checks(file)])
+    return min(warnings - original.warnings, default=None)
+
+
+def _surprise(outcome: Outcome) -> str | None:
+    """What is not as expected, or an error of the model that the report names beside the list."""
+    came = [what for _, what in outcome.unmet] if outcome.as_expected is False else []
+    came += [
+        kind
+        for kind in ERROR_KINDS
+        if outcome[kind].verdict in VIOLATED and ExpectError(kind) not in outcome.check.expectations
+    ]
+    return f"{outcome.check.name}: {', '.join(came)}" if came else None
+
+
+def _warnings(outcomes: list[Outcome]) -> frozenset[str]:
+    return frozenset(f"{each.id}: {each.headline}" for each in file_warnings(outcomes))

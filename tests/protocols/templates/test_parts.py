@@ -1,0 +1,37 @@
+"""Each shipped part has an example in docs/parts.md, with a check that holds and one that fails."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+import modelcheck
+from modelcheck.parse import tree
+from modelcheck.resolve.rules import rules_in
+
+from .test_templates import shipped
+
+PAGE = (Path(__file__).resolve().parents[3] / "docs" / "parts.md").read_text("utf-8")
+EXAMPLES = re.findall(r"^```model\n(.*?)^```$", PAGE, re.M | re.S)
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("text", EXAMPLES, ids=lambda text: text.split()[1])
+def test_an_example_holds_and_fails_as_it_expects(text: str, tmp_path: Path) -> None:
+    (path := tmp_path / "example.model").write_text(text, "utf-8")
+    file = modelcheck.load(path)
+    assert file.warnings == ()
+    outcomes = [modelcheck.check(file[name]) for name in file]
+    for outcome in outcomes:
+        assert outcome.as_expected, (outcome.check.name, outcome.unmet)
+    assert {each.verdict for each in outcomes} == {"holds", "violated"}
+
+
+def test_every_part_is_used_and_its_actions_rules_and_properties_are_named() -> None:
+    for part in (each for each in shipped().values() if each.members):
+        assert f"\nuse {part.name.name}(" in PAGE
+        actions = (each.name for each in part.members if isinstance(each, tree.Action))
+        for name in (*actions, *rules_in(part), *(each.name for each in part.properties)):
+            assert f"`{name.name}`" in PAGE

@@ -1,0 +1,95 @@
+"""Every station of the tour runs, and both pages are what its commands give."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+from attrs import asdict
+from click.testing import CliRunner
+from rich.cells import cell_len
+
+from modelcheck.cli import program
+from modelcheck.commands.tour import Station, Tour
+from modelcheck.text import wrap_prose
+
+from .mechanisms import PROTOCOLS, ROOT
+from .tour import DOCS, PICTURES, documents, output, picture, table
+
+pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
+
+ENGLISH, CHINESE = (
+    [each for chapter in Tour.read(language).chapters for each in chapter.stations]
+    for language in ("en", "zh")
+)
+HAN = re.compile(r"[\u4e00-\u9fff]")
+
+
+@pytest.mark.parametrize("station", ENGLISH, ids=lambda station: station.number)
+def test_a_station_shows_a_run_and_its_change_comes_out_as_expected(station: Station) -> None:
+    if station.run.startswith("matrix "):
+        assert "](../counterexamples/" in table(station.run)
+    else:
+        assert picture(station.run)[1].startswith(shlex.split(station.run)[3])
+    assert station.then != station.run
+    output(station.then)
+
+
+@pytest.mark.slow
+def test_the_pages_and_pictures_are_what_a_run_gives(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(ROOT)
+    made = documents()
+    assert {DOCS / name for name in made if name.endswith(".svg")} == set(PICTURES.iterdir())
+    for name, text in made.items():
+        assert (DOCS / name).read_text("utf-8") == text, "run `python -m tests.protocols.tour`"
+
+
+def test_all_prose_is_in_both_languages() -> None:
+    for english, chinese in zip(ENGLISH, CHINESE, strict=True):
+        for key, text in asdict(english).items():
+            assert not HAN.search(text)
+            assert key in ("number", "run", "then") or HAN.search(getattr(chinese, key))
+
+
+def test_a_chapter_shows_its_stations_with_their_traces_in_any_folder(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    shown = output("tour 2")
+    stations = Tour.read("en").stations("2")
+    assert re.findall(r"^== (\S+)", shown, re.MULTILINE) == ["2.1", "2.2"]
+    assert shown.count("\n 0  init ") == len(stations)
+    for each in stations:
+        assert f"$ modelcheck {each.run}\n" in shown and f"  modelcheck {each.then}\n" in shown
+
+
+def test_a_station_in_chinese_fits_the_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "50")
+    shown = output("tour 1.2 --language zh")
+    assert shown.startswith(f"== 1.2 {CHINESE[1].title}\n") and "\n== " not in shown
+    assert all(cell_len(line) <= 50 for line in shown.splitlines() if HAN.search(line))
+
+
+def test_a_station_that_an_edit_has_changed_ends_with_1(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    name = "eomp/id_dedup.model"
+    text = (PROTOCOLS / name).read_text("utf-8").replace("TEST = Contents", "ROOM = 2")
+    (tmp_path / "protocols" / "eomp").mkdir(parents=True)
+    (tmp_path / "protocols" / name).write_text(text, "utf-8")
+    monkeypatch.chdir(tmp_path)
+    result = CliRunner().invoke(program, ["tour", "1"], standalone_mode=False)
+    assert "NOT AS EXPECTED" in result.output and result.return_value == 1
+
+
+@pytest.mark.parametrize("chapter", ["0", "99", "1.99", "1.", "", "六"])
+def test_what_is_no_chapter_is_refused(chapter: str) -> None:
+    result = CliRunner().invoke(program, ["tour", chapter])
+    assert result.exit_code == 2 and "`modelcheck tour` lists them" in result.output
+
+
+def test_chinese_breaks_between_characters_and_not_before_punctuation() -> None:
+    assert wrap_prose("先写，再读。用 Raft 选主", 6) == ["先写，", "再读。", "用", "Raft", "选主"]
+    assert wrap_prose("先写再，读", 6) == ["先写", "再，读"]

@@ -1,0 +1,117 @@
+"""The pages of the tour: `python -m tests.protocols.tour` writes them anew, with their pictures.
+
+docs/tour.toml has the words. Pictures, tables and answers come from running its commands.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+import tempfile
+from functools import cache
+from itertools import product
+from pathlib import Path
+
+from click.testing import CliRunner
+
+from modelcheck.cli import program
+from modelcheck.commands.tour import Station, Tour
+
+from .mechanisms import ROOT, load, outcome, said
+
+DOCS = ROOT / "docs"
+PAGES = {"en": "tour.md", "zh": "tour.zh.md"}
+PICTURES = DOCS / "tour"
+VERDICT = re.compile(r"(?<=\| )(holds|[\w.]+ (fails|blocks|livelocks)[^|]*)(?= \|)")
+
+
+def output(command: str, *more: str) -> str:
+    """What a command prints. It must end with 0."""
+    words = [*shlex.split(command), *more]
+    result = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
+    assert result.return_value == 0, result.output
+    return result.output
+
+
+def picture_name(station: Station) -> str:
+    """After file, check and property, so that a new station renames no other picture."""
+    _, file, check, name, *_ = shlex.split(station.run)
+    return f"{PICTURES.name}/{Path(file).name}.{check}.{name}.svg"
+
+
+@cache
+def picture(command: str) -> tuple[str, str]:
+    """What a `trace` command draws, and what became of its property."""
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder) / "run.svg"
+        caption = output(command, "--svg", str(path)).rpartition("run.svg: ")[2].strip()
+        return path.read_text("utf-8"), caption
+
+
+@cache
+def table(command: str) -> str:
+    """What a `matrix` command prints; a cell that fails links to its record, if it has one."""
+    name = shlex.split(command)[1]
+    file = load(name)
+    places = product(*(axis.values for axis in file.matrix_axes(())))
+
+    def linked(cell: re.Match[str]) -> str:
+        check = file.cell(file.checks[0].name, next(places), (), None)
+        record = f"../counterexamples/{name}/{check.check.name}.json"
+        return f"[{cell[0]}]({record})" if check.named and cell[0] != "holds" else cell[0]
+
+    rows = [row for row in output(command, "--format", "markdown").splitlines() if row[:1] == "|"]
+    return VERDICT.sub(linked, "\n".join(rows))
+
+
+def _station(station: Station, phrases: dict[str, str]) -> list[str]:
+    verb, file, *_ = shlex.split(station.run)
+    if verb == "matrix":
+        shown = table(station.run)
+    else:
+        shown = f"![{picture(station.run)[1]}]({picture_name(station)})"
+    source = f"[{file}](../protocols/{file}.model)"
+    answer = said(outcome(*shlex.split(station.then)[1:3]))
+    return [
+        f"#### {station.number} {station.title}",
+        f"**{station.claim}**",
+        f"<i>{phrases['first_try']}</i> {station.first_try} ({source})",
+        f"```sh\nmodelcheck {station.run}\n```",
+        shown,
+        station.story,
+        f"<i>{phrases['change']}</i> {station.change}",
+        f"<details><summary><code>modelcheck {station.then}</code></summary>{answer}</details>",
+    ]
+
+
+def _anchor(heading: str) -> str:
+    return re.sub(r"[^\w\- ]", "", heading).lower().replace(" ", "-")
+
+
+def page(tour: Tour) -> str:
+    """The document in the tour's language."""
+    phrases = tour.phrases
+    parts = [f"# {phrases['title']}", phrases["about"], phrases["page"]]
+    headings = {each.number: f"{each.number} {each.title}" for each in tour.chapters}
+    parts.append(" ·\n".join(f"[{each}](#{_anchor(each)})" for each in headings.values()))
+    for chapter in tour.chapters:
+        parts += [f"## {chapter.part}"] if chapter.part else []
+        parts.append(f"### {headings[chapter.number]}")
+        parts += [line for each in chapter.stations for line in _station(each, phrases)]
+    return "\n\n".join(parts) + "\n"
+
+
+def documents() -> dict[str, str]:
+    """By their names below docs/: both pages and all pictures."""
+    stations = [each for chapter in Tour.read("en").chapters for each in chapter.stations]
+    drawn = {picture_name(s): picture(s.run)[0] for s in stations if s.run.startswith("trace ")}
+    return drawn | {name: page(Tour.read(language)) for language, name in PAGES.items()}
+
+
+if __name__ == "__main__":
+    made = documents()
+    PICTURES.mkdir(exist_ok=True)
+    for old in PICTURES.glob("*.svg"):
+        old.unlink()
+    for name, text in made.items():
+        (DOCS / name).write_text(text, encoding="utf-8")

@@ -1,0 +1,202 @@
+"""The recorded page, as a reader uses it."""
+
+from __future__ import annotations
+
+from functools import cache
+from pathlib import Path
+from statistics import median
+
+import pytest
+from click.testing import CliRunner
+
+from modelcheck.cli import program
+from modelcheck.commands.record import violations
+from modelcheck.report.markdown import pages
+from modelcheck.report.picture.svg import COLOURS
+from tests.protocols.mechanisms import outcome
+from tests.protocols.test_counterexamples import KEPT, RECORDS
+from tests.unit.report.runs import hostile, relay
+
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("shipped")]
+
+ROOT = Path(__file__).resolve().parents[3]
+FENCED = "trace", "fencing/fenced_leader", "read_before_fence"
+SIDEWAYS = "document.documentElement.scrollWidth > innerWidth"
+OUTSIDE = """[...document.querySelectorAll("svg text")].filter((text) => {
+  const a = text.getBoundingClientRect(), b = text.ownerSVGElement.getBoundingClientRect();
+  return a.left < b.left - 1 || a.right > b.right + 1
+    || a.top < b.top - 1 || a.bottom > b.bottom + 1;
+}).map((text) => text.textContent)"""
+COLOUR_PAIRS = """[...document.querySelectorAll("main *")]
+  .filter((e) => e.checkVisibility())
+  .filter((e) => [...e.childNodes].some((n) => n.nodeType == 3 && n.data.trim()))
+  .map((e) => {
+    const style = getComputedStyle(e);
+    if (e.matches(".badge")) return [style.fill, getComputedStyle(e.previousElementSibling).fill];
+    if (e.matches("text")) return [style.fill, style.stroke];
+    while (getComputedStyle(e).backgroundColor.startsWith("rgba")) e = e.parentElement;
+    return [style.color, getComputedStyle(e).backgroundColor];
+  }).map((pair) => pair.map((colour) => colour.match(/\\d+/g).map(Number)))"""
+
+
+@pytest.fixture(scope="module")
+def written(tmp_path_factory):
+    """The page of a call; with a text, of the file that has it."""
+
+    @cache
+    def write(*call: str, text: str = "") -> Path:
+        out = tmp_path_factory.mktemp("page") / "page.html"
+        if text:
+            out.with_suffix(".model").write_text(text, "utf-8")
+            call = "trace", str(out.with_suffix(".model"))
+        done = CliRunner().invoke(program, [*call, "--html", str(out)], standalone_mode=False)
+        assert done.return_value == 0, done.output
+        return out
+
+    return write
+
+
+def contrast(one, other) -> float:
+    """As WCAG 2 defines it, of two colours in RGB."""
+
+    def luminance(colour) -> float:
+        r, g, b = (c / 3294.6 if c <= 10 else ((c / 255 + 0.055) / 1.055) ** 2.4 for c in colour)
+        return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05
+
+    darker, lighter = sorted(map(luminance, (one, other)))
+    return lighter / darker
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+@pytest.mark.parametrize("width", [800, 1280, 1920])
+def test_the_lost_update_is_explored(tab, written, width, scheme):
+    requests, address = [], written(*FENCED).as_uri()
+    tab.on("request", lambda request: requests.append(request.url))
+    tab.set_viewport_size({"width": width, "height": 900})
+    tab.emulate_media(color_scheme=scheme)
+    tab.goto(address)
+
+    def texts(selector):
+        return tab.locator(selector).all_text_contents()
+
+    def is_at(number):
+        row = tab.get_attribute("#run .target.on", "data-step")
+        said = texts("aside nav h2")[0].startswith(f"Step {number} " if number else "Initial")
+        return said and row == str(number) and tab.url.endswith(f"#{number}")
+
+    # It opens at the violation, and the picture has what is odd.
+    assert texts("aside nav h2") == ["Step 9 accept(Write(n2, 2, 1))"]
+    assert texts(".finding .part > span") == ["w.value", "1", "store.value + 1", "2"]
+    marks = ".message .tip", ".message .tip.bad", ".row .ring.bad"
+    assert [len(texts(f"#run {each}")) for each in marks] == [2, 1, 1]
+    assert ["zombie" in row for row in texts("#run .row")] == [n == 4 for n in range(10)]
+    assert texts("#run .label")[3:5] == ["send(n1)", "suspect(n1)"]
+    # Keys, clicks and the address agree.
+    for key, number in ("Home", 0), ("j", 1), ("End", 9), ("ArrowDown", 9), ("ArrowUp", 8):
+        tab.keyboard.press(key)
+        assert is_at(number), key
+    assert texts(".values")[0] == "↳ w.token is 1, store.fence is 0"
+    assert "breaks NoLostUpdate" in texts(".offer.on")[0]
+    tab.click('#run [data-step="4"]')
+    assert is_at(4)
+    tab.reload()
+    assert is_at(4)
+    # The rule is marked in the file, which stays open.
+    tab.click("#file summary")
+    assert "fault suspect" in "".join(texts("#file .on"))
+    tab.click(".offer.on")
+    assert is_at(5) and "action acquire" in "".join(texts("#file .on"))
+    tab.click("button.offer:not(.on) >> nth=0")
+    assert texts("#command code") == [
+        f"modelcheck browse {' '.join(FENCED[1:])} NoLostUpdate --at 5"
+    ]
+    # With the fence the write is refused.
+    assert "Step 8, accept(Write(n1, 1, 1)), cannot be taken" in texts("#others")[0]
+    assert "refuse(Write(n1, 1, 1)) happens instead" in texts("#others")[0]
+    assert len(texts("#others .message .bar")) == 1
+
+    assert tab.evaluate(OUTSIDE) == [] and not tab.evaluate(SIDEWAYS)
+    assert {each.partition("#")[0] for each in requests} == {address}
+    pairs = tab.evaluate(COLOUR_PAIRS)
+    assert min(contrast(*pair) for pair in pairs) >= 4.5
+    assert (pairs[0][1] == [255, 255, 255]) == (scheme == "light")
+
+
+@pytest.mark.parametrize("scheme", [0, 1])
+def test_the_number_of_every_epoch_can_be_read(scheme):
+    for pair in ("ink", "e1"), ("ink", "e2"), ("paper", "e3"), ("paper", "e4"):
+        assert contrast(*(bytes.fromhex(COLOURS[each][scheme][1:]) for each in pair)) >= 4.5
+
+
+def test_no_text_leaves_a_recorded_picture(tab):
+    pictures = []
+    for path in RECORDS:
+        file = path.parent.relative_to(KEPT).as_posix()
+        found = outcome(file, path.stem)
+        made = pages(file, "", found, violations(found))
+        pictures += [text for name, text in made.items() if name.endswith(".svg")]
+    assert len(pictures) > 200
+    tab.set_content("".join(f"<div>{each}</div>" for each in pictures))
+    assert tab.evaluate(OUTSIDE) == []
+
+
+def test_after_the_last_step_of_a_loop_comes_its_first(tab, written):
+    tab.goto(written("trace", "detect/ct_consensus", "never_calm").as_uri())
+    assert "fair to " in tab.text_content(".finding")
+    assert "trust (fair)" in tab.text_content("#others")
+    tab.keyboard.press("ArrowDown")
+    assert tab.text_content("aside nav h2") == "Step 3 suspect(2)"
+
+
+def test_eighty_steps_are_eighty_rows_in_a_small_file(tab, written):
+    page = written(text=relay(80, 5))
+    tab.goto(page.as_uri())
+    assert tab.locator("#run .row").count() == 81
+    assert page.stat().st_size < 500_000
+
+
+@pytest.mark.full
+def test_a_key_press_takes_less_than_fifty_milliseconds(tab, written):
+    """Of the page's processor time, so that other work on the machine does not count."""
+    tab.goto(written(text=relay(80, 5)).as_uri())
+    browser = tab.context.new_cdp_session(tab)
+    browser.send("Performance.enable", {"timeDomain": "threadTicks"})
+
+    def used() -> float:
+        metrics = browser.send("Performance.getMetrics")["metrics"]
+        return next(each["value"] for each in metrics if each["name"] == "ThreadTime")
+
+    def press() -> float:
+        before = used()
+        tab.evaluate("""() => {
+          dispatchEvent(new KeyboardEvent("keydown", {key: "k"}));
+          document.body.getBoundingClientRect();
+        }""")
+        return 1000 * (used() - before)
+
+    taken = median(press() for _ in range(80))
+    print(f"{taken:.1f} ms")
+    assert tab.url.endswith("#0") and 0 < taken < 50
+
+
+def test_a_hostile_model_harms_nothing(tab, written):
+    page = written(text=hostile())
+    tab.set_viewport_size({"width": 800, "height": 900})
+    tab.goto(page.as_uri())
+    tab.click("#file summary")
+    tab.keyboard.press("ArrowUp")
+    assert tab.text_content("aside nav h2").startswith("Step 399 ")
+    assert "</script><script>alert(1)</script>" in tab.text_content("header")
+    assert "\u202e" not in tab.text_content("main")
+    assert (tab.locator("script").count(), tab.locator("img").count()) == (2, 0)
+    assert tab.locator("#run .heads .head").count() >= 60
+    assert tab.evaluate(OUTSIDE) == [] and not tab.evaluate(SIDEWAYS)
+    assert page.stat().st_size < 3_000_000
+
+
+def test_a_cell_of_a_matrix_shows_its_run_and_what_repairs_it(tab, written):
+    tab.goto(written("matrix", "streams/exactly_once_matrix", "-D", "SINK=Transactional").as_uri())
+    assert tab.locator(".matrix button").count() == 2
+    tab.click('[value="Spark,false"]')
+    assert "DETERMINISTIC = true" in tab.text_content("section b")
+    assert "Agree fails after 8 steps" in tab.text_content("section svg .title")

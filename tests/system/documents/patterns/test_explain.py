@@ -1,0 +1,134 @@
+"""`modelcheck explain` answers a question, and diagnostics lead there."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+import modelcheck
+from modelcheck.cli import program
+from modelcheck.report import explanations
+from modelcheck.report.topics import TOPICS, Topic, find, section
+from tests.system.documents.test_language_page import ROOT, chapters
+
+HEADINGS = {each.name: f"# {each.heading}\n" for each in TOPICS}
+
+
+def explain(phrase: str, code: int = 0) -> str:
+    result = CliRunner().invoke(program, ["explain", *phrase.split()], env={"COLUMNS": "100"})
+    assert result.exit_code == code, result.output
+    return result.output
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("phrase", "topic"),
+    [
+        ("time-out", "timeout"),
+        ("Time outs", "timeout"),
+        ("crash with disk", "crash"),
+        ("lossy network", "network"),
+        ("network partition", "partition"),
+        ("how do I model a majority?", "quorum"),
+        ("leases", "lease"),
+        ("bound", "bounds"),
+        ("it does not finish", "does-not-finish"),
+        ("TLA+", "tla"),
+        ("GitHub Actions", "ci"),
+    ],
+)
+def test_a_guess_finds_its_topic(phrase: str, topic: str) -> None:
+    assert explain(phrase).startswith(HEADINGS[topic])
+
+
+def test_no_word_of_a_topic_is_taken_by_another_or_by_a_diagnostic() -> None:
+    for topic in TOPICS:
+        for word in (topic.name, *topic.words.split(",")):
+            assert explain(word).startswith(HEADINGS[topic.name]), word
+
+
+def test_the_models_in_the_terminal_are_those_of_the_page() -> None:
+    names = {each.heading: each.name for each in TOPICS}
+    for chapter in chapters((ROOT / "docs" / "patterns.md",)):
+        shown = explain(names[chapter.title])
+        assert "\n".join(re.findall(r"^```model\n(.*?)^```", shown, re.M | re.S)) == chapter.text
+
+
+def test_every_pattern_fits_the_terminal_and_has_no_raw_link() -> None:
+    for shown in (explain(each.name) for each in TOPICS if each.page == "patterns.md"):
+        assert "](" not in shown
+        assert max(map(len, shown.splitlines())) <= 100
+
+
+def test_a_section_is_set_for_a_terminal() -> None:
+    page = (
+        "## Before\n\nNo.\n\n## This\n\n"
+        "See **all** of [that](grow.md#the-notes), `a b c`\nand [it](#how-do-i-choose-bounds).\n\n"
+        "```model\n## A doc comment.\n\n[a](b)\n```\n\n"
+        "1. One that is too long for a line.\n2. Two.\n\n"
+        "| a | b |\n|---|---|\n| `x \\| y` | z |\n\n## After\n\nNo.\n"
+    )
+    assert section(Topic("this", "This", ""), page, 30) == (
+        "# This\n\n"
+        "See all of that\n(docs/grow.md), `a b c` and it\n(`modelcheck explain bounds`).\n\n"
+        "```model\n## A doc comment.\n\n[a](b)\n```\n\n"
+        "1. One that is too long for a\n   line.\n2. Two.\n\n"
+        "a        b\n-        -\n`x | y`  z"
+    )
+
+
+def test_the_topics_are_listed_first() -> None:
+    for call in ("", "--list"):
+        first_words = [line.partition(" ")[0] for line in explain(call).splitlines()]
+        assert first_words[: len(TOPICS)] == list(HEADINGS)
+        assert (set(explanations.ids()) <= set(first_words)) == (call == "--list")
+
+
+def test_an_id_is_explained_and_a_slip_gets_near_names() -> None:
+    assert explain("two writes").startswith("# two-writes: ")
+    assert "did you mean `quorum`" in explain("qorum", 2)
+    assert "did you mean `unknown-name`" in explain("unknown-nme", 2)
+    assert "lists the topics" in explain("zzz", 2)
+
+
+def test_whatever_names_a_page_names_one_that_exists() -> None:
+    files = [*(ROOT / "modelcheck").rglob("*.py"), *(ROOT / "modelcheck").rglob("*.md")]
+    text = "".join(each.read_text("utf-8") for each in [*files, *(ROOT / "docs").glob("*.md")])
+    named = set(re.findall(r"`modelcheck explain ([a-z-]+)`", text))
+    assert named and [each for each in named - set(explanations.ids()) if not find(each)] == []
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("line", "topic"),
+    [
+        ("  when timeout", "timeout"),
+        ("  when now() > 1", "clock"),
+        ("  sleep(5)", "clock"),
+        ("  sleep 5", "clock"),
+        ("  send(1)", "network"),
+        ("  UNCHANGED box.x", "tla"),
+        ("  goto done", "promela"),
+        ("chan c = [2] of { byte }", "fifo"),
+        ("active proctype A()", "promela"),
+        ("  when timer", None),  # the file has a variable of that name
+    ],
+)
+def test_a_word_that_the_language_lacks_leads_to_its_pattern(
+    line: str, topic: str | None, tmp_path: Path
+) -> None:
+    text = f"protocol A\nstate\n  box\n    timer: bool = true\naction a\n  when true\n{line}\n"
+    (path := tmp_path / "example.model").write_text(text, "utf-8")
+    with pytest.raises(modelcheck.Refused) as refused:
+        modelcheck.load(path)
+    (diagnostic,) = refused.value.diagnostics
+    named = re.findall(r"`modelcheck explain (\S+)`", "".join(diagnostic.help))
+    assert named == ([topic] if topic else [])
+
+
+def test_the_wheel_has_the_page_of_every_topic() -> None:
+    project = (ROOT / "pyproject.toml").read_text("utf-8")
+    assert all(f'"modelcheck/shipped/docs/{each.page}"' in project for each in TOPICS)

@@ -1,0 +1,117 @@
+"""The patterns of docs/patterns.md do what its text says, and its tables are in the language."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+import modelcheck
+from modelcheck.api import format_source
+from modelcheck.cli import program
+from modelcheck.report.topics import TOPICS
+from modelcheck.source import Source
+from tests.system.documents.test_language_page import ROOT, chapters, checked, read_page
+
+PAGE = ROOT / "docs" / "patterns.md"
+TEXT = PAGE.read_text("utf-8")
+NAMES = {each.heading: each.name for each in TOPICS if each.page == PAGE.name}
+PATTERNS = {NAMES[each.title]: each for each in chapters((PAGE,))}
+
+
+@pytest.mark.each
+@pytest.mark.parametrize("topic", PATTERNS)
+def test_the_checks_of_a_pattern_come_out_as_expected(topic: str, tmp_path: Path) -> None:
+    text = PATTERNS[topic].text
+    assert format_source(Source("example.model", text)) == text
+    assert len(checked(PATTERNS[topic], tmp_path)) >= 2
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("topic", "right", "wrong", "check", "expected"),
+    [
+        ("timeout", "the server\n", "\n  when not server.up\n", "late_answer", "Final holds"),
+        ("timeout", "fair action time_out", "fault time_out", "correct", "deadlock"),
+        (
+            "clock",
+            "= TIMEOUT\n\nfair action tick\n  on_time: when leader.next_beat > 0\n",
+            "= TIMEOUT\n    now: 0..50 = 0\n\n"
+            "fair action tick\n  on_time: when leader.next_beat > 0\n  follower.now += 1\n",
+            "patient",
+            "range",
+        ),
+        ("lease", "n.writing := true", "n.writing := false", "perfect_clocks", "holds"),
+        (
+            "crash",
+            "n.in_memory := true",
+            "n.in_memory := true\n  n.on_disk := true",
+            "acknowledges_early",
+            "holds",
+        ),
+        (
+            "partition",
+            "without needs_majority",
+            "without needs_majority\n  faults none",
+            "split_brain",
+            "holds",
+        ),
+        ("retry", "strongly fair", "fair", "correct", "AtLeastOnce livelocks"),
+        ("fairness", "strongly fair", "fair", "correct", "EveryoneGetsIt livelocks"),
+        ("bounds", "limit service", "when service", "large_enough", "deadlock"),
+        (
+            "bounds",
+            "fresh\n",
+            "fresh\n  Node = 1\n",
+            "reused_token",
+            "Unique holds, Takeover fails",
+        ),
+    ],
+)
+def test_a_mistake_has_the_effect_that_the_text_warns_of(
+    topic: str, right: str, wrong: str, check: str, expected: str, tmp_path: Path
+) -> None:
+    text = PATTERNS[topic].text
+    assert text.count(right) == 1
+    text = text.replace(right, wrong) + f"\ncheck mistaken like {check}\n  expect {expected}\n"
+    (path := tmp_path / "example.model").write_text(text, "utf-8")
+    file = modelcheck.load(path)
+    assert modelcheck.check(file["mistaken"]).as_expected
+    assert not modelcheck.check(file[check]).as_expected
+
+
+def test_a_pattern_has_5_to_15_lines_below_its_name() -> None:
+    for title, blocks in read_page(PAGE):
+        for _, text in blocks[:1]:
+            assert 5 <= len([line for line in text.splitlines()[1:] if line]) <= 15, title
+
+
+def test_every_section_has_a_mistake_and_a_shipped_protocol() -> None:
+    for section in re.split(r"^## ", TEXT, flags=re.M)[1:]:
+        assert "**The usual mistake**" in section
+        links = re.findall(r"\[([^\]]+)\]\(\.\./protocols/(\S+)\.model\)", section)
+        assert links and all(text == name for text, name in links)
+        for part in re.findall(r"^use (\w+)\(", section, re.M):
+            assert f"\nuse {part}(" in (ROOT / f"protocols/{links[0][1]}.model").read_text("utf-8")
+
+
+def test_the_head_of_the_page_lists_every_section_with_its_topic() -> None:
+    listed = re.findall(r"^\| \[(.+)\]\(#.*\) \| `(.+)` \|$", TEXT, re.M)
+    assert listed == [(title, NAMES[title]) for title, _ in read_page(PAGE)]
+
+
+def test_the_options_on_the_page_are_options_of_check() -> None:
+    known = {name for each in program.commands["check"].params for name in each.opts}
+    assert set() < set(re.findall(r"`(--[a-z-]+|-[A-Z])", TEXT)) <= known
+
+
+def test_the_code_in_the_tables_is_part_of_a_file_that_is_accepted() -> None:
+    path = Path(__file__).with_name("translations.model")
+    assert modelcheck.load(path).warnings == ()
+    accepted = re.sub(r"#.*", "", path.read_text("utf-8"))
+    cells = re.findall(r"^\| .* \| (.*) \|$", TEXT.partition("\n## ")[2], re.M)
+    pieces = [each.replace("\\|", "|") for cell in cells for each in re.findall("`(.+?)`", cell)]
+    assert len(pieces) > 60
+    missing = [p for p in pieces if not re.search(rf"(?<!\w){re.escape(p)}(?!\w)", accepted)]
+    assert missing == []

@@ -1,0 +1,86 @@
+"""The README and the tutorial are followed from top to bottom, each in an empty folder.
+
+A ```model block is added at the end of the file, unless it is there. A ```diff block changes it;
+an empty line separates its changes. A ```console block is run, and read as in `test_readme.py`.
+`pytest --accept` writes the outputs that differ, the picture and the whole file anew.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from functools import partial
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from modelcheck.cli import program
+
+from .test_readme import BLOCK, ROOT, same
+
+PAGE = ROOT / "docs" / "tutorial.md"
+FILE = Path("payment.model")
+COMMAND = re.compile(
+    r"^(?P<call>\$ (?:.* && )?modelcheck (?P<words>.*)\n)(?P<output>(?:(?!\$ ).*\n)*)"
+    r"(?:\$ echo \$\?\n\d+\n)?",
+    re.MULTILINE,
+)
+
+
+def changed(text: str, diff: str) -> str:
+    for change in diff.split("\n\n"):
+        old, new = (
+            "".join(f"\n{line[1:]}" for line in change.splitlines() if line[0] != other) + "\n"
+            for other in "+-"
+        )
+        assert text.count(old) == 1, change
+        text = text.replace(old, new)
+    return text
+
+
+def run(command: re.Match[str]) -> str:
+    """The command as the page should show it."""
+    words = shlex.split(command["words"])
+    done = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
+    output = command["output"] if same(command["output"], done.output) else done.output
+    code = f"$ echo $?\n{done.return_value}\n" if done.return_value else ""
+    return f"{command['call']}{output}{code}"
+
+
+def follow(file: Path, block: re.Match[str]) -> str:
+    """Do what the block says; the block as the page should show it."""
+    kind, text = block["kind"], block["text"]
+    if kind == "console":
+        return f"```console\n{COMMAND.sub(run, text)}```"
+    before = file.read_text("utf-8") if file.exists() else ""
+    if kind == "diff":
+        file.write_text(changed(before, text), "utf-8")
+    elif not all(piece in before for piece in text.split("\n\n")):
+        file.write_text(f"{before}\n{text}".lstrip(), "utf-8")
+    return block[0]
+
+
+@pytest.mark.slow
+def test_a_reader_who_follows_the_tutorial_sees_what_it_shows(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    made = {PAGE: BLOCK.sub(partial(follow, FILE), PAGE.read_text("utf-8"))}
+    for name in (FILE, Path("charged_twice.svg")):
+        made[PAGE.with_suffix("") / name] = name.read_text("utf-8")
+    for path, text in made.items():
+        if accept:
+            path.write_text(text, "utf-8")
+        assert path.read_text("utf-8") == text
+
+
+def test_a_reader_who_follows_the_readme_sees_what_it_shows(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    readme = ROOT / "README.md"
+    text = BLOCK.sub(partial(follow, Path("lease.model")), readme.read_text("utf-8"))
+    if accept:
+        readme.write_text(text, "utf-8")
+    assert readme.read_text("utf-8") == text

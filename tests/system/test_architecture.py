@@ -1,0 +1,195 @@
+"""Who may import whom: the table of docs/reading.md, compared with the real imports."""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+from functools import cache
+from graphlib import CycleError, TopologicalSorter
+from pathlib import Path
+
+import pytest
+from attrs import frozen
+
+ROOT = Path(__file__).resolve().parents[2]
+PACKAGE = "modelcheck"
+
+
+def _table(heading: str) -> dict[str, frozenset[str]]:
+    """The rows of a table in docs/reading.md."""
+    page = (ROOT / "docs" / "reading.md").read_text("utf-8")
+    table = page.partition(heading)[2].partition("\n\n")[0]
+    rows = re.findall(r"^\| `(\w+)` \| (.*) \|$", table, re.MULTILINE)
+    return {name: frozenset(re.findall(r"`([\w.]+)`", text)) for name, text in rows}
+
+
+ALLOWED = _table("| part | may import |")
+THIRD_PARTY = _table("| library | is imported by |") | {"attrs": frozenset(ALLOWED)}
+
+
+@frozen
+class Import:
+    """One import of a module.
+
+    module    dotted, below the package: `model.terms`
+    imported  the whole dotted name that is imported
+    """
+
+    module: str
+    imported: str
+    line: int
+
+
+def modules() -> dict[str, Path]:
+    """Every module of the package by its dotted name below it."""
+    found = {}
+    for path in sorted((ROOT / PACKAGE).rglob("*.py")):
+        parts = path.relative_to(ROOT / PACKAGE).with_suffix("").parts
+        if len(parts) > 1 and parts[-1] == "__init__":
+            parts = parts[:-1]
+        found[".".join(parts)] = path
+    return found
+
+
+def imports_of(module: str, text: str, *, is_package: bool = False) -> list[Import]:
+    """All of them: also those in functions, and those for the type checker."""
+    return [
+        Import(module, prefix + alias.name, node.lineno)
+        for node in ast.walk(ast.parse(text))
+        if isinstance(node, ast.Import | ast.ImportFrom)
+        for prefix in [
+            "" if isinstance(node, ast.Import) else f"{_absolute(module, node, is_package)}."
+        ]
+        for alias in node.names
+    ]
+
+
+def _absolute(module: str, statement: ast.ImportFrom, is_package: bool) -> str:
+    if not statement.level:
+        return statement.module or ""
+    here = f"{PACKAGE}.{module}".split(".")
+    keep = len(here) - statement.level + (1 if is_package else 0)
+    return ".".join([*here[:keep], *([statement.module] if statement.module else [])])
+
+
+def ours(imported: str) -> str | None:
+    """The dotted name below the package, None for somebody else's module."""
+    if imported == PACKAGE:
+        return "__init__"
+    if imported.startswith(f"{PACKAGE}."):
+        return imported.removeprefix(f"{PACKAGE}.")
+    return None
+
+
+def under(name: str, prefixes: frozenset[str]) -> bool:
+    return any(name == p or name.startswith(f"{p}.") for p in prefixes)
+
+
+def broken_rules(imports: list[Import]) -> list[str]:
+    """What the imports do that the tables do not allow."""
+    broken = []
+    for each in imports:
+        part = each.module.split(".")[0]
+        where = f"{each.module}:{each.line} imports {each.imported}"
+        name = ours(each.imported)
+        if name is not None:
+            if part not in ALLOWED:
+                broken.append(f"{where}: the part `{part}` has no row")
+            elif not under(name, ALLOWED[part] | {part, "classes"}):
+                broken.append(f"{where}: not allowed for `{part}`")
+            continue
+        top = each.imported.split(".")[0]
+        if top in sys.stdlib_module_names:
+            continue
+        if not under(each.module, THIRD_PARTY.get(top, frozenset())):
+            broken.append(f"{where}: `{top}` stops at one place, and this is not it")
+    return broken
+
+
+@cache
+def all_imports() -> list[Import]:
+    return [
+        each
+        for module, path in modules().items()
+        for each in imports_of(
+            module, path.read_text("utf-8"), is_package=path.name == "__init__.py"
+        )
+    ]
+
+
+def test_every_import_is_in_the_table() -> None:
+    imports = all_imports()
+    assert imports
+    assert not broken_rules(imports)
+
+
+def test_every_part_has_a_row_and_every_row_a_part() -> None:
+    assert {module.split(".")[0] for module in modules()} == set(ALLOWED)
+
+
+def test_a_part_imports_only_parts_above_it() -> None:
+    above = set[str]()
+    for part, allowed in ALLOWED.items():
+        assert {name.split(".")[0] for name in allowed} <= above, part
+        above.add(part)
+
+
+@pytest.mark.parametrize(
+    ("module", "text"),
+    [
+        ("model.terms", "from modelcheck.parse import tree"),
+        ("model.terms", "import lark"),
+        ("model.terms", "def f():\n    import modelcheck.report"),
+        ("resolve.types", "from modelcheck.parse.parser import parse"),
+        ("resolve.types", "from ..parse import parser"),
+        ("report.table", "from modelcheck.api import check"),
+        ("report.table", "import click"),
+        ("native.search", "from modelcheck.referee.semantics import steps"),
+        ("solver.encode", "from modelcheck.referee import semantics"),
+        ("native.lower", "from ..interpreter.terms import meaning"),
+        ("api", "import numpy"),
+        ("newcomer", "from modelcheck.model import terms"),
+    ],
+)
+def test_a_planted_import_is_caught(module: str, text: str) -> None:
+    assert broken_rules(imports_of(module, text))
+
+
+@pytest.mark.parametrize(
+    ("module", "text"),
+    [
+        ("resolve.types", "from modelcheck.parse import tree"),
+        ("resolve.types", "from modelcheck.parse.tree import Name"),
+        ("referee.search", "from . import semantics"),
+        ("parse.parser", "from lark import Lark"),
+        ("cli", "import click\nimport json"),
+        ("report.table", "from attrs import frozen"),
+    ],
+)
+def test_an_allowed_import_is_let_through(module: str, text: str) -> None:
+    assert not broken_rules(imports_of(module, text))
+
+
+def test_there_is_no_import_cycle() -> None:
+    known = modules()
+    needs: dict[str, set[str]] = {module: set() for module in known}
+    for each in all_imports():
+        name = ours(each.imported)
+        if name is None:
+            continue
+        # `from modelcheck.model import terms` names a module, `from .terms import Read` one of its
+        # contents.
+        target = name if name in known else name.rpartition(".")[0]
+        if target in known and target != each.module:
+            needs[each.module].add(target)
+    try:
+        TopologicalSorter(needs).prepare()
+    except CycleError as error:
+        pytest.fail("import cycle: " + " <- ".join(error.args[1]))
+
+
+def test_lemma_search_is_used_only_through_its_package() -> None:
+    outside = (each for each in all_imports() if not each.module.startswith("lemmas"))
+    used = {each.imported.partition("modelcheck.lemmas.")[2] for each in outside}
+    assert used == {"", "judge_pdr", "suggest_lemma"}

@@ -1,0 +1,81 @@
+"""The site builds without a warning, and works from disk without a network."""
+
+from __future__ import annotations
+
+import logging
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+from urllib.parse import unquote
+
+import pytest
+
+from modelcheck.cli import program
+from modelcheck.report import explanations
+from tests.system.browse.conftest import browser, tab  # noqa: F401
+
+mkdocs_config = pytest.importorskip("mkdocs.config")
+
+ROOT = Path(__file__).resolve().parents[3]
+CONFIG = ROOT / "docs" / "site" / "mkdocs.yml"
+
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("website")]
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The one that `.ci/run` has built, or else a new one."""
+    if built := os.environ.get("BUILT_SITE"):
+        return Path(built).resolve()
+    folder = tmp_path_factory.mktemp("site")
+    subprocess.check_call([sys.executable, "-m", "mkdocs", "build", "-f", CONFIG, "-d", folder])
+    return folder
+
+
+def test_a_page_of_docs_that_is_not_in_the_navigation_fails_the_build() -> None:
+    config = mkdocs_config.load_config(str(CONFIG))
+    assert config.strict and config.validation.nav.omitted_files == logging.WARNING
+    assert not config.not_in_nav.match_file("docs/new.md")
+    assert config.not_in_nav.match_file("protocols/commit/two_phase.model.md")
+
+
+def test_every_link_and_anchor_exists_and_nothing_is_loaded_from_elsewhere(site: Path) -> None:
+    """MkDocs checks only the links that are written in Markdown."""
+    pages = {str(path): path.read_text("utf-8") for path in site.rglob("*.html")}
+    del pages[str(site / "404.html")]  # for a server
+    for page, text in pages.items():
+        for tag, link in set(re.findall(r'<(\w+) [^>]*?(?:href|src)="([^"]*)"', text)):
+            if tag == "a" and "://" in link:
+                continue
+            name, _, anchor = unquote(link).partition("#")
+            target = os.path.normpath(os.path.join(page, "..", name)) if name else page
+            assert target in pages or os.path.isfile(target), (page, link)
+            assert not anchor or f'id="{anchor}"' in pages[target], (page, link)
+
+
+def test_the_reference_has_every_option_and_diagnostic(site: Path) -> None:
+    text = (site / "reference" / "commands.html").read_text("utf-8")
+    for name, command in program.commands.items():
+        section = text.partition(f'<h2 id="{name}">')[2].partition("<h2")[0]
+        options = [each for each in command.params if not getattr(each, "hidden", True)]
+        assert section and all(word in section for each in options for word in each.opts), name
+    for id in explanations.ids():
+        assert (site / "modelcheck" / "report" / "explain" / f"{id}.html").exists()
+
+
+def test_every_model_is_coloured(site: Path) -> None:
+    text = (site / "docs" / "language.html").read_text("utf-8")
+    assert "```" not in text
+    assert '<span class="k">action</span> <span class="nf">' in text
+
+
+def test_the_search_works_from_disk(site: Path, tab) -> None:  # noqa: F811
+    asked = []
+    tab.on("request", lambda request: asked.append(request.url))
+    tab.goto((site / "index.html").as_uri())
+    tab.locator("[name=query]").press_sequentially("symmetry")
+    tab.locator(".md-search-result__link[href*='docs/symmetry.html']").first.click()
+    tab.wait_for_url(re.compile("symmetry.html"))
+    assert asked and all(url.startswith(("file:", "data:")) for url in asked)

@@ -1,0 +1,41 @@
+"""What must not depend on checkpoints and machines, and the models on which that is tried."""
+
+from __future__ import annotations
+
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from modelcheck import api
+from modelcheck.model.model import Check
+from modelcheck.model.outcome import Outcome
+from modelcheck.report import json_output, violation
+
+ROOT = Path(__file__).resolve().parents[4]
+
+KINDS = {
+    "one word": ("benchmarks/models/twophase.model", "n5"),
+    "violated": ("benchmarks/models/twophase.model", "n5_bug"),
+    "two words": ("benchmarks/models/kafka.model", "p2r1e3t2l3_bug"),
+    "liveness": ("protocols/commit/two_phase.model", "never_recovers"),
+    "histories": ("protocols/registers/quorums.model", "repairs_later"),
+    "compressed": ("protocols/consensus/raft.model", "never_overwrites"),
+}
+
+
+@cache
+def check_of(kind: str) -> Check:
+    path, name = KINDS[kind]
+    return api.load(ROOT / path)[name]
+
+
+def timeless(check: dict[str, Any]) -> dict[str, Any]:
+    """The JSON of a check without what was measured."""
+    return {key: value for key, value in check.items() if key not in ("seconds", "stats")}
+
+
+def said(outcome: Outcome) -> dict[str, Any]:
+    """Verdicts, counts and traces, as JSON and as text."""
+    traced = (each for each in outcome.found if each.trace is not None)
+    texts = [violation.report(outcome, each, width=100) for each in traced]
+    return timeless(json_output.check(outcome)) | {"texts": texts}

@@ -1,0 +1,509 @@
+"""A search in parts says what one process does. The parts take turns in this process."""
+
+from __future__ import annotations
+
+import logging
+import pickle
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+from random import Random
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.combine.search import native
+from modelcheck.commands import terminal
+from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, ExpectHolds
+from modelcheck.model.outcome import Machines, Outcome
+from modelcheck.model.progress import Snapshot
+from modelcheck.native.cluster import driver, owners, part
+from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place, Tick
+from modelcheck.native.kernel.shape import SANITY, Tuning
+from modelcheck.native.search import breadth_first, marks, packets
+from modelcheck.native.search.settings import SearchSettings
+from modelcheck.report import json_output, summary, violation
+from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.source import Source
+from tests import declared
+from tests.cases.refinement.test_refinement import SEEDED, Seeded
+from tests.outcomes import written_once
+from tests.unit.native.search.test_outcomes import drawn
+
+from .same import KINDS, ROOT, check_of, said
+
+
+class Apart(InProcess):
+    """As between processes: each part compiles its own code, and asks for histories."""
+
+    asked = 0
+
+    def start(self, make: Any, answer: Callable[[Any], Any], tick: Tick) -> Sequence[str]:
+        def ask(question: Any) -> Any:
+            self.asked += 1
+            return copy(answer(copy(question)))
+
+        return super().start(lambda place: copy(make)(place), ask, tick)
+
+    def call(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        return list(copy(super().call(method, copy(arguments), tick)))
+
+
+class Losing(InProcess):
+    """Loses a part in some calls, when others have worked. It comes back with 2, 3 or 4 parts."""
+
+    def __init__(self, *fatal: int) -> None:
+        super().__init__(3)
+        self.fatal, self.calls = fatal, list[str]()
+
+    def call(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        self.calls.append(method)
+        if len(self.calls) - 1 not in self.fatal:
+            return super().call(method, arguments, tick)
+        getattr(self._workers[0], method)(*arguments[0])
+        self._count = 2 + len(self.calls) % 3
+        raise Lost("part 1 is gone")
+
+
+def copy(value: Any) -> Any:
+    return pickle.loads(pickle.dumps(value))
+
+
+def machines(outcome: Outcome) -> Machines:
+    assert outcome.stats.measured is not None and outcome.stats.measured.machines is not None
+    return outcome.stats.measured.machines
+
+
+def two_phase(name: str) -> Check:
+    return api.load(ROOT / "benchmarks/models/twophase.model")[name]
+
+
+def compare(check: Check, parts: InProcess, hand_over: int = 1, **how: Any) -> Outcome:
+    outcome = api.check(check, cluster=parts, hand_over=hand_over, **how)
+    assert said(outcome) == said(api.check(check, **how))
+    return outcome
+
+
+def shipped() -> Iterator[Any]:
+    """The second check of every eighth file; the others in a full run."""
+    for number, path in enumerate(sorted(ROOT.glob("protocols/*/*.model"))):
+        for name in (names := declared.checks(path)):
+            few = number % 8 == 0 and name in names[1:2]
+            yield pytest.param(
+                path, name, id=f"{path.stem}-{name}", marks=[pytest.mark.full] * (not few)
+            )
+
+
+@pytest.mark.parametrize(("path", "name"), list(shipped()))
+def test_a_shipped_check_in_three_parts(path: Path, name: str) -> None:
+    check = api.load(path)[name]
+    with written_once():
+        for symmetry in (True, False):
+            compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
+
+
+@pytest.mark.parametrize(
+    ("model", "name"),
+    [
+        ("twophase", "n7"),
+        ("paxos", "a3b2v2_bug"),
+        *(
+            pytest.param(*each.split(), marks=pytest.mark.full)
+            for each in (
+                *("twophase n8_bug", "fenced n3e3w1l3", "fenced n3e3w1l2_bug", "fenced_fair one"),
+                *("kafka p2r2e3t2l3", "kafka p2r2e3t2l3_bug", "paxos a3b3v3", "mutex c7"),
+                *("replicated_log e3n3", "chain w15k3", "filter n5"),
+            )
+        ),
+    ],
+)
+def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
+    """Their counts are those of other checkers."""
+    check = api.load(ROOT / f"benchmarks/models/{model}.model")[name]
+    outcome = compare(check, InProcess(16), 5_000 if "_bug" not in name else 500, symmetry=False)
+    assert outcome.as_expected and machines(outcome).count == 16
+
+
+@pytest.mark.parametrize(
+    "seed", [1, 2, 3, *(pytest.param(n, marks=pytest.mark.full) for n in range(4, 60))]
+)
+def test_generated_models_with_their_errors(seed: int) -> None:
+    for check in drawn(seed):
+        how = SearchSettings(keep_going=True, least=seed % 2 == 0)
+        spread = evolve(how, cluster=InProcess(2 + seed % 3), hand_over=1)
+        limits = Limits(states=300)
+        assert said(native(check, limits, spread)) == said(native(check, limits, how))
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_parts_with_code_and_threads_of_their_own(
+    kind: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(marks, "_CHUNK_WORDS", 16)
+    parts = Apart(2, threads=2)
+    assert machines(compare(check_of(kind), parts, 5)).sent > 0
+    assert bool(parts.asked) == (kind == "histories")
+
+
+@pytest.mark.parametrize("symmetry", [True, False])
+@pytest.mark.parametrize("tuning", [Tuning(buffer=2, block=2, segment=8, lines=2), SANITY])
+@pytest.mark.parametrize("call", ["twophase n3_bug", "paxos a3b2v2_bug"])
+def test_where_nothing_has_room(
+    call: str, tuning: Tuning, symmetry: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(part, "OUTBOX_WORDS", 1 if "twophase" in call else 20)
+    monkeypatch.setattr(packets, "PACKET_WORDS", 5)
+    check = api.load(ROOT / f"benchmarks/models/{call.split()[0]}.model")[call.split()[1]]
+    how = SearchSettings(symmetry=symmetry)
+    spread = evolve(how, tuning=tuning, cluster=InProcess(3, threads=2), hand_over=4)
+    assert said(native(check, Limits(), spread)) == said(native(check, Limits(), how))
+
+
+STAR = """
+protocol Star
+state
+  it
+    n: 0..40000 = 0
+action jump(to in 1..40000)
+  when it.n == 0
+  it.n := to
+stops when true
+invariant Small
+  it.n != 39999
+check all
+  expect Small fails in 1 step
+  expect distinct 40001
+"""
+
+
+def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(part, "OUTBOX_WORDS", 100)
+    monkeypatch.setattr(part, "TURN_SECONDS", 0)
+    assert compare(api.load_source(Source("star.model", STAR))["all"], InProcess(3)).as_expected
+
+
+def test_limits_mean_what_they_do_on_one_machine() -> None:
+    check = check_of("violated")
+    counts = [api.check(check, Limits(depth=depth)).stats.distinct for depth in (0, 1, 4)]
+    ends = [Limits(states=count + more) for count in counts for more in (0, 1)]
+    for limits in (*ends, *(Limits(depth=depth) for depth in (0, 1, 2, 10, 11, 12))):
+        compare(check, InProcess(2), 2, limits=limits, keep_going=True)
+
+
+def test_a_small_search_never_meets_the_cluster() -> None:
+    parts = Losing()
+    assert api.check(check_of("one word"), cluster=parts).as_expected and not parts.calls
+
+
+# --- refinement, which the parts judge themselves ---
+
+
+@pytest.mark.parametrize("seeded", SEEDED.values(), ids=SEEDED)
+def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(part, "PIECE_STATES", 7)
+    text = seeded.path.read_text("utf-8").replace(seeded.right, seeded.wrong)
+    check = api.load_source(Source(str(seeded.path), text))[seeded.check]
+    kept = tuple(each for each in check.model.properties if each.name == seeded.abstract)
+    safety = tuple(evolve(each, liveness=False) for each in kept)
+    check = evolve(
+        check, model=evolve(check.model, properties=safety), expectations=(ExpectHolds(),)
+    )
+    whole = Losing()
+    assert compare(check, whole)[seeded.abstract].steps == seeded.steps
+    assert "refine" in whole.calls and "packets" not in whole.calls
+    compare(
+        check,
+        Losing(*(n for n, call in enumerate(whole.calls) if call == "refine" and n % 20 == 0)),
+    )
+
+
+CHOOSER = """
+protocol Chooser
+import "consensus.model" (Consensus)
+type Place = 0..2
+state
+  world
+    n: 0..6 = 0
+    q: seq of Place up to 1 = [1]
+action tick
+  when world.n < 6
+  world.n += 1
+stops when true
+refines Consensus with (Value = Place, outcome.chosen = if world.n < 4 then {} else {MAPPED})
+check small
+  expect holds
+"""
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("mapped", "broken"),
+    [("1", None), ("world.q[world.n]", "undefined"), ("world.n", "Consensus")],
+)
+def test_a_mapping_without_a_value_or_outside_its_type(mapped: str, broken: str | None) -> None:
+    check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", mapped)))["small"]
+    outcome = compare(check, Apart(2))
+    assert outcome.as_expected if broken is None else outcome[broken].steps == 4
+
+
+def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    class Hanging(Losing):
+        def call(self, method: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            while method == "refine":
+                self.fatal = (-1,)
+                tick()
+            return super().call(method, arguments, tick)
+
+    monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
+    check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
+    parts = Hanging()
+    outcome = api.check(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
+    assert outcome.as_expected is None and "interruption" in reason_text(
+        outcome["Consensus"].reason
+    )
+
+
+# --- losses ---
+
+
+@pytest.mark.parametrize("saves", [False, True])
+@pytest.mark.parametrize("kind", ["violated", "liveness", "histories"])
+def test_a_loss_in_any_call_changes_nothing(kind: str, saves: bool, tmp_path: Path) -> None:
+    """Also while the parts get ready after another, mark a trace, or hand their states back."""
+    check, whole, random = check_of(kind), Losing(), Random(kind)
+    straight = said(api.check(check, cluster=whole, hand_over=3))
+    firsts = {whole.calls.index(method) for method in whole.calls} | {len(whole.calls) - 1}
+    for call in sorted(firsts)[:: -1 if kind == "violated" else -3]:
+        parts = Losing(call, call + random.randint(1, 30))
+        folder = tmp_path / str(random.random()) if saves else None
+        assert said(api.check(check, cluster=parts, hand_over=3, checkpoint=folder)) == straight
+        assert parts.calls.count("describe") > 1
+
+
+def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path) -> None:
+    whole, parts = Losing(), Losing(20)
+    for exchange in (whole, parts):
+        folder = tmp_path / str(exchange.fatal)
+        api.check(check_of("one word"), cluster=exchange, hand_over=3, checkpoint=folder)
+    assert parts.calls.count("expand") <= whole.calls.count("expand") + 1 and "read" in parts.calls
+
+
+def test_losses_without_end_leave_the_check_unfinished() -> None:
+    outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
+    assert outcome.as_expected is None and stop_texts(outcome.limits) == (
+        "10 losses of a machine in a row",
+    )
+
+
+@pytest.mark.parametrize("method", ["go_on", "end_level", "cut_level"])
+def test_a_part_that_hangs_does_not_outlast_the_end(
+    method: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    class Hanging(Losing):
+        def call(self, name: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            while name == method and self.calls.count("expand") > 5:
+                self.fatal = (-1,)
+                tick()
+            return super().call(name, arguments, tick)
+
+    def is_enough(_: object) -> bool:
+        within = parts.calls.count("expand") > 5 and method == "cut_level"
+        return bool(parts.fatal) or (within and parts.calls[-1] == "go_on")
+
+    monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
+    monkeypatch.setattr(part, "OUTBOX_WORDS", 10)
+    monkeypatch.setattr("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1)
+    parts = Hanging()
+    outcome = api.check(
+        two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
+    )
+    assert parts.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
+        "unfinished",
+        ("an interruption",),
+    )
+
+
+@pytest.mark.parametrize(
+    ("mapped", "broken"), [("world.q[world.n]", "undefined"), ("world.n", "Consensus")]
+)
+def test_every_finding_outlasts_the_loss_of_its_trace(mapped: str, broken: str) -> None:
+    class Gone(InProcess):
+        def call(self, method: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            if method == "mark":
+                raise NoCluster("the head is gone")
+            return super().call(method, arguments, tick)
+
+    text = CHOOSER.replace("MAPPED", mapped).replace("stops when true", "")
+    check = api.load_source(Source("chooser.model", text))["small"]
+    outcome = api.check(check, keep_going=True, cluster=Gone(2), hand_over=1)
+    assert outcome.as_expected is False and outcome["deadlock"].steps == 6
+    assert (outcome[broken].steps, outcome[broken].trace) == (4, None)
+    for name in ("deadlock", broken):
+        assert "violated[" in violation.report(outcome, outcome[name], width=100)
+    assert said(outcome)["verdict"] == "violated"
+
+
+@pytest.mark.parametrize("end", ["interruption", "memory", "no cluster"])
+def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
+    class Failing(Losing):
+        def start(self, make: Any, answer: Any, tick: Tick) -> Sequence[str]:
+            if self.calls and end == "no cluster":
+                raise NoCluster("the head is gone")
+            self._memory = 1 if self.calls and end == "memory" else self._memory
+            return super().start(make, answer, tick)
+
+        def call(self, method: str, arguments: Sequence[Any], tick: Tick) -> list[Any]:
+            if self.calls.count("expand") == 12 and not self.fatal:
+                self.fatal = (len(self.calls),)
+            return super().call(method, arguments, tick)
+
+    def is_enough(_: object) -> bool:
+        return end == "interruption" and bool(parts.fatal)
+
+    check, parts = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
+    with patch("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1):
+        outcome = api.check(check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough)
+    assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
+    assert outcome["Consistent"].steps == 11 and parts.calls.count("expand") == 12
+    assert "Consistent, after step 11" in violation.report(
+        outcome, outcome["Consistent"], width=100
+    )
+
+
+@pytest.mark.parametrize("kind", ["violated", "histories", "compressed"])
+def test_one_machine_and_clusters_go_on_from_each_other(
+    kind: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(breadth_first, "_LARGE_LEVEL", 40)
+    check = check_of(kind)
+    for depth, parts in ((3, None), (5, Apart(3)), (6, None), (8, InProcess(2))):
+        api.check(check, Limits(depth=depth), cluster=parts, hand_over=1, checkpoint=tmp_path)
+    straight, parts = said(api.check(check)), Losing()
+    assert said(api.check(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
+    assert "read" in parts.calls
+    path = max(tmp_path.glob("*/states-*"), key=lambda each: each.stat().st_size)
+    path.write_bytes(path.read_bytes()[:-1])
+    assert said(api.check(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
+    assert said(api.check(check, checkpoint=tmp_path)) == straight
+
+
+def test_a_part_that_cannot_write_is_a_warning(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    check, save = check_of("one word"), part.Part._save
+
+    def full(own: part.Part, depth: int) -> Any:
+        return "no space" if (own.place.number, depth) == (1, 6) else save(own, depth)
+
+    monkeypatch.setattr(part.Part, "_save", full)
+    assert api.check(check, cluster=Losing(40), hand_over=3, checkpoint=tmp_path).as_expected
+    assert "no space; the search goes on, and the checkpoint stays at 6 levels" in caplog.text
+    assert api.check(check, checkpoint=tmp_path).as_expected
+
+
+def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
+    class Elsewhere(InProcess):
+        def start(self, make: Any, answer: Any, tick: Tick) -> Sequence[str]:
+            (tmp_path / "saved").rename(tmp_path / "other")
+            return super().start(make, answer, tick)
+
+    with pytest.raises(Refused, match="not every machine has the folder"):
+        api.check(two_phase("n3"), cluster=Elsewhere(2), hand_over=1, checkpoint=tmp_path / "saved")
+
+
+# --- memory, time and balance ---
+
+
+def test_what_outgrows_this_machine_is_handed_over() -> None:
+    check, limits = two_phase("n8"), Limits(memory=22 << 20)
+    assert api.check(check, limits, symmetry=False).verdict == "unfinished"
+    assert api.check(check, limits, symmetry=False, cluster=InProcess(4)).as_expected
+
+
+@pytest.mark.parametrize("memory", [1, 9])
+def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
+    check, parts = two_phase("n9"), InProcess(2, memory=memory << 20)
+    outcome = api.check(check, symmetry=False, cluster=parts, hand_over=1000)
+    assert outcome.verdict == "unfinished" and outcome.as_expected is None
+    assert stop_texts(outcome.limits)[0].startswith(f"memory: {memory}M on part ")
+    assert 1000 < outcome.stats.distinct < 10**6
+
+
+def test_an_end_within_a_level_keeps_a_violation_of_that_level(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(part, "OUTBOX_WORDS", 1000)
+    monkeypatch.setattr("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1)
+    check = two_phase("n6_bug")
+    before, whole = (api.check(check, Limits(depth=d)).stats.distinct for d in (12, 13))
+    outcome = api.check(
+        check,
+        symmetry=False,
+        cluster=InProcess(3),
+        hand_over=1,
+        progress=lambda so_far: so_far.distinct > (before + 9 * whole) // 10,
+    )
+    found = outcome["Consistent"]
+    assert stop_texts(outcome.limits) == ("an interruption",) and before < outcome.stats.distinct
+    assert found.trace is not None and len(found.trace.steps) == found.steps == 13
+
+
+def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
+    file = api.load(ROOT / "benchmarks/models/fenced_fair.model")
+    check = file.instance("one", [("WRITES", "1")])
+    outcome = api.check(check, Limits(memory=24 << 20), symmetry=False, cluster=InProcess(4))
+    assert outcome.complete and outcome["NoOlderAfterNewer"].verdict.value == "holds"
+    assert outcome["AckArrives"].verdict.value == "undecided" and not outcome.as_expected
+    assert (
+        reason_text(outcome["AckArrives"].reason)
+        == "it needs all states on one machine (memory: 24M)"
+    )
+
+
+def test_progress_and_statistics_tell_of_the_machines() -> None:
+    seen = Machines(3, 96, "node-3", 150 << 30, 200 << 30, 1.2, 4000, 0.07, 2.5)
+    line = terminal._counts(Snapshot(3_000_000, 0, 9, 0, 0, 0, 10, machines=seen))
+    assert line == {"depth": "9", "fullest": "node-3 75%", "room for": "4.0M", "waiting": "7%"}
+    outcome = api.check(two_phase("n4"), cluster=InProcess(3, threads=2), hand_over=1)
+    assert "3 machines with 6 threads" in "".join(summary.measured(outcome))
+    assert json_output.check(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
+
+
+def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -> None:
+    def sent() -> int:
+        outcome = api.check(two_phase("n7"), symmetry=False, cluster=InProcess(4), hand_over=5000)
+        assert outcome.as_expected
+        return machines(outcome).sent
+
+    few_bits = sent()
+    monkeypatch.setattr(driver, "learned", lambda _, __, shares, ___: owners.by_all_bits(shares))
+    assert few_bits < sent() / 3
+
+
+def test_wrong_bits_give_way_to_all_bits(
+    monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr(driver, "learned", lambda *_: owners.Owners(1, [0] * 4096))
+    caplog.set_level(logging.INFO)
+    outcome = compare(two_phase("n7"), InProcess(3), 100, symmetry=False)
+    assert "one machine has too many of the states" in caplog.text and machines(outcome).sent > 0
+
+
+def test_a_larger_machine_gets_more_states() -> None:
+    class Unequal(InProcess):
+        def start(self, make: Any, answer: Any, tick: Tick) -> Sequence[str]:
+            def sized(place: Place) -> Any:
+                made.append(make(evolve(place, memory=(1 + 2 * place.number) << 28)))
+                return made[-1]
+
+            return super().start(sized, answer, tick)
+
+    made = list[part.Part]()
+    api.check(two_phase("n6"), symmetry=False, cluster=Unequal(2), hand_over=1)
+    assert 2.8 < made[1].levels.states / made[0].levels.states < 3.2

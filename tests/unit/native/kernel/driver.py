@@ -1,0 +1,137 @@
+"""Runs checks with the kernel compiled as plain C, for a sanitizer or a debugger.
+
+    gdb --args python -m tests.unit.native.kernel.driver --cflags=-O0 fencing/fenced_leader
+
+Each model becomes a shared library with the kernel's source. Every array comes from `malloc` with
+its exact size, so that AddressSanitizer sees where it ends. Blocks and tables are small, so that
+small models grow them, and threads meet.
+"""
+
+from __future__ import annotations
+
+import argparse
+import ctypes
+import subprocess
+import tempfile
+import weakref
+from functools import cache, partial
+from itertools import count
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+from unittest.mock import patch
+
+import llvmlite.binding as llvm
+
+from modelcheck import api
+from modelcheck.model.limits import Limits
+from modelcheck.native import jit, memory
+from modelcheck.native.kernel.abi import FOLDER
+
+_LIBC = ctypes.CDLL(None)
+_LIBC.calloc.restype = ctypes.c_void_p
+_STATES = 20_000
+
+
+def allocate(words: int) -> memory.Words:
+    address = _LIBC.calloc(words, 8)
+    array = (ctypes.c_int64 * words).from_address(address)
+    weakref.finalize(array, _LIBC.free, ctypes.c_void_p(address))
+    return array
+
+
+def region(size: int, **_: bool) -> Any:
+    kept = [allocate(-(-size // 8))]
+    place = {"size": size, "address": ctypes.addressof(kept[0])}
+    return SimpleNamespace(**place, close=kept.clear, use_huge_pages=lambda after=0: None)
+
+
+def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
+    """What stands in for `compile_ir`."""
+    numbers = count()
+    jit._initialize()
+    target = llvm.Target.from_default_triple()
+    machine = target.create_target_machine(opt=0, reloc="pic", codemodel="small")
+
+    @cache
+    def gcc(*arguments: str | Path) -> Path:
+        out = scratch / f"{next(numbers)}.o"
+        subprocess.run(
+            ["gcc", "-g", "-fPIC", "-fno-strict-aliasing", *flags, *arguments, "-o", out],
+            check=True,
+        )
+        return out
+
+    @cache
+    def compile_ir(text: str, level: int, parts: tuple[str, ...], addresses: str) -> jit.Native:
+        model = scratch / f"{next(numbers)}.o"
+        module = llvm.parse_assembly(text)
+        module.link_in(llvm.parse_assembly(addresses))
+        model.write_bytes(machine.emit_object(module))
+        kernel = [gcc("-c", source / f"{part}.c") for part in parts]
+        library = ctypes.CDLL(str(gcc("-shared", "-Wl,-Bsymbolic", model, *kernel)))
+
+        def address(name: str) -> int | None:
+            return ctypes.cast(library[name], ctypes.c_void_p).value
+
+        return jit.Native(SimpleNamespace(get_function_address=address))
+
+    return compile_ir
+
+
+def run(name: str, checks: int) -> None:
+    """A file's first checks: searched by one thread and by two, the last also in parts, from a
+    checkpoint, and simulated."""
+    from modelcheck.native.cluster.exchange import InProcess
+    from modelcheck.native.simulation.simulate import Settings
+
+    file = api.load(name)
+    for check in map(file.instance, list(file)[:checks]):
+        one, two = (api.check(check, Limits(states=_STATES), threads=n) for n in (1, 2))
+        assert one.as_expected is not False and one.found == two.found, check.name
+        assert one.stats.distinct == two.stats.distinct, check.name
+        print(name, check.name, one.verdict, one.stats.distinct)
+    with tempfile.TemporaryDirectory() as folder:
+        for parts in (InProcess(3, threads=2), None):  # the second reads what the first has written
+            other = api.check(
+                check, Limits(states=_STATES), checkpoint=folder, cluster=parts, hand_over=10
+            )
+            assert other.stats == one.stats, check.name
+    api.simulate(check, Settings(runs=200, threads=2))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("files", nargs="+")
+    parser.add_argument("--checks", type=int, default=1, help="how many of each file")
+    parser.add_argument("--cflags", default="")
+    parser.add_argument("--source", type=Path, default=FOLDER, help="another copy of the kernel")
+    options = parser.parse_args()
+    memory.allocate = allocate  # before the modules below import it
+    from modelcheck.native.kernel.shape import Tuning
+
+    with tempfile.TemporaryDirectory() as scratch:
+        for name, value in {
+            "kernel.link.compile_ir": compiler(
+                options.source, options.cflags.split(), Path(scratch)
+            ),
+            "memory.Region.of": region,
+            "search.prepare.Tuning": partial(Tuning, buffer=8, block=16, segment=256, lines=4),
+            "search.store.Store._room_for_table": lambda _: 1 << 14,
+            "search.breadth_first.available_memory": lambda: 1 << 28,
+            "search.breadth_first._LARGE_LEVEL": 64,
+            "search.tier_up._AFTER_SECONDS": float("inf"),
+            "search.prepare.is_cached": lambda _: False,
+            "search.packets.PACKET_WORDS": 200,
+            "search.marks._CHUNK_WORDS": 200,
+            "cluster.part.OUTBOX_WORDS": 400,
+            "graph.passes._FEW": 64,
+            "graph.passes.CHUNK": 100,
+        }.items():
+            patch(f"modelcheck.native.{name}", value).start()
+        for name in options.files:
+            run(name, options.checks)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,81 @@
+"""AddressSanitizer, UBSan and ThreadSanitizer find nothing in the kernel but what is planted."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from modelcheck.native.kernel.abi import FOLDER
+
+ROOT = Path(__file__).resolve().parents[4]
+CORPUS = sorted(f"{each.parent.name}/{each.stem}" for each in ROOT.glob("protocols/*/*.model"))
+SOME = [
+    "fencing/fenced_leader",
+    "commit/two_phase",
+    "registers/quorum_register",
+    "tests/cases/wide_states_with_loops.model",
+]
+"""Together they use every part of the kernel."""
+
+SANITIZERS = {"asan": "address,undefined", "tsan": "thread"}
+
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux" or not shutil.which("gcc"), reason="needs gcc"),
+]
+
+
+def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    flags = f"-O1 -fsanitize={SANITIZERS[sanitizer]} -fno-sanitize-recover=all"
+    library = subprocess.check_output(["gcc", f"-print-file-name=lib{sanitizer}.so"], text=True)
+    # Older sanitizers do not start under the address randomisation of newer systems.
+    python = ["setarch", "-R", "env", f"LD_PRELOAD={library.strip()}", sys.executable]
+    return subprocess.run(
+        [*python, "-m", "tests.unit.native.kernel.driver", f"--cflags={flags}", *arguments],
+        env=os.environ
+        | {
+            "ASAN_OPTIONS": "detect_leaks=0:malloc_context_size=0",
+            "TSAN_OPTIONS": "halt_on_error=1",
+        },
+        cwd=ROOT,
+        capture_output=True,
+        text=True,
+    )
+
+
+@pytest.mark.parametrize("everything", [False, pytest.param(True, marks=pytest.mark.full)])
+@pytest.mark.parametrize("sanitizer", SANITIZERS)
+def test_the_kernel_is_clean(sanitizer: str, everything: bool) -> None:
+    done = drive(sanitizer, *(sorted({*CORPUS} - {*SOME}) if everything else ["--checks=2", *SOME]))
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+
+
+@pytest.mark.parametrize(
+    ("sanitizer", "right", "wrong", "report"),
+    [
+        (
+            "asan",
+            "counts, counts, ACTIONS * COUNT_WORDS)",
+            "counts, counts, (ACTIONS + 2) * COUNT_WORDS + 1)",
+            "heap-buffer-overflow",
+        ),
+        ("asan", "hash >> 20", "hash >> (63 + WORDS)", "shift exponent"),
+        (
+            "tsan",
+            "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);",
+            "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS); job->padding[0]++;",
+            "data race",
+        ),
+    ],
+)
+def test_a_planted_fault_is_reported(
+    sanitizer: str, right: str, wrong: str, report: str, tmp_path: Path
+) -> None:
+    for path in FOLDER.glob("*.[ch]"):
+        (tmp_path / path.name).write_text(path.read_text("utf-8").replace(right, wrong), "utf-8")
+    assert report in drive(sanitizer, f"--source={tmp_path}", *SOME, *CORPUS).stderr

@@ -1,0 +1,87 @@
+"""Compressed states give the outcomes of raw ones, however often their dictionaries grow."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.combine import search
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.native.kernel.shape import SANITY, Tuning
+from modelcheck.native.search.engine import Run
+from modelcheck.native.search.settings import SearchSettings
+from modelcheck.report.reasons import stop_texts
+from tests.outcomes import differences
+
+MODELS = Path(__file__).parents[4] / "benchmarks/models"
+RAW, CRAMPED = Tuning(wide=10**6), evolve(SANITY, same_hash=False)
+WIDE = """protocol Wide
+sort Node
+type Bit = 1..{bits}
+state
+  each Node
+    marks: set of Bit = {{}}
+  s
+    turn: Node in Node
+    seen: set of Bit = {{}}
+fair action mark(n in Node, b in {{1, {bits}}})
+  when s.turn == n
+  n.marks += b
+  s.seen += b
+action hand_over(n in Node)
+  s.turn.marks -= 1
+  s.turn := n
+invariant Few
+  exists n in Node: size(n.marks) == 0
+always possible Clean
+  size(s.seen) == 0
+liveness Full
+  forall n in Node: s.turn == n ~> size(n.marks) == 2
+check c
+  Node = 3
+  expect holds
+"""
+
+
+def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
+    how, limits = SearchSettings(2, keep_going=True), limits or Limits()
+    right = search.native(check, limits, evolve(how, symmetry=False, tuning=RAW))
+    for tuning in tunings:
+        assert not list(
+            differences(search.native(check, limits, evolve(how, tuning=tuning)), right)
+        )
+
+
+@pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
+def test_parts_on_both_sides_of_each_border(bits: int) -> None:
+    check = api.load_source(api.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
+    assert Run(check, Limits()).shape.compressed == (bits >= 64)
+    agree(check, SANITY)
+
+
+@pytest.mark.parametrize(("name", "check"), [("mutex", "c8"), ("replicated_log", "e3n3")])
+def test_threads_share_dictionaries_that_grow(name: str, check: str) -> None:
+    agree(
+        api.load(MODELS / f"{name}.model")[check], Tuning(), CRAMPED, limits=Limits(states=30_000)
+    )
+
+
+def test_dictionaries_count_for_the_limit_of_memory() -> None:
+    run = Run(api.load(MODELS / "mutex.model")["c8"], Limits(memory=8 << 20))
+    assert stop_texts(run.explored.limits) == ("memory: 8M",)
+    assert run.explored.bytes <= 8 << 20
+    assert all(run.index(code) >= 0 for code in run.codes(5))
+
+
+@pytest.mark.parametrize("keys", [255, 256, 257])
+def test_the_widest_states_that_are_compressed(keys: int) -> None:
+    text = f"protocol P\nstate\n  s\n    m: map 1..{keys} to set of 1..64 = {{}}\n"
+    text += (
+        f"action a(k in {{1, {keys}}}, b in {{1, 64}})\n  s.m[k] += b\ncheck c\n  expect holds\n"
+    )
+    run = Run(api.load_source(api.decode("p.model", text.encode()))["c"], Limits())
+    assert (run.stats.distinct, run.shape.compressed) == (16, keys <= 256)

@@ -1,0 +1,159 @@
+"""The two engines come to the same outcome: verdicts, counts, traces, reasons, warnings.
+
+Whole outcomes are compared, with every way to end a search: when all that a check
+lists is decided, at a number of states, at a depth, and never; for
+one thread, two, and more than there are processors.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from tests import declared
+from tests.fuzz.generate import generate
+from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.size import begins
+from tests.outcomes import EARLY, NEVER, End, compare
+
+ROOT = Path(__file__).resolve().parents[4]
+FILES = sorted(
+    [*ROOT.glob("protocols/*/*.model"), *ROOT.glob("tests/differential/calibration/*.model")]
+)
+LARGE = frozenset(
+    {
+        "two_phase_classic-rm5",
+        "voting-a3v2b2",
+        "kafka_txn-correct",
+        "epoch_allocator-correct",
+        "raft_election-correct",
+        "raft_membership-changes_at_once_small",
+        "raft_membership-changes_at_once",
+        "paxos-correct",
+        "lazy_fencing-correct",
+        "ct_consensus-correct",
+        "ct_consensus-never_calm",
+        "ct_consensus-two_of_four_down",
+        "quorum_register-written_back",
+        "quorum_register-one_replica",
+        "locks_in_doubt-correct",
+        "paxos_commit-correct",
+        "log_recovery-takes_best",
+        "raft-one_term",
+        "raft-reordered",
+        "reconfiguration-joint",
+        "viewstamped-correct",
+        "viewstamped-two_operations",
+        "zab-correct",
+        "zab-many_faults",
+        "multi_paxos-all_promise",
+        "multi_paxos-all_vote",
+        "weak_detector-correct",
+        "weak_detector-calm_for_ever",
+        "lineage_chain-correct",
+        "linear_reads-correct",
+        "linear_reads-through_log",
+        "causal_store-correct",
+        "causal_store-cut_off",
+        "flink_async-by_chance",
+        "kafka_producer-correct",
+        "kafka_streams-crashes",
+        "millwheel-two_events",
+        "read_committed-three_records",
+        "txn_log-crashes",
+        "one_ballot_variable-fixed",
+    }
+)
+"""Checks that take the referee more than a few seconds."""
+
+TOO_LARGE = frozenset({"rm8", "rm9", "rm11", "larger"})
+"""Checks that take the referee hours, or more memory than there is."""
+
+QUICK_MODELS = 20
+FULL_MODELS = 500
+FAR: tuple[End, ...] = (({}, Limits(states=300)), ({"keep_going": True}, Limits(states=300)))
+"""How far a generated model is searched, of which nobody knows how large it is."""
+MOST_CHECKS, MOST_STATES = 6, 3_000
+
+
+def checks(most: int) -> Iterator[Any]:
+    """The first `most` checks of each file; those that take long only in a full run."""
+    for path in FILES:
+        for name in [name for name in declared.checks(path) if name not in TOO_LARGE][:most]:
+            row = f"{path.stem}-{name}"
+            marks = [pytest.mark.full] if row in LARGE else []
+            yield pytest.param(path, name, id=row, marks=marks)
+
+
+@pytest.mark.parametrize(("path", "name"), list(checks(2)))
+def test_files_of_the_repository(path: Path, name: str) -> None:
+    compare(api.load(path)[name], *EARLY)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+def test_more_checks_of_each_file_searched_further(path: Path) -> None:
+    """To the end where that is near, else as far as the referee comes in a few seconds."""
+    file = api.load(path)
+    for name in list(file)[:MOST_CHECKS]:
+        compare(file[name], ({"keep_going": True}, Limits(states=MOST_STATES)), threads=(2,))
+
+
+def drawn(seed: int) -> list[Check]:
+    """The checks of a generated model that have something to search."""
+    return [check for check in load(generate(seed).files).checks() if begins(check.model)]
+
+
+@pytest.mark.parametrize("seed", range(1, 1 + QUICK_MODELS))
+def test_generated_models(seed: int) -> None:
+    for check in drawn(seed):
+        compare(check, *EARLY[1:], *FAR, threads=(1, 2))
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("block", range(FULL_MODELS // 25))
+def test_many_generated_models(block: int) -> None:
+    for seed in range(1 + 25 * block, 26 + 25 * block):
+        for check in drawn(seed):
+            compare(check, *FAR, threads=(1 + seed % 2,))
+
+
+WITHOUT_VALUE = """\
+protocol The
+
+sort Node
+type Place = 0..2
+type Item = Small(at: Place) | Large(at: Place, to: Place) | Huge(by: Node)
+
+state
+  shelf
+    items: set of Item = {Small(1)}
+    last: Item? = none
+
+action take(n in Node)
+  let found = the i in shelf.items: i is Huge(m) and m == n
+  shelf.last := found
+
+action put(i in Item)
+  when size(shelf.items) < 3
+  shelf.items += i
+
+action empty_it(b in bool)
+  shelf.items := if b then {} else {Large(0, 1), Large(1, 1)}
+
+check small
+  Node = 2
+  expect undefined
+"""
+
+
+def test_a_the_that_nothing_fits_shows_no_value(tmp_path: Path) -> None:
+    path = tmp_path / "the.model"
+    path.write_text(WITHOUT_VALUE, "utf-8")
+    compare(api.load(path)["small"], *EARLY, NEVER, threads=(1, 2))

@@ -1,0 +1,124 @@
+"""The states that can reach a goal: the right ones, for work in proportion to the steps."""
+
+from __future__ import annotations
+
+import random
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.outcome import Verdict
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.graph import liveness, possible
+from modelcheck.source import Source
+
+CYCLE = Path(__file__).resolve().parents[3] / "cases" / "always_possible_on_a_long_cycle.model"
+BLOCKING = CYCLE.read_text("utf-8").replace(
+    "always possible Zero\n  s.n == 0", "liveness Zero\n  always eventually s.n == 0"
+)
+
+
+@pytest.fixture
+def work(monkeypatch: pytest.MonkeyPatch) -> list[int]:
+    """Gets, for each call of `spread_back`, how many steps the model's code has generated."""
+    counted, spread_back = list[int](), possible.spread_back
+
+    def counting(native, bits, passes) -> None:
+        before = sum(sum(place.counts) for place in passes.places)
+        spread_back(native, bits, passes)
+        counted.append(sum(sum(place.counts) for place in passes.places) - before)
+
+    monkeypatch.setattr(possible, "spread_back", counting)
+    monkeypatch.setattr(liveness, "spread_back", counting)
+    return counted
+
+
+@pytest.mark.each
+@pytest.mark.parametrize(
+    ("text", "check", "verdict"),
+    [
+        (CYCLE.read_text("utf-8"), "cycle", Verdict.HOLDS),
+        (CYCLE.read_text("utf-8"), "trapped", Verdict.FAILS),
+        (BLOCKING.replace("fails in 0 steps", "blocks"), "trapped", Verdict.BLOCKS),
+    ],
+    ids=["holds", "fails", "blocks"],
+)
+def test_each_state_is_stepped_a_few_times(
+    text: str, check: str, verdict: Verdict, work: list[int]
+) -> None:
+    states = 1 << 15  # several chunks, and each state has one step
+    instance = api.load_source(Source("cycle.model", text)).instance(check, [("N", str(states))])
+    assert api.check(instance, threads=2)["Zero"].verdict is verdict
+    assert len(work) == 1 and states - 2 <= work[0] <= 5 * states
+
+
+def test_without_memory_for_the_search_the_sweeps_go_on(
+    monkeypatch: pytest.MonkeyPatch, work: list[int]
+) -> None:
+    class NoRegion:
+        @staticmethod
+        def of(size: int, *, reserved: bool) -> None:
+            raise OutOfMemory("none is left")
+
+    monkeypatch.setattr(possible, "Region", NoRegion)
+    assert api.check(api.load_file(CYCLE)["cycle"])["Zero"].verdict is Verdict.HOLDS
+    assert work[0] > 5 * 256
+
+
+GRAPH = """\
+protocol Graph
+
+state
+  s
+    n: 1..{size} in 1..{size}
+
+action go(to in {successors}[s.n])
+  s.n := to
+
+stops when true
+
+{properties}
+check all
+  expect holds
+"""
+
+
+def random_successors(chance: random.Random, size: int) -> dict[int, set[int]]:
+    """Mostly few for each state, which gives long paths and many components; now and then many."""
+    states = range(1, size + 1)
+    degrees = chance.choices([0, 1, 2, 3, 20], [2, 20, 10, 2, chance.randint(0, 1)], k=size)
+    return {n: set(chance.sample(states, degrees[n - 1])) for n in states}
+
+
+def ancestors(successors: dict[int, set[int]], goal: int) -> set[int]:
+    found = {goal}
+    while more := {n for n, after in successors.items() if after & found} - found:
+        found |= more
+    return found
+
+
+@pytest.mark.parametrize(
+    "seeds", [range(3), pytest.param(range(3, 100), marks=pytest.mark.full)], ids=str
+)
+def test_the_depth_first_search_finds_exactly_the_states_that_reach_a_goal(
+    seeds: range, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    size, found, spread_back = 40, list[set[int]](), possible.spread_back
+
+    def noting(native, bits, passes) -> None:
+        spread_back(native, bits, passes)
+        # One thread stores the initial states in their order.
+        found.append({index + 1 for index in range(size) if bits[index]})
+
+    monkeypatch.setattr(possible, "SWEEPS", 1)
+    monkeypatch.setattr(possible, "spread_back", noting)
+    goals = range(1, size + 1)
+    properties = "".join(f"always possible To{n}\n  s.n == {n}\n" for n in goals)
+    for seed in seeds:
+        successors = random_successors(random.Random(seed), size)
+        sets = ", ".join(f"{{{', '.join(map(str, each))}}}" for each in successors.values())
+        text = GRAPH.format(size=size, successors=f"[{sets}]", properties=properties)
+        found.clear()
+        api.check(api.load_source(Source("graph.model", text))["all"], threads=1)
+        assert found == [ancestors(successors, goal) for goal in goals], seed

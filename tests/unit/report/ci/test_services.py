@@ -1,0 +1,145 @@
+"""The action, the hooks and the files of docs/ci.md, run as far as can be without the services.
+
+Only `--full` installs; otherwise this environment stands in for the new one.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.system.cli.test_cli import COUNTER, TOO_FAR
+from tests.system.documents.test_readme import ROOT, blocks
+
+pytestmark = pytest.mark.skipif(os.name == "nt", reason="the files are for bash")
+full = pytest.mark.full
+installing = pytest.mark.parametrize("installs", [False, pytest.param(True, marks=full)])
+
+PAGE = [ROOT / "docs" / "ci.md"]
+WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (text for _, _, text in blocks("yaml", PAGE))
+((_, _, JENKINS),) = blocks("groovy", PAGE)
+
+
+@pytest.fixture(autouse=True)
+def repository(project: Path) -> None:
+    Path("models").mkdir()
+    Path("models/counter.model").write_text(TOO_FAR)
+    Path("tools").mkdir()
+    Path("tools/modelcheck").symlink_to(ROOT)
+    subprocess.run(["git", "init", "-q"], check=True)
+
+
+def shell(script: str, installs: bool, **variables: str) -> subprocess.CompletedProcess[str]:
+    if not installs:
+        script = re.sub(r".* -m venv (.*)", rf'ln -sfn "{sys.prefix}" \1', script)
+        script = re.sub(r".* -m pip install .*", "", script)
+    call = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
+    environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH" or not installs}
+    return subprocess.run(call, env=environment | variables, capture_output=True, text=True)
+
+
+def action(installs: bool = False, **changed: str) -> subprocess.CompletedProcess[str]:
+    """The steps of the action, as the workflow calls it."""
+    step = yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][-1]
+    folder, given = Path(step["uses"]).resolve(), step["with"] | changed
+    declared = yaml.safe_load((folder / "action.yml").read_text())
+    values = {"steps.python.outputs.python-path": sys.executable}
+    for name, about in declared["inputs"].items():
+        values[f"inputs.{name}"] = given.pop(name, about.get("default"))
+    assert not given
+    runner = {
+        "GITHUB_ACTION_PATH": str(folder),
+        "GITHUB_STEP_SUMMARY": "summary.md",
+        "RUNNER_TEMP": str(Path.cwd()),
+    }
+    for each in (each for each in declared["runs"]["steps"] if "run" in each):
+        assert "${{" not in each["run"], "an input would become a part of the script"
+        variables = {name: values[text.strip("${} ")] for name, text in each["env"].items()}
+        if (done := shell(each["run"], installs, **runner, **variables)).returncode:
+            break
+    return done
+
+
+@installing
+def test_the_workflow_annotates_draws_and_fills_its_cache(installs):
+    done = action(installs)
+    assert done.returncode == 1, done.stderr
+    assert "::error title=Small is violated,file=models/counter.model," in done.stdout
+    assert "```mermaid" in Path("summary.md").read_text("utf-8")
+    assert "violated/Small" in Path(yaml.safe_load(UPLOAD)[0]["with"]["sarif_file"]).read_text()
+    assert os.listdir(yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][1]["with"]["path"])
+
+
+def test_no_shell_reads_the_inputs_of_the_action():
+    name = "-a $(touch x); `touch x` *.model"
+    for each in (name, "b.model"):
+        Path(each).write_text(COUNTER)
+    done = action(files=f"{name}\nb.model\n", options="--junit $(>x)*\n-j 1")
+    assert done.returncode == 0 and Path("$(>x)*").read_text().count("<testcase") == 4
+    assert action(command="--version").returncode == 2
+    assert not Path("x").exists()
+
+
+def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
+    """`small` is a check that passes in the first directory, and also the second directory."""
+    Path("models/counter.model").write_text(COUNTER)
+    Path("small").mkdir()
+    Path("small/failing.model").write_text(TOO_FAR)
+    assert action(files="models\nsmall", options="-j 1").returncode == 1
+    hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
+    command = f"{sys.executable} -m {hooks['modelcheck-check']['entry']} models small -j 1"
+    assert shell(command, False).returncode == 1
+
+
+@pytest.mark.skipif(not shutil.which("actionlint"), reason="there is no actionlint")
+def test_actionlint_accepts_the_workflow_and_the_action_that_it_calls():
+    path = Path(".github/workflows/models.yml")
+    path.parent.mkdir(parents=True)
+    for text, code in ((WORKFLOW + UPLOAD, 0), (WORKFLOW.replace("files:", "file:"), 1)):
+        path.write_text(text)
+        done = subprocess.run(["actionlint"], capture_output=True, text=True)
+        assert done.returncode == code, done.stdout
+
+
+@installing
+def test_the_job_for_gitlab_leaves_its_report_and_its_cache(installs):
+    job = yaml.safe_load(GITLAB)["models"]
+    assert shell("\n".join(job["script"]), installs).returncode == 1
+    assert "<failure" in Path(job["artifacts"]["reports"]["junit"]).read_text()
+    assert os.listdir(*job["cache"]["paths"])
+
+
+@installing
+def test_the_pipeline_for_jenkins_leaves_its_report(installs):
+    assert shell("\n".join(re.findall(r"sh '(.*)'", JENKINS)), installs).returncode == 1
+    assert "<failure" in Path(*re.findall(r"junit '(.*)'", JENKINS)).read_text()
+
+
+def test_the_hooks_format_and_check():
+    hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
+    Path(name := "models/counter.model").write_text(TOO_FAR.replace(" <= ", "<="))
+    codes = []
+    for used in yaml.safe_load(PRE_COMMIT)["repos"][0]["hooks"]:
+        hook = hooks[used["id"]] | used
+        assert re.search(hook["files"], name)
+        words = [hook["entry"], *hook.get("args", []), name * hook.get("pass_filenames", True)]
+        codes.append(shell(f"{sys.executable} -m {' '.join(words)}", False).returncode)
+    assert codes == [0, 1] and Path(name).read_text() == TOO_FAR
+
+
+@full
+@pytest.mark.skipif(not (ROOT / ".git").exists(), reason="pre-commit clones the repository")
+def test_pre_commit_installs_and_runs_the_hooks(project):
+    pytest.importorskip("pre_commit")
+    commit = shell("git -C tools/modelcheck rev-parse HEAD", False).stdout.strip()
+    Path(".pre-commit-config.yaml").write_text(PRE_COMMIT.replace("COMMIT", commit))
+    script = f"git add models .pre-commit-config.yaml; {sys.executable} -m pre_commit run"
+    log = shell(script, False, PRE_COMMIT_HOME=str(project / "home")).stdout
+    assert re.search(r"format\.+Passed\n.*check\.+Failed", log) and "NOT AS EXPECTED" in log, log

@@ -1,0 +1,34 @@
+"""The pages that list the built-in functions follow their table."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.diagnostics import Refused
+from modelcheck.model.types import Range
+from modelcheck.report.explanations import page
+from modelcheck.resolve.builtins import BUILTINS
+
+
+@pytest.mark.parametrize("id", ["builtin-name", "unknown-function"])
+def test_a_page_of_explain_lists_them_all(id: str) -> None:
+    listed = re.findall(r"`(\w+)`", (page(id) or "").split("\n\n")[1])
+    assert [name for name in listed if name != "let"] == list(BUILTINS)
+
+
+def test_the_language_page_has_a_row_for_each() -> None:
+    text = (Path(__file__).parents[3] / "docs" / "language.md").read_text("utf-8")
+    first_cells = " ".join(re.findall(r"^\| (.*?) \|", text, re.MULTILINE))
+    assert BUILTINS.keys() - set(re.findall(r"`(\w+)[(`]", first_cells)) == set()
+
+
+def test_the_result_of_any_of_them_must_fit_64_bits(monkeypatch: pytest.MonkeyPatch) -> None:
+    wide = evolve(BUILTINS["max"], build=lambda span, a, b: evolve(a, type=Range(0, 1 << 63)))
+    monkeypatch.setitem(BUILTINS, "max", wide)
+    with pytest.raises(Refused, match="more than 64 bits"):
+        api.load_source(api.decode("a.model", b"let big = max(1, 2)\n"))

@@ -1,0 +1,181 @@
+"""In which finite instances a proof looks for counterexamples and for runs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.proof import Counterexample, Proved, Reach, Standing
+from modelcheck.referee.replay import replay
+from modelcheck.referee.semantics import Semantics
+from modelcheck.report.proof import run_of
+from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.solver.counterexample import scopes
+from modelcheck.solver.queries import Settings
+
+from .tokens import opened
+
+CASES = Path(__file__).parents[2] / "cases"
+RING = CASES / "ring_that_only_axioms_describe.model"
+
+COUNTER = """protocol Counter
+
+param MAX: int
+param STEP: int
+
+state
+  counter
+    n: 0..MAX = 0
+
+action advance
+  when counter.n + STEP <= MAX
+  counter.n += STEP
+
+stops when true
+
+axiom Forward
+  STEP >= 1
+
+invariant Never
+  counter.n != 40
+
+proof Any
+  for any MAX, STEP
+  Never by induction
+"""
+
+
+def sizes(text: str) -> list[tuple[int, ...]]:
+    file = opened(text).resolved
+    found = scopes(open_proof(file, "Any"), instances(file, "Any"))
+    return [tuple(each.values()) for each, _ in found]
+
+
+def violation(proved: Proved) -> Counterexample:
+    met = proved.concluded[0].counterexample
+    assert proved.standing is Standing.VIOLATED and met is not None
+    run = run_of(met)
+    assert run is not None and replay(met.model, run) is None
+    return met
+
+
+def test_sizes_differ_and_grow_and_end_with_those_of_a_check() -> None:
+    found = sizes(f"{COUNTER}\ncheck large\n  MAX = 9, STEP = 2\n  expect holds\n")
+    assert {(1, 1), (3, 3), (4, 1), (1, 4)} <= set(found)
+    assert found == sorted(dict.fromkeys(found), key=sum)
+    assert found[-1] == (9, 2)
+
+
+def test_open_numbers_are_tried_with_different_values() -> None:
+    text = (CASES / "solver_open_numbers_that_differ.model").read_text("utf-8")
+    (proved,) = opened(text[: text.index("\ncheck ")]).prove()
+    met = violation(proved)
+    assert (met.name, len(met.trace.steps)) == ("OneHolder", 3)
+
+
+def test_the_solver_says_how_large_a_number_must_be() -> None:
+    (proved,) = opened(COUNTER).prove()
+    assert violation(proved).instance == (("MAX", "40"), ("STEP", "1"))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "first"),
+    [("STEP >= 1", "STEP >= 5 and MAX > 3 * STEP", (16, 5)), ("STEP: int", "STEP: 7..9", (1, 7))],
+    ids=["axiom", "type"],
+)
+def test_numbers_are_the_nearest_that_are_allowed(
+    old: str, new: str, first: tuple[int, int]
+) -> None:
+    assert sizes(COUNTER.replace(old, new))[0] == first
+
+
+def test_no_numbers_satisfy_axioms_that_contradict_each_other() -> None:
+    assert not sizes(COUNTER.replace("STEP >= 1", "STEP > MAX and MAX > STEP"))
+
+
+def test_rings_are_built_where_a_search_could_not_find_them() -> None:
+    file = api.load_file(RING).resolved
+    found = scopes(open_proof(file, "ByHand"), instances(file, "ByHand"))
+    chosen, ring = next(each for each in found if each[0]["Node"] == 3)
+    assert chosen["MAX"] == 2, "three nodes need three numbers"
+    states = [state for state, _ in Semantics(ring.model).initial_states()]
+    assert ring.sampled and len(states) > 1
+    assert all(sorted(state[0]) == [0, 1, 2] for state in states)  # type: ignore[arg-type]
+
+
+@pytest.mark.slow
+def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
+    (proved,) = api.load_file(RING).prove(settings=Settings(suggest=False))
+    (concluded,) = proved.concluded
+    met = concluded.counterexample
+    assert met is not None
+    assert (dict(met.instance)["Node"], met.reach) == ("3", Reach.NOT_IN_SCOPE)
+    assert [each.complete for each in concluded.searched if each.instance == met.instance] == [
+        False
+    ]
+
+
+@pytest.mark.slow
+def test_a_run_is_found_in_a_ring_that_was_built() -> None:
+    claim = "forall m in network.pending, a in Node, b in Node: not between(a, m.to, b)"
+    text = RING.read_text("utf-8").partition("invariant ")[0]
+    text += f"invariant Few\n  {claim}\n\nproof Any\n  for any Node, MAX, ID, BETWEEN\n"
+    (proved,) = opened(f"{text}  Few by induction\n").prove()
+    assert dict(violation(proved).instance)["Node"] == "3"
+
+
+# --- larger instances ----------------------------------------------------------------
+
+LATE = """protocol Late
+
+param MAX: int
+
+state
+  counter
+    n: 0..MAX = 0
+    armed: bool = false
+    fired: bool = false
+
+action advance
+  when counter.n < MAX
+  counter.n     += 1
+  counter.armed := counter.n >= 3
+
+action fire
+  when counter.armed
+  counter.fired := true
+
+stops when true
+
+invariant Quiet
+  not counter.fired
+
+proof Any
+  for any MAX
+  Quiet by induction
+"""
+"""Broken from MAX = 4 on; the smallest counterexample to induction does not show it."""
+
+
+def test_a_broken_protocol_is_not_said_to_lack_a_lemma() -> None:
+    early: list[Proved] = []
+    (proved,) = api.prove(opened(LATE), early=early.append)
+    ((first,),) = (each.concluded for each in early)
+    assert first.standing is Standing.NOT_INDUCTIVE and not first.searched_larger
+    assert violation(proved).instance == (("MAX", "4"),)
+    assert violation(proved).suggestion is None
+
+
+def test_the_instance_of_a_check_is_searched_too() -> None:
+    later = LATE.replace(">= 3", ">= 7")
+    (proved,) = opened(f"{later}\ncheck eight\n  MAX = 8\n  expect Quiet fails\n").prove()
+    assert violation(proved).instance == (("MAX", "8"),)
+
+
+def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
+    (proved,) = opened(LATE).prove(settings=Settings(suggest=False))
+    (concluded,) = proved.concluded
+    assert concluded.standing is Standing.NOT_INDUCTIVE and not concluded.searched_larger
+    assert [each.instance for each in concluded.searched] == [(("MAX", "1"),), (("MAX", "2"),)]

@@ -1,0 +1,152 @@
+"""The protocols of benchmarks/proofs: they are proved, and their broken variants are not.
+
+A variant lacks one guard or one update. It is broken if a search of a small instance finds a
+run to a state in which a goal or a lemma is false: the proof claims both.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import chain, islice
+from pathlib import Path
+
+import pytest
+from attrs import evolve, frozen
+
+from benchmarks.proofs import FILES, main, without_lemmas
+from modelcheck import api
+from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, Invariant
+from modelcheck.model.outcome import Verdict
+from modelcheck.model.proof import Proof, Standing
+from modelcheck.model.query_subject import InductiveStep
+from modelcheck.parse.parser import parse
+from modelcheck.resolve.file import resolve
+from modelcheck.resolve.proof import open_proof
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import Settings, ask
+from tests.protocols.mutants.mutate import mutants
+
+from .test_shipped_proofs import SAFE
+
+PROOF = "AnySize"
+SETTINGS = Settings(suggest=False)
+LIMITS = Limits(states=20_000)
+SAMPLE = ("decentralized_lock", "ring_election", "toy_consensus_epr")
+FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment", "stateful_set")
+"""Of the shipped protocols these give the most broken variants for the time."""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", FILES)
+def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) -> None:
+    file = api.load_file(FILES[name])
+    assert api.check(file["small"], threads=1).as_expected
+    (proved,) = api.prove(file, PROOF, SETTINGS)
+    assert proved.standing is Standing.PROVED, proved
+
+
+@pytest.mark.parametrize("name", FILES)
+def test_without_its_lemmas_a_file_has_the_same_goal_and_no_hint(name: str) -> None:
+    text = without_lemmas(FILES[name].read_text("utf-8"))
+    bare = api.load_source(api.decode("bare.model", text.encode()))
+    (after,) = open_proof(bare.resolved, PROOF).arguments
+    (before,) = open_proof(api.load_file(FILES[name]).resolved, PROOF).arguments
+    assert after.method == "pdr"
+    assert [each.name for each in after.goals] == [each.name for each in before.goals]
+    assert "\nlemma " not in text
+    assert not re.search(r"(?s)\ninvariant .*\nlet ", text)
+
+
+@pytest.mark.slow
+def test_the_table_has_a_row_for_a_name(capsys: pytest.CaptureFixture[str]) -> None:
+    main(["decentralized_lock", "--limit", "600"])
+    _, _, row = capsys.readouterr().out.splitlines()
+    name, verdict, _, lemmas, _, inferred, _, found, _ = row.strip("| ").split(" | ")
+    assert (name, verdict, lemmas) == ("decentralized_lock", "proved", "2")
+    assert inferred == "proved" and int(found) > 0
+
+
+# --- broken variants -------------------------------------------------------------------
+
+
+@frozen
+class Broken:
+    """A variant, and the last step of the shortest run that breaks a goal or a lemma.
+
+    name   the file, the action, and what it lacks
+    claim  what the step breaks, in `line`; all claims hold before it
+    """
+
+    name: str
+    file: api.File
+    action: str
+    claim: str
+    line: int
+
+
+def claims_of(proof: Proof) -> tuple[Invariant, ...]:
+    named = {e.name: e for line in proof.arguments for e in (*line.goals, *line.lemmas)}
+    return tuple(each for each in named.values() if isinstance(each, Invariant))
+
+
+def broken_variants(path: Path) -> Iterator[Broken]:
+    """Of the file's first proof, in the sizes of its first check."""
+    source, original = api.read_source(path), api.load_file(path)
+    proof = original.proofs[0]
+    sizes = api._settings([s for s in original.checks[0].settings if s[0] in proof.general])
+    for mutant in mutants(parse(source)):
+        try:
+            file = api.File(original.path, resolve(source, mutant.file, api._read_import))
+        except Refused:  # the guard has bound a name
+            continue
+        instance = open_proof(file.resolved, proof.name, sizes)
+        claims = {each.name: each for each in claims_of(instance)}
+        model = evolve(instance.model, properties=tuple(claims.values()), history=None)
+        outcome = api.check(Check("variant", model, ()), LIMITS, until=list(claims), threads=1)
+        failing = [outcome[each] for each in claims if outcome[each].verdict is Verdict.FAILS]
+        if failing:
+            first = min(failing, key=lambda each: each.steps or 0)
+            assert first.trace is not None
+            action, parts = first.trace.steps[-1].action.name, claims[first.name].parts
+            line = 0 if first.part is None else [p is first.part for p in parts].index(True)
+            yield Broken(f"{path.stem}: {mutant.name}", file, action, first.name, line)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SAMPLE)
+def test_a_broken_variant_is_not_proved(name: str) -> None:
+    variants = list(broken_variants(FILES[name]))
+    assert variants
+    for each in variants:
+        (proved,) = api.prove(each.file, PROOF, SETTINGS)
+        assert proved.standing is not Standing.PROVED, each.name
+
+
+@pytest.mark.full
+def test_of_200_broken_variants_none_is_proved() -> None:
+    """These files have too few, so shipped protocols make up the number."""
+    paths = [*FILES.values(), *sorted(SAFE, key=lambda path: path.stem not in FIRST)]
+    variants = list(islice(chain.from_iterable(map(broken_variants, paths)), 200))
+    assert len(variants) == 200
+    assert [each.name for each in variants if last_step_is_proved(each)] == []
+
+
+def test_the_same_step_is_proved_where_nothing_is_left_out() -> None:
+    path = FILES["decentralized_lock"]
+    broken = next(broken_variants(path))
+    assert not last_step_is_proved(broken)
+    assert last_step_is_proved(evolve(broken, file=api.load_file(path)), seconds=20)
+
+
+def last_step_is_proved(broken: Broken, seconds: float = 1) -> bool:
+    """The search has shown which query is false. No proof does without it: only it is asked."""
+    proof = open_proof(broken.file.resolved, broken.file.proofs[0].name)
+    argument = evolve(proof.arguments[0], goals=claims_of(proof), lemmas=(), k=1)
+    lines = {(each.name, line) for each in argument.goals for line in range(len(each.parts))}
+    questions = Induction(proof, argument).questions(done=lines - {(broken.claim, broken.line)})
+    about = InductiveStep(broken.action)
+    asked = next((each for each in questions if each.about == about), None)
+    return asked is None or ask(asked, SETTINGS.each_within(seconds)).status == "unsat"

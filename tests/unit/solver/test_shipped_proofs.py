@@ -1,0 +1,204 @@
+"""What the shipped proofs prove, and that they prove nothing of what is broken.
+
+A proof and a search share the front end only. So each lemma that a proof rests on is
+also searched for (by `expect holds` of the files' checks), each variant that a search
+finds broken must not be proved, and what a counterexample is said to be is asked of
+the referee once more, by a search that shares nothing with the one that said it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+import pytest
+from attrs import evolve, frozen
+
+from modelcheck import api
+from modelcheck.combine import prove
+from modelcheck.combine.cross_check import _happens_no_more_often
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import ExpectProperty, Invariant
+from modelcheck.model.proof import Counterexample, Proved, Reach, Standing
+from modelcheck.referee.replay import replay
+from modelcheck.referee.search import explore
+from modelcheck.referee.semantics import Semantics
+from modelcheck.resolve.file import CheckInfo
+from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.solver.queries import Settings
+from tests import declared
+
+ROOT = Path(__file__).resolve().parents[3]
+FILES = sorted(
+    path
+    for path in (*ROOT.glob("protocols/*/*.model"), *ROOT.glob("tests/unit/solver/models/*.model"))
+    if declared.proofs(path)
+)
+SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
+SETTINGS = Settings(seconds=20.0, suggest=False)
+LONG = (
+    "kafka_truncation",
+    "lock_lease",
+    "log_recovery",
+    "paxos_commit",
+    "raft_log",
+    "sealed_ledgers",
+)
+"""These proofs, or their failures, take many seconds: one broken variant of each will do."""
+SLOW = ("consumer_group", "paxos", "raft_election", "stored_results", "tas_epoch")
+"""With a rule or a lemma less these take the solver long to be sure of anything."""
+
+
+def shown(path: Path) -> str:
+    return f"{path.parent.name}/{path.stem}"
+
+
+@cache
+def loaded(path: Path) -> api.File:
+    return api.load_file(path)
+
+
+def proofs(paths: list[Path]) -> list[Any]:
+    return [
+        pytest.param(
+            path, name, id=f"{shown(path)}-{name}", marks=[pytest.mark.full] * (path.stem in LONG)
+        )
+        for path in paths
+        for name in declared.proofs(path)
+    ]
+
+
+@pytest.mark.parametrize(("path", "name"), proofs(SAFE))
+def test_a_shipped_proof_proves(path: Path, name: str) -> None:
+    (proved,) = api.prove(loaded(path), name, SETTINGS)
+    assert proved.standing is Standing.PROVED, proved
+    assert proved.alive is not None
+    for each in proved.concluded:
+        assert each.queries
+        assert all(query.answer == "proved" for query in each.queries)
+
+
+@pytest.mark.parametrize(("path", "name"), proofs([p for p in FILES if p not in SAFE]))
+def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
+    (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, suggest=True))
+    assert proved.standing is Standing.VIOLATED
+    judge(proved)
+
+
+# --- broken variants -------------------------------------------------------------------
+
+
+@frozen
+class Variant:
+    """A check that expects goals of a proof to fail.
+
+    switches  what it sets, apart from what the proof leaves open
+    failing   those goals
+    """
+
+    proof: str
+    switches: tuple[tuple[str, str], ...]
+    failing: frozenset[str]
+
+
+def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
+    """The proofs of what the check expects to fail."""
+    failing = {
+        each.name
+        for each in info.expectations
+        if isinstance(each, ExpectProperty) and each.verdict == "fails"
+    }
+    for each in file.proofs:
+        proof = open_proof(file.resolved, each.name)
+        goals = {goal.name for argument in proof.arguments for goal in argument.goals}
+        switches = tuple(s for s in info.settings if s[0] not in (*proof.general, "faults"))
+        if not switches and not _happens_no_more_often(file[info.name].model, proof.model):
+            continue  # it fails by a fault that the file, and so the proof, does not allow
+        # Otherwise the proof is about another variant.
+        if failing & goals and {name for name, _ in each.settings} <= {
+            name for name, _ in switches
+        }:
+            yield Variant(each.name, switches, frozenset(failing & goals))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "path",
+    [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW + LONG)) for p in SAFE],
+    ids=shown,
+)
+def test_broken_variants_are_not_proved(path: Path) -> None:
+    file = loaded(path)
+    broken = [each for info in file.checks for each in variants(file, info)]
+    for each in broken[:1] if path.stem in LONG else broken:
+        is_not_proved(file, each)
+
+
+def test_most_files_have_broken_variants() -> None:
+    having = [
+        path for path in SAFE if any(list(variants(loaded(path), i)) for i in loaded(path).checks)
+    ]
+    assert len(having) > len(SAFE) / 2
+
+
+def is_not_proved(file: api.File, variant: Variant) -> None:
+    (proved,) = api.prove(file, variant.proof, SETTINGS, replaced=variant.switches)
+    about = [
+        each
+        for each in proved.concluded
+        if variant.failing & {goal.name for goal in each.argument.goals}
+    ]
+    assert about
+    for each in about:
+        assert each.standing in (Standing.VIOLATED, Standing.NOT_INDUCTIVE), each
+    assert proved.standing is not Standing.PROVED, variant
+    judge(proved)
+
+
+def judge(proved: Proved) -> None:
+    """That every counterexample is what it is said to be."""
+    for each in proved.concluded:
+        if each.counterexample is not None:
+            judge_counterexample(each.counterexample)
+
+
+def judge_counterexample(each: Counterexample) -> None:
+    semantics = Semantics(each.model)
+    whole = each.trace if each.initial else each.witness
+    if each.reach is Reach.REACHABLE:
+        assert whole is not None
+        assert replay(each.model, whole) is None
+    if not each.initial:
+        before = each.trace.states[0]
+        states = explore(semantics, Limits(states=20_000), lambda run: False)
+        reached = before in set(states.graph.states)
+        if each.reach is Reach.NOT_IN_SCOPE:
+            assert not reached
+        if states.complete and each.reach is not Reach.UNKNOWN:
+            assert reached == (each.reach is Reach.REACHABLE)
+    broken = each.model.property(each.name)
+    if isinstance(broken, Invariant):
+        last = each.trace.states[-1]
+        assert not all(semantics.evaluate(p, last) for p in broken.parts[: each.line + 1])
+
+
+# --- a lemma less ----------------------------------------------------------------------
+
+
+@pytest.mark.full
+@pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem not in SLOW + LONG]))
+def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
+    path: Path, name: str
+) -> None:
+    file = loaded(path)
+    proof = open_proof(file.resolved, name)
+    for argument in proof.arguments:
+        for lemma in argument.lemmas:
+            fewer = tuple(each for each in argument.lemmas if each is not lemma)
+            weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
+            proved = prove.prove(weaker, instances(file.resolved, name), SETTINGS)
+            # The protocol is what it was: whatever is missing, nothing false can be reached.
+            assert proved.standing is not Standing.VIOLATED, lemma.name
+            judge(proved)
