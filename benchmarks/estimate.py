@@ -22,8 +22,8 @@ from unittest.mock import patch
 from attrs import frozen
 
 from modelcheck import api
-from modelcheck.model.estimate import LEAST_LEVELS, WEIGHTS, Estimate, estimate, signs
 from modelcheck.native.search import breadth_first
+from modelcheck.results.estimate import LEAST_LEVELS, WEIGHTS, Estimate, estimate, signs
 
 DATA = Path(__file__).with_name("levels.jsonl")
 MOMENTS = (0.01, 0.1, 0.25, 0.5)

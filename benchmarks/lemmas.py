@@ -15,7 +15,7 @@ from collections.abc import Container, Iterator, Sequence
 from pathlib import Path
 
 from modelcheck import api
-from modelcheck.model.proof import Proved, Standing
+from modelcheck.results.proof import Proved, Standing
 from modelcheck.solver.queries import Settings
 
 PROTOCOLS = Path(__file__).resolve().parents[1] / "protocols"

@@ -20,8 +20,8 @@ from typing import Any
 
 from modelcheck import api
 from modelcheck.model.limits import Limits
-from modelcheck.model.outcome import Measured, Outcome
 from modelcheck.native.cluster.exchange import InProcess
+from modelcheck.results.outcome import Measured, Outcome
 
 MODELS = Path(__file__).parent / "models"
 CHECKS = {

@@ -17,7 +17,7 @@ from typing import NamedTuple
 from modelcheck.parse.parser import keywords
 from modelcheck.parse.tokens import SYMBOLS
 from modelcheck.parse.words import DECLARATIONS, RESERVED, words
-from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.resolve.symbols.builtins import BUILTINS
 
 HERE = Path(__file__).resolve().parent
 TEXTMATE = HERE / "vscode" / "syntaxes" / "model.tmLanguage.json"

@@ -14,14 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from modelcheck.api import File, check, load
-    from modelcheck.diagnostics import Diagnostic, Refused
-    from modelcheck.model.limits import Limits, Stop, StopReason
-    from modelcheck.model.model import Check, Model
-    from modelcheck.model.outcome import Found, Outcome, Stats, Verdict
-    from modelcheck.model.progress import Snapshot
-    from modelcheck.model.proof import Proved, Standing
-    from modelcheck.model.trace import Step, Trace
-    from modelcheck.readable import (
+    from modelcheck.api.readable import (
         Plain,
         Position,
         Record,
@@ -31,7 +24,14 @@ if TYPE_CHECKING:
         state_as_dict,
         walk,
     )
+    from modelcheck.diagnostics import Diagnostic, Refused
+    from modelcheck.model.limits import Limits, Stop, StopReason
+    from modelcheck.model.model import Check, Model
     from modelcheck.report.reasons import reason_text
+    from modelcheck.results.outcome import Found, Outcome, Stats, Verdict
+    from modelcheck.results.progress import Snapshot
+    from modelcheck.results.proof import Proved, Standing
+    from modelcheck.results.trace import Step, Trace
 
     __version__: str
 
@@ -72,29 +72,29 @@ _HOME = {
     "load": "modelcheck.api",
     "Check": "modelcheck.model.model",
     "Model": "modelcheck.model.model",
-    "Found": "modelcheck.model.outcome",
-    "Outcome": "modelcheck.model.outcome",
-    "Stats": "modelcheck.model.outcome",
-    "Verdict": "modelcheck.model.outcome",
+    "Found": "modelcheck.results.outcome",
+    "Outcome": "modelcheck.results.outcome",
+    "Stats": "modelcheck.results.outcome",
+    "Verdict": "modelcheck.results.outcome",
     "Limits": "modelcheck.model.limits",
     "Stop": "modelcheck.model.limits",
     "StopReason": "modelcheck.model.limits",
     "reason_text": "modelcheck.report.reasons",
-    "Snapshot": "modelcheck.model.progress",
-    "Proved": "modelcheck.model.proof",
-    "Standing": "modelcheck.model.proof",
-    "Step": "modelcheck.model.trace",
-    "Trace": "modelcheck.model.trace",
+    "Snapshot": "modelcheck.results.progress",
+    "Proved": "modelcheck.results.proof",
+    "Standing": "modelcheck.results.proof",
+    "Step": "modelcheck.results.trace",
+    "Trace": "modelcheck.results.trace",
     "Diagnostic": "modelcheck.diagnostics",
     "Refused": "modelcheck.diagnostics",
-    "Plain": "modelcheck.readable",
-    "Position": "modelcheck.readable",
-    "Record": "modelcheck.readable",
-    "arguments_as_dict": "modelcheck.readable",
-    "describe": "modelcheck.readable",
-    "describe_trace": "modelcheck.readable",
-    "state_as_dict": "modelcheck.readable",
-    "walk": "modelcheck.readable",
+    "Plain": "modelcheck.api.readable",
+    "Position": "modelcheck.api.readable",
+    "Record": "modelcheck.api.readable",
+    "arguments_as_dict": "modelcheck.api.readable",
+    "describe": "modelcheck.api.readable",
+    "describe_trace": "modelcheck.api.readable",
+    "state_as_dict": "modelcheck.api.readable",
+    "walk": "modelcheck.api.readable",
 }
 
 

@@ -425,7 +425,8 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
     Also finds the nearest state that enables it. An ARGUMENT is a value as traces show it, or `_`
     for any (default: all choices). Uses the initial state unless you give --at or --trace.
     """
-    from modelcheck.commands.why_not import Question, WhyNot
+    from modelcheck.commands.why_not import WhyNot
+    from modelcheck.diagnose.why_not import Question
 
     out.answer["why_not"] = None
     for each in _single(out, file, "the question is about one file"):

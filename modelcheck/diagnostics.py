@@ -13,7 +13,7 @@ from enum import Enum
 
 from attrs import Factory, field
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.source import Span
 
 

@@ -19,9 +19,9 @@ import pytest
 
 if TYPE_CHECKING:
     from modelcheck.api import File
-    from modelcheck.model.outcome import Outcome
-    from modelcheck.model.proof import Proved
     from modelcheck.resolve.file import CheckInfo, ProofInfo
+    from modelcheck.results.outcome import Outcome
+    from modelcheck.results.proof import Proved
 
 SUFFIX = ".model"
 _NARROWEST = 40
@@ -169,7 +169,7 @@ class ModelFile(pytest.File):
 
     def collect(self) -> Iterator[CheckItem | ProofItem]:
         from modelcheck import api, shipped
-        from modelcheck.readable import describe
+        from modelcheck.api.readable import describe
 
         self.add_marker("modelcheck")
         self.file = api.load_file(shipped.shown(self.path))
@@ -224,6 +224,7 @@ class CheckItem(_Item):
 
     def runtest(self) -> None:
         from modelcheck import api
+        from modelcheck.api.readable import describe
         from modelcheck.model.limits import Limits
         from modelcheck.model.stopping import (
             TRACE_GRACE_SECONDS,
@@ -231,7 +232,6 @@ class CheckItem(_Item):
             TimeLimit,
             stopping_when,
         )
-        from modelcheck.readable import describe
 
         options = self.config.stash[_OPTIONS]
         limits = Limits(options.states, options.depth, options.seconds)
@@ -259,9 +259,9 @@ class CheckItem(_Item):
         """Warn of, or fail for, what says nothing in this check, whatever others may give it."""
         if wanted in (None, "off"):
             return
+        from modelcheck.api.readable import describe
+        from modelcheck.diagnose.vacuity import file_warnings
         from modelcheck.diagnostics import Refused, Severity
-        from modelcheck.readable import describe
-        from modelcheck.why.vacuity import file_warnings
 
         found = file_warnings([outcome], error=wanted == "error")
         errors = [each for each in found if each.severity is Severity.ERROR]
@@ -278,8 +278,8 @@ class ProofItem(_Item):
 
     def runtest(self) -> None:
         from modelcheck import api
-        from modelcheck.model.proof import Standing
-        from modelcheck.readable import describe
+        from modelcheck.api.readable import describe
+        from modelcheck.results.proof import Standing
 
         with _interrupted_here():
             (proved,) = api.prove(self.file, self.name)
@@ -318,7 +318,7 @@ class Report:
         return self.text
 
     def toterminal(self, terminal: Any) -> None:
-        from modelcheck.report.render import paint
+        from modelcheck.report.color import paint
 
         terminal.line(paint(self.text) if terminal.hasmarkup else self.text)
 
@@ -339,8 +339,8 @@ def _failure(
 ) -> Report | None:
     """What is to be said of an exception; None if it is not one of ours."""
     from modelcheck import shipped
+    from modelcheck.api.readable import describe
     from modelcheck.diagnostics import Refused
-    from modelcheck.readable import describe
     from modelcheck.report.proof import title
     from modelcheck.report.summary import told
     from modelcheck.text import visible

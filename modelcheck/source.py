@@ -12,7 +12,7 @@ from functools import cached_property
 
 from attrs import field
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 
 
 class NotAModelFile(Exception):

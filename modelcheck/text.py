@@ -16,7 +16,7 @@ from collections.abc import Iterable
 
 from rich.cells import cell_len
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 
 TAB_STOP = 4
 WIDTH = 100

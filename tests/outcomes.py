@@ -16,10 +16,10 @@ from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Model
-from modelcheck.model.outcome import Outcome
 from modelcheck.native.budget import current_budget
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.search import prepare, stepper
+from modelcheck.results.outcome import Outcome
 
 End: TypeAlias = tuple[dict[str, Any], Limits]
 """What ends a search: options of `api.check`, and limits."""

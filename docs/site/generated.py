@@ -17,7 +17,7 @@ import click
 from modelcheck.cli import program
 from modelcheck.commands.record import known
 from modelcheck.report import explanations
-from modelcheck.report.recorded import Recorded, Run, shown
+from modelcheck.results.recorded import Recorded, Run, shown
 from modelcheck.text import prose
 
 ROOT = Path(__file__).resolve().parents[2]

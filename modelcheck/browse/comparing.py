@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from modelcheck.browse.stepping import ManualStepper, extended, step_of
+from modelcheck.diagnose.disabled import Attempt, GuardFalse, conjuncts
 from modelcheck.model.model import Check, Model
 from modelcheck.model.terms import Name, Read
-from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
-from modelcheck.referee.semantics import Instance
-from modelcheck.report.cells import step_name
+from modelcheck.reference.semantics import Instance
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
-from modelcheck.why.disabled import Attempt, GuardFalse, conjuncts
+from modelcheck.report.trace.cells import step_name
+from modelcheck.results.trace import Step, Trace
 
 
 def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace] | None:

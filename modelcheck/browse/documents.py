@@ -12,26 +12,26 @@ from modelcheck import api, shipped
 from modelcheck.browse.comparing import compared
 from modelcheck.browse.page import Document
 from modelcheck.browse.stepping import ManualStepper
+from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnostics import Refused
-from modelcheck.model.matrix import Cell, Matrix
 from modelcheck.model.model import Action, Check, ExpectHolds
-from modelcheck.model.outcome import Outcome
 from modelcheck.model.settings import is_rule
 from modelcheck.model.statements import Effect
 from modelcheck.model.terms import Function
-from modelcheck.model.trace import Trace
 from modelcheck.model.values import show
 from modelcheck.model.visit import walk
 from modelcheck.report import matrix as tables
 from modelcheck.report import words
-from modelcheck.report.cells import lanes
-from modelcheck.report.picture.build import picture_of
-from modelcheck.report.picture.data import Picture
-from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.picture.svg import page_svgs, svg
+from modelcheck.report.finding_picture import picture_of_finding
+from modelcheck.report.trace.cells import lanes
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.data import Picture
+from modelcheck.report.trace.picture.svg import page_svgs, svg
+from modelcheck.results.matrix import Cell, Matrix
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.trace import Trace
 from modelcheck.source import Source, Span
 from modelcheck.text import plural, prose, visible_lines
-from modelcheck.why.proof_variables import with_proof_variables
 
 _OFFERED = 3000
 """Possible steps on one page; each state gets its share, and the last one as many again."""

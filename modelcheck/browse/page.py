@@ -10,7 +10,7 @@ from html import escape
 from importlib.resources import files
 from typing import Any, TypeAlias
 
-from modelcheck.report.picture.svg import style
+from modelcheck.report.trace.picture.svg import style
 from modelcheck.text import visible
 
 Document: TypeAlias = dict[str, Any]

@@ -26,15 +26,15 @@ from modelcheck.browse.documents import matrix_document, run_document
 from modelcheck.browse.page import Document, page
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnostics import Diagnostic, Refused
-from modelcheck.model.matrix import Matrix
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Outcome
-from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, show
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report import snippet, summary, words
-from modelcheck.report.picture.build import picture_of
-from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.finding_picture import picture_of_finding
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.results.matrix import Matrix
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.trace import Trace
 from modelcheck.text import prose
 
 _KEPT = 256  # outcomes

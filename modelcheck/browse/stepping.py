@@ -8,20 +8,21 @@ from itertools import chain, islice
 from typing import Any
 
 from modelcheck.browse.page import shortened
+from modelcheck.diagnose.blame import blame, quoted
+from modelcheck.diagnose.disabled import Attempt, attempts, conjuncts, furthest
 from modelcheck.interpreter.choices import acceptance
 from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Invariant, Model, StepProperty
-from modelcheck.model.outcome import KINDS, Failure, Found, Verdict
 from modelcheck.model.statements import Bind, Choice, Guard, Statement
 from modelcheck.model.terms import Term
-from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
-from modelcheck.referee.semantics import Instance, Semantics
-from modelcheck.report.cells import call, lanes, step_name
+from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
+from modelcheck.report.trace.cells import call, lanes, step_name
 from modelcheck.report.violation import event_names
-from modelcheck.why.blame import blame, quoted
-from modelcheck.why.disabled import Attempt, attempts, conjuncts, furthest
+from modelcheck.results.outcome import KINDS, Found, Verdict
+from modelcheck.results.trace import Step, Trace
 
 _MOST_ATTEMPTS = 300
 """Choices of one action that are asked what stops them."""

@@ -12,15 +12,15 @@ from modelcheck import shipped
 from modelcheck.browse.page import page
 from modelcheck.browse.server import Server
 from modelcheck.browse.site import Site
-from modelcheck.classes import define
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Outcome
 from modelcheck.report import words
+from modelcheck.results.outcome import Outcome
 
 _SECONDS = 30.0
 """For a search, unless the call says otherwise: no page is answered while one runs."""

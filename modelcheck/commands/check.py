@@ -15,10 +15,6 @@ from typing import TYPE_CHECKING, Any
 from attrs import Factory, evolve
 
 from modelcheck import api, shipped
-from modelcheck.classes import define
-from modelcheck.combine.fairness_needed import with_needs
-from modelcheck.combine.grow import grow
-from modelcheck.combine.shrink import at_any_size, is_too_large, shrink
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -34,23 +30,27 @@ from modelcheck.commands.terminal import (
     timed,
     worst,
 )
+from modelcheck.diagnose import vacuity
+from modelcheck.diagnose.lint import no_fairness
 from modelcheck.diagnostics import Severity
-from modelcheck.model import expectations
-from modelcheck.model.agreement import Agreement
+from modelcheck.driver.fairness_needed import with_needs
+from modelcheck.driver.grow import grow
+from modelcheck.driver.shrink import at_any_size, is_too_large, shrink
+from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
-from modelcheck.model.outcome import Outcome, Proposal
-from modelcheck.model.progress import ANY_VIOLATION
 from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.grown import grown_lines
 from modelcheck.report.unfinished import estimate_lines, smaller_lines
 from modelcheck.report.words import surprises
+from modelcheck.results import expectations
+from modelcheck.results.agreement import Agreement
+from modelcheck.results.outcome import Outcome, Proposal
+from modelcheck.results.progress import ANY_VIOLATION
 from modelcheck.text import command_line, visible
-from modelcheck.why import vacuity
-from modelcheck.why.lint import no_fairness
 
 if TYPE_CHECKING:
-    from modelcheck.model.proof import Proved
+    from modelcheck.results.proof import Proved
 
 _BYTES_TO_COMPILE = 64 << 20
 

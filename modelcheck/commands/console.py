@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Any
 
 from attrs import Factory
 
-from modelcheck.classes import define
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
@@ -30,9 +29,10 @@ from modelcheck.commands.terminal import (
     worst,
 )
 from modelcheck.diagnostics import Diagnostic, Refused, Severity
-from modelcheck.model.outcome import Found, Outcome
+from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
+from modelcheck.results.outcome import Found, Outcome
 from modelcheck.text import visible
 
 if TYPE_CHECKING:

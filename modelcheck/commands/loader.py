@@ -9,9 +9,9 @@ from pathlib import Path
 from attrs import Factory
 
 from modelcheck import api, shipped
-from modelcheck.classes import define, frozen
 from modelcheck.commands.console import Console
 from modelcheck.commands.settings import Options
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Check
 from modelcheck.report.refusals import ambiguous_argument, unknown_proof
 

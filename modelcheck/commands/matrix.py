@@ -11,17 +11,17 @@ from attrs import evolve
 from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document
 from modelcheck.browse.page import page
-from modelcheck.classes import define
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width, terminal_width
-from modelcheck.model.matrix import Cell, Matrix
-from modelcheck.model.outcome import Found, Outcome
+from modelcheck.lazy_attrs import define
 from modelcheck.report import markup, summary, violation
 from modelcheck.report import matrix as tables
 from modelcheck.report.words import settings
+from modelcheck.results.matrix import Cell, Matrix
+from modelcheck.results.outcome import Found, Outcome
 from modelcheck.text import visible
 
 

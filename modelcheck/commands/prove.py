@@ -9,8 +9,6 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck import api, shipped
-from modelcheck.classes import frozen
-from modelcheck.combine.solver_trace import Disagreement
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -28,13 +26,15 @@ from modelcheck.commands.terminal import (
     report_bug,
     terminal_width,
 )
+from modelcheck.driver.solver_trace import Disagreement
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import VIOLATED
-from modelcheck.model.proof import Interrupted, Proved, Standing
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
 from modelcheck.report.words import judged
+from modelcheck.results.outcome import VIOLATED
+from modelcheck.results.proof import Interrupted, Proved, Standing
 from modelcheck.solver.queries import Settings
 from modelcheck.text import command_line
 

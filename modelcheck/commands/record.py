@@ -7,18 +7,18 @@ from collections.abc import Collection, Sequence
 from pathlib import Path, PurePath
 
 from modelcheck import api, shipped
-from modelcheck.classes import define
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Diagnostic, Refused
-from modelcheck.model.expectations import is_listed, wanted
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ExpectHolds
-from modelcheck.model.outcome import VIOLATED, Found, Outcome
 from modelcheck.report import markdown, recorded, summary
-from modelcheck.report.recorded import Recorded
+from modelcheck.results.expectations import is_listed, wanted
+from modelcheck.results.outcome import VIOLATED, Found, Outcome
+from modelcheck.results.recorded import Recorded
 from modelcheck.text import plural, visible
 
 INDEX = "README.md"

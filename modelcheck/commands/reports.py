@@ -18,13 +18,13 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import AS_EXPECTED, BUG, NOT_AS_EXPECTED, NOT_DECIDED, REFUSED
 from modelcheck.diagnostics import Diagnostic, Severity
-from modelcheck.model.outcome import Outcome
 from modelcheck.report import summary
 from modelcheck.report.ci import cases, github
 from modelcheck.report.ci.cases import Case, Status
 from modelcheck.report.ci.junit import junit
 from modelcheck.report.ci.sarif import sarif
 from modelcheck.report.grown import grown_lines
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Span
 
 STATUS: dict[int, Status] = {

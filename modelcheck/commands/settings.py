@@ -10,7 +10,7 @@ from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, fields_dict
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import option_words
 from modelcheck.text import command_line

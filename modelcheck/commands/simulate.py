@@ -15,14 +15,14 @@ from modelcheck.commands.terminal import (
     line_width,
     walking,
 )
+from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import Refused
-from modelcheck.model.outcome import VIOLATED
-from modelcheck.model.sample import Sampled
 from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
 from modelcheck.report import sampled, summary
 from modelcheck.report.words import judged
+from modelcheck.results.outcome import VIOLATED
+from modelcheck.results.sample import Sampled
 from modelcheck.text import command_line
-from modelcheck.why.empty_check import no_initial_state
 
 
 def simulate(options: Options, out: Console, file: api.File, name: str, **given: Any) -> None:

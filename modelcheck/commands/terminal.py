@@ -17,9 +17,9 @@ from typing import IO, TYPE_CHECKING, Any
 from modelcheck.commands.interruption import interruption
 
 if TYPE_CHECKING:
-    from modelcheck.model.estimate import Estimate
-    from modelcheck.model.progress import Progress, Snapshot
-    from modelcheck.report.render import Color
+    from modelcheck.report.color import Color
+    from modelcheck.results.estimate import Estimate
+    from modelcheck.results.progress import Progress, Snapshot
 
 AS_EXPECTED = 0
 NOT_AS_EXPECTED = 1
@@ -65,7 +65,7 @@ class Printer:
     """Writes reports to the standard output, each at once and whole."""
 
     def __init__(self, color: Color = "auto") -> None:
-        from modelcheck.report.render import wants_color
+        from modelcheck.report.color import wants_color
 
         # What the terminal cannot show comes as an escape, never as an exception.
         reconfigure = getattr(sys.stdout, "reconfigure", None)
@@ -77,7 +77,7 @@ class Printer:
         """Print a report and a line end. Control characters in it are shown as escapes."""
         text = _without_controls(text)
         if self._color:
-            from modelcheck.report.render import paint
+            from modelcheck.report.color import paint
 
             text = paint(text)
         write(text + "\n")

@@ -11,9 +11,9 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from modelcheck import shipped
-from modelcheck.classes import frozen
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import Printer, terminal_width, worst
+from modelcheck.lazy_attrs import frozen
 from modelcheck.text import wrap_prose
 
 

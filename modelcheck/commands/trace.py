@@ -9,20 +9,21 @@ from pathlib import Path
 from modelcheck import api, shipped
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.page import page
-from modelcheck.classes import define
 from modelcheck.commands.check import Checking, remarks
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width
+from modelcheck.diagnose.why_not import unknown_property
 from modelcheck.diagnostics import Refused
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Found, Outcome
 from modelcheck.report import summary, words
-from modelcheck.report.picture.data import Picture
-from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.picture.mermaid import mermaid
-from modelcheck.report.picture.svg import Theme, svg
-from modelcheck.report.refusals import unknown_lanes, unknown_property
+from modelcheck.report.finding_picture import picture_of_finding
+from modelcheck.report.refusals import unknown_lanes
+from modelcheck.report.trace.picture.data import Picture
+from modelcheck.report.trace.picture.mermaid import mermaid
+from modelcheck.report.trace.picture.svg import Theme, svg
+from modelcheck.results.outcome import Found, Outcome
 from modelcheck.text import visible
 
 

@@ -17,7 +17,6 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck import shipped
-from modelcheck.classes import define
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -32,6 +31,7 @@ from modelcheck.commands.terminal import (
     write,
 )
 from modelcheck.diagnostics import Refused
+from modelcheck.lazy_attrs import define
 from modelcheck.report.summary import result
 from modelcheck.text import visible
 

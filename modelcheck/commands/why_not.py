@@ -3,18 +3,9 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
 from typing import Any
 
 from modelcheck import api
-from modelcheck.classes import define, frozen
-from modelcheck.combine.nearest_enabled import (
-    Enabling,
-    Wanted,
-    first_taken,
-    fits,
-    nearest_from,
-)
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -26,53 +17,42 @@ from modelcheck.commands.terminal import (
     progress,
     terminal_width,
 )
-from modelcheck.diagnostics import Diagnostic, Refused, listing, near
+from modelcheck.diagnose.disabled import Attempt, attempts, furthest
+from modelcheck.diagnose.proof_variables import with_proof_variables
+from modelcheck.diagnose.why_not import (
+    Question,
+    action_named,
+    attempts_with,
+    has_trace,
+    no_state_to_ask_about,
+    no_such_step,
+    traced_result,
+    wanted_arguments,
+)
+from modelcheck.diagnostics import Refused
+from modelcheck.driver.nearest_enabled import Enabling, first_taken, nearest_from
+from modelcheck.lazy_attrs import define, frozen
+from modelcheck.model.arguments import Wanted
 from modelcheck.model.model import Action, Check
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.model.trace import Trace
-from modelcheck.model.types import Type
-from modelcheck.model.values import MOST, State, Value, cardinality, show, values_of
-from modelcheck.referee.semantics import Semantics
+from modelcheck.model.values import State, show
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report import json_output, summary
-from modelcheck.report.cells import step_name
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT
-from modelcheck.report.itf import encode_state
-from modelcheck.report.lanes import table
 from modelcheck.report.reasons import reason_text
-from modelcheck.report.refusals import unknown_property
-from modelcheck.report.why_not import attempt_record, hindrance, reasons, shares, unknown_action
+from modelcheck.report.trace.cells import step_name
+from modelcheck.report.trace.table import table
+from modelcheck.report.why_not import attempt_record, hindrance, reasons, shares
+from modelcheck.results.itf import encode_state
+from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 from modelcheck.text import plural
-from modelcheck.why.disabled import Attempt, NothingToChoose, attempts, furthest
-from modelcheck.why.proof_variables import with_proof_variables
 
 _MOST_COUNTED = 20_000
 """States that are gone through where an action is never enabled."""
 
 _MOST_FROM_STATE = 20_000
 """States that are visited on the way from the state that was asked about."""
-
-_MOST_NAMED = 8
-"""Values that are listed where another was written."""
-
-_MOST_VALUES = 100_000
-"""Values of an argument's type that are compared with what was written."""
-
-
-@frozen
-class Question:
-    """What is asked: the action with values for its arguments, and where.
-
-    arguments  as written, `_` for any; none for all choices
-    at         the step of a trace after which the state is asked about; None: its last state
-    trace      of which property, None for the first violation
-    """
-
-    action: str
-    arguments: tuple[str, ...] = ()
-    at: int | None = None
-    trace: str | None = None
 
 
 @frozen
@@ -111,8 +91,8 @@ class WhyNot:
                     self.out.say("not decided: the capacities are not known; write the bounds")
                     return
                 check = whole.check
-            action = _action(check, question.action)
-            wanted = _wanted(action, question.arguments)
+            action = action_named(check, question.action)
+            wanted = wanted_arguments(action, question.arguments)
             if (place := self._place(file, check, question)) is not None:
                 self._answer(check, action, wanted, place)
 
@@ -125,7 +105,7 @@ class WhyNot:
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
                 api.check(check, self.options.limits)  # raises if `init` is false everywhere
-                raise Refused([_no_state_to_ask_about(check)])
+                raise Refused([no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
             said = "in the first of the initial states" if more else "in the initial state"
             return _Place(first, said, True)
@@ -134,17 +114,17 @@ class WhyNot:
         if interruption.came:
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             interruption.leave()
-        if outcome.limits and not _has_trace(outcome, question.trace):
+        if outcome.limits and not has_trace(outcome, question.trace):
             self.out.codes.append(NOT_DECIDED)
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             self.out.say("not decided: a limit stopped the search before it had the trace")
             return None
-        found = _traced(outcome, question.trace)
+        found = traced_result(outcome, question.trace)
         assert found.trace is not None
         last = len(found.trace.states) - 1
         at = last if question.at is None else question.at
         if at > last:
-            raise Refused([_no_such_step(found, at, last)])
+            raise Refused([no_such_step(found, at, last)])
         said = f"after step {at} of the trace of `{found.name}`" if at else "in the initial state"
         return _Place(found.trace.states[at], said, at == 0, found.name, at)
 
@@ -153,7 +133,7 @@ class WhyNot:
     def _answer(self, check: Check, action: Action, wanted: Wanted, place: _Place) -> None:
         semantics = Semantics(check.model)
         is_within = semantics.is_within_constraint(place.state)
-        tried = _about(wanted, attempts(semantics, action, place.state)) if is_within else []
+        tried = attempts_with(wanted, attempts(semantics, action, place.state)) if is_within else []
         name = _shown(action, wanted)
         enabled = [each for each in tried if each.enabled]
         word = "can be taken" if enabled else "cannot be taken"
@@ -236,7 +216,7 @@ class WhyNot:
         for number, state in enumerate(states):
             try:
                 if semantics.is_within_constraint(state):
-                    tried = _about(wanted, attempts(semantics, action, state))
+                    tried = attempts_with(wanted, attempts(semantics, action, state))
                     text, span = _stops(action, wanted, tried, state)
                 else:
                     text, span = OUTSIDE_CONSTRAINT, None
@@ -253,26 +233,6 @@ class WhyNot:
         self.out.say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
 
 
-def _no_state_to_ask_about(check: Check) -> Diagnostic:
-    return Diagnostic(
-        "no-initial-state",
-        f"`{check.name}` has no initial state",
-        notes=("`init` is false or undefined for every combination of initial values",),
-        help=("`modelcheck check` shows where it is undefined",),
-    )
-
-
-def _about(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
-    """Those that speak of the wanted arguments. What a `where` says of other values does not."""
-
-    def is_of_others(each: Attempt) -> bool:
-        at, answer = len(each.arguments), each.answer
-        named = at < len(wanted) and wanted[at] is not None
-        return named and isinstance(answer, NothingToChoose) and answer.ruled_out
-
-    return [each for each in tried if fits(each.arguments, wanted) and not is_of_others(each)]
-
-
 def _start(span: Span | None) -> int:
     return -1 if span is None else span.start
 
@@ -283,105 +243,6 @@ def _stops(
     if not tried:
         return _not_offered(action, wanted), None
     return hindrance(furthest(tried), state)
-
-
-# --- what is asked ---------------------------------------------------------------------
-
-
-def _action(check: Check, name: str) -> Action:
-    """The action called so. Raises Refused."""
-    for action in check.model.actions:
-        if action.name == name:
-            return action
-    raise Refused([unknown_action(name, check.model.actions)])
-
-
-def _wanted(action: Action, written: Sequence[str]) -> tuple[Value | None, ...]:
-    """The values that were written for the arguments. Raises Refused."""
-    if not written:
-        return tuple(None for _ in action.binders)
-    if len(written) != len(action.binders):
-        names = ", ".join(binder.name for binder in action.binders)
-        raise Refused(
-            [
-                Diagnostic(
-                    "why-not-arguments",
-                    f"`{action.name}` has {plural(len(action.binders), 'argument')}, and "
-                    f"{len(written)} {'is' if len(written) == 1 else 'are'} given",
-                    notes=(f"they are ({names})",) if names else (),
-                    help=("write `_` for an argument that may be any",) if names else (),
-                )
-            ]
-        )
-    pairs = zip(action.binders, written, strict=True)
-    return tuple(
-        None if text == "_" else _value(binder.name, binder.type, text) for binder, text in pairs
-    )
-
-
-def _value(name: str, type_: Type, text: str) -> Value:
-    """The value that is shown as the text. Raises Refused."""
-    count = min(cardinality(type_), MOST)
-    plain = "".join(text.split())
-    shown: list[str] = []
-    if count <= _MOST_VALUES:
-        for value in values_of(type_):
-            shown.append(show(type_, value))
-            if "".join(shown[-1].split()) == plain:
-                return value
-    close = near(text, shown)
-    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
-    note = f"`{name}` has {count:,} values"
-    if not shown:
-        note += ", too many to look through"
-    elif count <= _MOST_NAMED:
-        note = f"`{name}` is {listing(shown, 'or')}"
-    message = f"`{text}` is no value of `{name}`"
-    raise Refused([Diagnostic("why-not-arguments", message, notes=(note,), help=help)])
-
-
-def _has_trace(outcome: Outcome, name: str | None) -> bool:
-    """Whether `_traced` has a trace to give, or an unknown name to reject."""
-    if name is None:
-        return any(each.trace for each in outcome.found if each.verdict in VIOLATED)
-    return all(each.trace for each in outcome.found if each.name == name)
-
-
-def _traced(outcome: Outcome, name: str | None) -> Found:
-    """The finding whose trace is meant. Raises Refused."""
-    check = outcome.check.name
-    if name is not None:
-        found = next((each for each in outcome.found if each.name == name), None)
-        if found is None:
-            raise Refused([unknown_property(outcome, name)])
-        if found.trace is None:
-            raise Refused([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(found)}")])
-        return found
-    violated = [each for each in outcome.found if each.verdict in VIOLATED]
-    traced = [each for each in violated if each.trace is not None]
-    if not traced:
-        raise Refused([_no_trace(f"`{check}` violates nothing, so that it has no trace")])
-    return traced[0]
-
-
-def _came(found: Found) -> str:
-    return "is undecided" if found.verdict is Verdict.UNDECIDED else found.verdict.value
-
-
-def _no_trace(headline: str) -> Diagnostic:
-    return Diagnostic(
-        "no-trace",
-        headline,
-        help=("leave `--at` and `--trace` out to ask about the initial state",),
-    )
-
-
-def _no_such_step(found: Found, at: int, last: int) -> Diagnostic:
-    return Diagnostic(
-        "no-trace",
-        f"there is no state after step {at} of the trace of `{found.name}`",
-        notes=(f"its last state is the one after step {last}",),
-    )
 
 
 def _shown(action: Action, wanted: Wanted) -> str:

@@ -22,17 +22,17 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 from attrs import Factory, evolve
 
 from modelcheck import api
-from modelcheck.classes import define
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import BUG, NOT_DECIDED, REFUSED
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import StopReason
-from modelcheck.model.outcome import Outcome
 from modelcheck.native.memory import available_memory
 from modelcheck.report import json_output
+from modelcheck.results.outcome import Outcome
 
 if TYPE_CHECKING:
     from modelcheck.report.ci.cases import Case

@@ -31,9 +31,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, partial
 from typing import NamedTuple, TypeAlias, TypeVar
 
+from modelcheck.analysis.members import Member, renamed
 from modelcheck.histories.sequential import Effects
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
-from modelcheck.model.members import Member, renamed
 from modelcheck.model.model import Claim, Linearizable
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import Bag, Option, Set, Type

@@ -1,8 +1,8 @@
 """Numbers the histories of calls and returns, so that a state can hold one.
 
-A *history* is for each claim all that may have happened to its object (`orders`).
-Histories are numbered as they come up, so that a state has one word for its own.
-The lowest bits of a number say which claims are violated in it; 0 is the history
+A *history* is for each claim all that may have happened to its object
+(`histories/linearizable.py`). Histories are numbered as they come up, so that a state has one word
+for its own. The lowest bits of a number say which claims are violated in it; 0 is the history
 without an event. Numbers depend on the order of a search: nothing that is printed or
 compared may depend on their order.
 
@@ -22,13 +22,13 @@ from weakref import WeakKeyDictionary
 
 from attrs import evolve
 
+from modelcheck.analysis.members import Member
 from modelcheck.histories.linearizable import Orders, Possible
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.error_text import NOTHING_OPEN, STILL_OPEN
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
-from modelcheck.model.members import Member
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Claim, History, Model
-from modelcheck.model.outcome import Failure
 from modelcheck.model.types import INT, Int, Range, Sort, Type, identity
 from modelcheck.model.values import show
 

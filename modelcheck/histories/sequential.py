@@ -15,8 +15,8 @@ from modelcheck.interpreter.next_state import Written, write_all
 from modelcheck.interpreter.statements import Statements, guard_meaning
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.events import Answer
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Claim, Initial, Operation, SequentialObject
-from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import (
     Assign,
     Change,

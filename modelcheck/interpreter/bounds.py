@@ -8,7 +8,7 @@ from typing import TypeAlias
 
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.error_text import overflow_failure
-from modelcheck.model.outcome import Failure
+from modelcheck.model.failure import Failure
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import (
     Range,

@@ -10,10 +10,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias, assert_never
 
+from modelcheck.analysis.members import is_unordered
 from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, undefined
 from modelcheck.model.error_text import the_clause
-from modelcheck.model.members import is_unordered
-from modelcheck.model.outcome import Failure
+from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll, polling
 from modelcheck.model.terms import (
     Binder,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeAlias
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.model.error_text import no_key_clause
-from modelcheck.model.outcome import Failure
+from modelcheck.model.failure import Failure
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value, key_positions

@@ -15,8 +15,8 @@ from modelcheck.interpreter.frame import Failed, Frame, Of
 from modelcheck.interpreter.next_state import Execution, Written
 from modelcheck.model.error_text import RETURNS_TWICE
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Event, Returned
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Claim
-from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type

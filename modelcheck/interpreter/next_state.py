@@ -19,12 +19,12 @@ from typing import Any, NamedTuple, TypeAlias
 
 from attrs import Factory
 
-from modelcheck.classes import define
 from modelcheck.interpreter.bounds import Fits, misfit_failure
 from modelcheck.interpreter.frame import Failed, Frame, slot, undefined
+from modelcheck.lazy_attrs import define
 from modelcheck.model.error_text import index_failure, no_field_clause, twice_clause
 from modelcheck.model.events import Event
-from modelcheck.model.outcome import Failure
+from modelcheck.model.failure import Failure
 from modelcheck.model.statements import AtField, Place
 from modelcheck.model.terms import fields_of
 from modelcheck.model.types import Bag, Int, Map, Range, Seq, Set, Type, Union

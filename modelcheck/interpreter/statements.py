@@ -1,7 +1,7 @@
 """What the statements of a step do: guards decide, updates write.
 
 Executing a block evaluates its terms in the old state, in the order of the
-text, and collects what the step writes; nothing changes yet. `writing` turns
+text, and collects what the step writes; nothing changes yet. `interpreter/next_state.py` turns
 the collection into the next state.
 """
 

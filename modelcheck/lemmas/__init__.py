@@ -12,9 +12,10 @@ from modelcheck.lemmas.instance import Violated
 from modelcheck.lemmas.search import Search
 from modelcheck.lemmas.text import declaration
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, Instances, Proof, Suggestion
+from modelcheck.model.proof import Argument, Instances, Proof
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.terms import Term
+from modelcheck.results.proof import Suggestion
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example
 from modelcheck.solver.engine import Judged, judge

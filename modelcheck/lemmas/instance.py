@@ -21,9 +21,9 @@ from modelcheck.model.types import Bool, Int, Range, Sort
 from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt
+from modelcheck.native.engine import NotCompiled, OrderMatters, Run
 from modelcheck.native.layout import Unsupported
-from modelcheck.native.search.engine import NotCompiled, OrderMatters, Run
-from modelcheck.native.search.settings import SearchSettings
+from modelcheck.native.settings import SearchSettings
 from modelcheck.native.simulation.walker import Walker, compile_walks
 from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings

@@ -18,9 +18,9 @@ from heapq import nsmallest
 from itertools import combinations, product
 from typing import Any, TypeAlias
 
-from modelcheck.classes import frozen
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.lazy_attrs import frozen
 from modelcheck.lemmas.columns import Columns, value_in
 from modelcheck.lemmas.instance import Instance
 from modelcheck.lemmas.vocabulary import HEAVIEST, INNER, Atom, Vocabulary

@@ -16,7 +16,7 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.proof import Proof
 from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import (

@@ -23,12 +23,12 @@ from modelcheck.parse import tree
 from modelcheck.parse.parser import declaration
 from modelcheck.parse.tokens import scan
 from modelcheck.parse.words import CLOSERS, DECLARATIONS, OPENERS, RESERVED, STATEMENTS, words
-from modelcheck.resolve import names
-from modelcheck.resolve.builtins import BUILTINS
 from modelcheck.resolve.checks import CheckTable
-from modelcheck.resolve.scope import Scope
-from modelcheck.resolve.uses import Uses
-from modelcheck.resolve.variables import member_variables
+from modelcheck.resolve.symbols import names
+from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.resolve.symbols.scope import Scope
+from modelcheck.resolve.symbols.uses import Uses
+from modelcheck.resolve.symbols.variables import member_variables
 from modelcheck.source import NotAModelFile, Source
 
 _PROBE: Final = "name_being_completed"

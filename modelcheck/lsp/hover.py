@@ -11,7 +11,7 @@ from modelcheck.lsp.workspace import Analysis
 from modelcheck.model import types
 from modelcheck.model.subtypes import join
 from modelcheck.parse import tree
-from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.resolve.symbols.builtins import BUILTINS
 from modelcheck.source import Span, one_line
 
 _MOST_CHECKS = 3

@@ -1,7 +1,8 @@
 """Which names of a file and its imports mean the same.
 
-The resolver has noted what the names in terms and types mean (`resolve/uses.py`). This adds the
-declarations, and the names that are only looked up in a table: those in checks, proofs and heads.
+The resolver has noted what the names in terms and types mean (`resolve/symbols/uses.py`). This adds
+the declarations, and the names that are only looked up in a table: those in checks, proofs and
+heads.
 """
 
 from __future__ import annotations
@@ -12,15 +13,15 @@ from typing import Any, Final, TypeAlias
 
 from attrs import Factory
 
-from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Collector
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.types import Type
 from modelcheck.parse import tree
-from modelcheck.resolve.closing import SETTING
 from modelcheck.resolve.file import open_elaborator
-from modelcheck.resolve.names import Module, ObjectEntity, ProtocolEntity, TemplateEntity
-from modelcheck.resolve.scope import Scope
-from modelcheck.resolve.uses import Uses
+from modelcheck.resolve.instantiate import SETTING
+from modelcheck.resolve.symbols.names import Module, ObjectEntity, ProtocolEntity, TemplateEntity
+from modelcheck.resolve.symbols.scope import Scope
+from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Source, Span
 
 Place: TypeAlias = tuple[str, int]

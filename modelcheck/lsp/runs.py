@@ -19,8 +19,8 @@ from typing import Any, Final
 from attrs import Factory
 
 from modelcheck import api
-from modelcheck.classes import define
 from modelcheck.diagnostics import Diagnostic, Label, Refused, Severity
+from modelcheck.lazy_attrs import define
 from modelcheck.lsp.workspace import Analysis
 from modelcheck.source import Span
 

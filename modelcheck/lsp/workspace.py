@@ -12,17 +12,17 @@ from pathlib import Path
 from attrs import Factory
 
 from modelcheck import api, shipped
-from modelcheck.classes import define
+from modelcheck.diagnose.lint import no_fairness
 from modelcheck.diagnostics import Collector, Diagnostic, Refused, Severity
+from modelcheck.lazy_attrs import define
 from modelcheck.lsp.index import Index, index_of
 from modelcheck.model.model import Model
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse, parse_partly
 from modelcheck.resolve.file import Parsed
-from modelcheck.resolve.names import Module
-from modelcheck.resolve.uses import Uses
+from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Source
-from modelcheck.why.lint import no_fairness
 
 
 @define(eq=False)

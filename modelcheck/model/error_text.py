@@ -5,7 +5,7 @@ One wording for every engine: an engine finds the place and the values.
 
 from __future__ import annotations
 
-from modelcheck.model.outcome import Failure, Overflow
+from modelcheck.model.failure import Failure, Overflow
 from modelcheck.model.types import Bag, Range, Seq, Set, Type
 from modelcheck.model.values import Value, show
 from modelcheck.source import Span

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from enum import Enum, auto
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 
 
 class StopReason(Enum):

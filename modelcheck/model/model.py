@@ -10,7 +10,7 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term

@@ -1,4 +1,4 @@
-"""Liveness by rank: the conditions of the proof rule, and how one of them fails.
+"""Liveness by rank: the conditions of the proof rule.
 
 The rule is WELL and F-WELL of Manna and Pnueli (Completing the temporal picture, 1991), with the
 relational and lexicographic ranks of McMillan (Toward liveness proofs at scale, CAV 2024). Here
@@ -36,13 +36,11 @@ from __future__ import annotations
 
 from typing import Literal, TypeAlias
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms as core
-from modelcheck.model.model import Action, Obligation
-from modelcheck.model.obligations import Binding
+from modelcheck.model.model import Obligation
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Bag, Bool, Int, Map, Nothing, Range, Set, Type
-from modelcheck.model.values import Value
 from modelcheck.source import Spanned
 
 _TRUE = core.Truth(True)
@@ -190,22 +188,3 @@ def _entries(type_: Map, *maps: Term) -> tuple[core.Binder, list[Term]]:
     keys = core.Values(core.Universe(type_.key, type=Set(type_.key)))
     entries: list[Term] = [core.Lookup(each, key, type=type_.value) for each in maps]
     return core.Binder(key.name, keys, type=key.type), entries
-
-
-@frozen
-class Unmet:
-    """A condition that fails in the last state of a trace, or in its last step.
-
-    ranking  as the finite instance has it
-    about    the term that is to blame; None for the rank as a whole
-    ranks    the values of its parts in that state, or before and after that step; None for a part
-             that has no value
-    helper   of "disabled": the fair action that helped before the step, and its arguments
-    """
-
-    condition: Condition
-    ranking: Ranking
-    binding: Binding
-    about: Term | None
-    ranks: tuple[tuple[Value | None, ...], ...]
-    helper: tuple[Action, tuple[Value, ...]] | None = None

@@ -6,7 +6,7 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.terms import Binder, Term, Typed
 from modelcheck.model.types import Type
 from modelcheck.model.variables import Owner, Variable

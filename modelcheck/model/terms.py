@@ -17,7 +17,7 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.subtypes import within
 from modelcheck.model.types import BOOL, NOTHING, Type, Union
 from modelcheck.model.variables import Variable

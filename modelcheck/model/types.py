@@ -13,7 +13,7 @@ from typing import Any, TypeAlias
 
 from attrs import field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 
 Bound: TypeAlias = Any

@@ -6,7 +6,7 @@ from typing import Literal
 
 from attrs import field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.types import Type
 from modelcheck.source import Documented, Spanned
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from itertools import count, zip_longest
 from typing import NamedTuple
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.types import Map, Type
 from modelcheck.model.values import cardinality

@@ -20,11 +20,11 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from weakref import WeakKeyDictionary
 
-from modelcheck.classes import frozen
 from modelcheck.histories.numbering import BITS, Question, Renaming, Tracker, tracker_of
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import ERROR_KINDS, History
-from modelcheck.model.outcome import Failure
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.types import Map, Sort, Type
 from modelcheck.model.values import Value

@@ -14,7 +14,7 @@ import llvmlite
 import llvmlite.binding as llvm
 from attrs import field
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
 
 NativeFunction: TypeAlias = Callable[..., int]

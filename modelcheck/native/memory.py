@@ -12,7 +12,7 @@ from typing import Any, TypeAlias
 import psutil
 from attrs import field
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.native.budget import OutOfMemory
 
 try:

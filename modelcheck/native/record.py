@@ -19,12 +19,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from modelcheck.model.model import Model
-from modelcheck.model.trace import Process
 from modelcheck.model.types import Int, Range, Type
 from modelcheck.model.values import Value, cardinality, values_of
 from modelcheck.native import record
 from modelcheck.native.ir import MASK
 from modelcheck.native.layout import WORD, unpack, width
+from modelcheck.results.trace import Process
 
 WHAT, INDEX, KIND, SITE, PROCESS, BOUND, RESULT, PROPERTY, ARGUMENTS = range(9)
 

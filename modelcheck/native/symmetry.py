@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterator
 from itertools import chain, permutations, product
 from math import factorial, prod
 
-from modelcheck.classes import frozen
-from modelcheck.model.members import Member, member_loops, renamed, sorts_in
+from modelcheck.analysis.members import Member, member_loops, renamed, sorts_in
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.types import BOOL, Sort, Type

@@ -21,7 +21,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Final
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree as t
 from modelcheck.parse.lines import Layout, Line, PhysicalLine, lay_out
 from modelcheck.parse.parser import parse

@@ -39,7 +39,7 @@ def parser_source() -> str:
     """All the code that a tree depends on. A version number would be stale while it is edited."""
     here = Path(__file__).parent
     paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
-    paths += [here.parent / "source.py", here.parent / "classes.py"]
+    paths += [here.parent / "source.py", here.parent / "lazy_attrs.py"]
     lark = find_spec("lark")  # its first file has its version
     paths += [Path(lark.origin)] if lark and lark.origin else []
     return sys.version + "".join(path.read_text("utf-8") for path in paths)

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal
 
-from modelcheck.classes import frozen
 from modelcheck.diagnostics import Collector, Label
+from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
 from modelcheck.parse.words import LARGEST_LITERAL, STATEMENTS
 from modelcheck.source import Span

@@ -13,7 +13,7 @@ from typing import Any, Literal, TypeAlias
 
 from attrs import field, fields
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.source import Span
 
 

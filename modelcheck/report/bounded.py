@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.model.reasons import NotWithinSteps, Reason, Undecided
 from modelcheck.report import json_output
 from modelcheck.report.reasons import reason_text, stopped_by
 from modelcheck.report.sampled import left_open, met
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import settings
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.results.reasons import NotWithinSteps, Reason, Undecided
 from modelcheck.text import plural, visible, wrap
 
 _HANG = " " * 4

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from modelcheck.model.agreement import Agreement
-from modelcheck.model.reasons import Stopped
 from modelcheck.report.reasons import reason_text, stopped_by
+from modelcheck.results.agreement import Agreement
+from modelcheck.results.reasons import Stopped
 from modelcheck.text import plural
 
 

@@ -8,15 +8,8 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from modelcheck.diagnostics import listing
-from modelcheck.interpreter.frame import Frame
-from modelcheck.model.model import Action, Model
-from modelcheck.model.trace import Trace
-from modelcheck.model.values import State
-from modelcheck.referee.semantics import Semantics
-from modelcheck.report.cells import call
-from modelcheck.why.blame import blame, clause
-from modelcheck.why.disabled import (
+from modelcheck.diagnose.blame import blame, clause
+from modelcheck.diagnose.disabled import (
     Answer,
     BudgetSpent,
     Changes,
@@ -29,6 +22,13 @@ from modelcheck.why.disabled import (
     attempts,
     furthest,
 )
+from modelcheck.diagnostics import listing
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.model import Action, Model
+from modelcheck.model.values import State
+from modelcheck.reference.semantics import Semantics
+from modelcheck.report.trace.cells import call
+from modelcheck.results.trace import Trace
 
 OUTSIDE_CONSTRAINT = "the state violates the constraint, so the run ends here"
 

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.model.outcome import Found, Verdict
-from modelcheck.model.trace import Disabled, How, LoopFairness, Taken
 from modelcheck.model.values import show
-from modelcheck.report.cells import call
+from modelcheck.report.trace.cells import call
+from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.trace import Disabled, How, LoopFairness, Taken
 from modelcheck.text import visible
 
 _MOST_INSTANCES = 3  # of an action that are named in a line

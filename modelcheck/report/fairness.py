@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from modelcheck.model.outcome import Found, Mark, Needs, Outcome, Verdict
 from modelcheck.report.reasons import reason_text
+from modelcheck.results.outcome import Found, Mark, Needs, Outcome, Verdict
 from modelcheck.text import plural, visible
 
 _MARGIN = " " * 12

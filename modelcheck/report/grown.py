@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from modelcheck.model.outcome import Grown, Outcome, Sizes, Verdict
 from modelcheck.report import summary
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.words import finding, surprises
+from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
 
 _MOST_SHOWN = 3
 

@@ -10,28 +10,29 @@ from typing import Any
 
 from attrs import asdict
 
+from modelcheck.analysis.antecedent import lines_of
+from modelcheck.analysis.fairness_instances import judges_liveness, promises
+from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.model.agreement import Agreement, Disagreement
-from modelcheck.model.antecedent import lines_of
-from modelcheck.model.expectations import matters
-from modelcheck.model.fairness_instances import judges_liveness, promises
 from modelcheck.model.model import Model, Refinement
-from modelcheck.model.outcome import Found, Grown, Needs, Outcome, Proposal, Smaller
 from modelcheck.model.settings import left_out
 from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.model.values import show
-from modelcheck.report import summary, timeline
-from modelcheck.report.cells import member_name
+from modelcheck.report import summary
 from modelcheck.report.cross_check import why_no_further
-from modelcheck.report.itf import encode, encode_state
-from modelcheck.report.picture.finding import picture_of_finding
+from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.report.trace import timeline
+from modelcheck.report.trace.cells import member_name
 from modelcheck.report.unfinished import estimate_of
 from modelcheck.report.violation import explained, timeline_of
 from modelcheck.report.words import expectation, mismatch, surprises
+from modelcheck.results.agreement import Agreement, Disagreement
+from modelcheck.results.expectations import matters
+from modelcheck.results.itf import encode, encode_state
+from modelcheck.results.outcome import Found, Grown, Needs, Outcome, Proposal, Smaller
+from modelcheck.results.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.source import Span
-from modelcheck.why.proof_variables import with_proof_variables
 
 SCHEMA = 1
 
@@ -276,7 +277,7 @@ def run_of(model: Model, trace: Trace, abstract: Model | None = None) -> list[di
 
 
 def _step(model: Model, step: Step) -> dict[str, Any]:
-    pairs = zip(step.action.binders, step.arguments, strict=False)  # see `lanes.call`
+    pairs = zip(step.action.binders, step.arguments, strict=False)
     return {
         "action": step.action.name,
         "arguments": {binder.name: encode(binder.type, value) for binder, value in pairs},

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from urllib.parse import quote
 
-from modelcheck.model.outcome import VIOLATED, Found, Outcome
-from modelcheck.report.cells import Cell
-from modelcheck.report.lanes import busy_lanes, footnotes, heading, left_out
+from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.markup import code_block, paragraph, plain
-from modelcheck.report.picture.data import Picture
-from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.picture.svg import svg
-from modelcheck.report.recorded import Recorded, Run
+from modelcheck.report.trace.cells import Cell
+from modelcheck.report.trace.picture.data import Picture
+from modelcheck.report.trace.picture.svg import svg
+from modelcheck.report.trace.table import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import finding, settings
+from modelcheck.results.outcome import VIOLATED, Found, Outcome
+from modelcheck.results.recorded import Recorded, Run
 from modelcheck.text import command_line, plural, visible
 
 TITLE = "# Counterexamples"

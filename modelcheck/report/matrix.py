@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.matrix import Cell, Matrix
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.report import json_output
 from modelcheck.report.words import beside, judged
+from modelcheck.results.matrix import Cell, Matrix
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.text import plural, visible
 
 _GAP = "  "

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from itertools import pairwise
 
+from modelcheck.diagnose.fair_loop import changing_only_ghosts, put_off
 from modelcheck.diagnostics import listing
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.model import Liveness, Model, Obligation
-from modelcheck.model.outcome import Found, Verdict
 from modelcheck.model.terms import Term
-from modelcheck.model.trace import Trace
 from modelcheck.model.values import State, Value, show
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.disabled import only_faults
 from modelcheck.report.snippet import Mark
+from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.trace import Trace
 from modelcheck.text import visible
-from modelcheck.why.fair_loop import changing_only_ghosts, put_off
 
 
 def broken_promise(

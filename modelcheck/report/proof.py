@@ -16,30 +16,28 @@ from attrs import evolve
 
 from modelcheck.diagnostics import listing
 from modelcheck.model.model import Invariant, Model, StepProperty
-from modelcheck.model.outcome import Found, FoundKind, Verdict
-from modelcheck.model.proof import (
-    NO_RUNTIME_ERRORS,
-    Argument,
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
+from modelcheck.model.settings import is_rule, setting_text
+from modelcheck.model.statements import CallOperation
+from modelcheck.model.values import State, show
+from modelcheck.model.visit import walk
+from modelcheck.report import rank
+from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.trace.cells import lanes, step_name
+from modelcheck.report.trace.table import table
+from modelcheck.report.violation import violation
+from modelcheck.results.outcome import Found, FoundKind, Verdict
+from modelcheck.results.proof import (
     Concluded,
     Counterexample,
-    Proof,
     Proved,
     Query,
     Reach,
     RejectedInstance,
     Standing,
 )
-from modelcheck.model.query_subject import BaseCase, BaseStep, RankCondition
-from modelcheck.model.settings import is_rule, setting_text
-from modelcheck.model.statements import CallOperation
-from modelcheck.model.trace import Trace
-from modelcheck.model.values import State, show
-from modelcheck.model.visit import walk
-from modelcheck.report import rank
-from modelcheck.report.cells import lanes, step_name
-from modelcheck.report.lanes import table
-from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.violation import violation
+from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
+from modelcheck.results.trace import Trace
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
 _STANDING_WIDTH = len(Standing.NOT_INDUCTIVE.value)

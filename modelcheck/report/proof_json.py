@@ -7,12 +7,12 @@ from typing import Any
 from attrs import asdict
 
 from modelcheck.model.model import Invariant, Liveness, StepProperty
-from modelcheck.model.proof import Concluded, Counterexample, Proved, Query, RejectedInstance
-from modelcheck.model.trace import Trace
 from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
 from modelcheck.report.proof import assumptions, run_of, verdict
+from modelcheck.results.proof import Concluded, Counterexample, Proved, Query, RejectedInstance
+from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 
 

@@ -14,18 +14,19 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.model.outcome import Verdict
-from modelcheck.model.proof import Counterexample, Reach
-from modelcheck.model.rank import Ranking, Unmet
+from modelcheck.diagnose.fair_loop import treatment
+from modelcheck.model.rank import Ranking
 from modelcheck.model.values import Value, show
-from modelcheck.referee.semantics import Semantics
-from modelcheck.report.cells import call, step_name
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.disabled import why_disabled
 from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.trace.cells import call, step_name
+from modelcheck.results.outcome import Verdict
+from modelcheck.results.proof import Counterexample, Reach
+from modelcheck.results.rank import Unmet
 from modelcheck.source import Span
 from modelcheck.text import visible
-from modelcheck.why.fair_loop import treatment
 
 _MOST_ACTIONS = 6
 

@@ -1,13 +1,13 @@
-"""The sentences for the values of `model/reasons.py`, and for what stops a search."""
+"""The sentences for the values of `results/reasons.py`, and for what stops a search."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import assert_never
 
-from modelcheck.model import reasons
 from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.reasons import Evaluated, Reason, Undecided
+from modelcheck.results import reasons
+from modelcheck.results.reasons import Evaluated, Reason, Undecided
 from modelcheck.text import plural
 
 _UNDECIDED = {

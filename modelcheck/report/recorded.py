@@ -16,11 +16,11 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from modelcheck.classes import frozen
-from modelcheck.model.outcome import Found, Outcome
-from modelcheck.report.cells import step_name
 from modelcheck.report.json_output import run_of
+from modelcheck.report.trace.cells import step_name
 from modelcheck.report.words import expectation
+from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.recorded import Entry, Recorded, Run
 
 SCHEMA = 1
 _WIDTH = 100
@@ -28,62 +28,6 @@ _WIDTH = 100
 
 class Unreadable(ValueError):
     """A text that is no recorded counterexample; the message is a clause that says why."""
-
-
-@frozen
-class Entry:
-    """A step, or the initial state.
-
-    step       as a trace shows it
-    action     None for the initial state
-    arguments  by name, encoded
-    state      every variable after the step, encoded; None if the step was not taken
-    """
-
-    step: str
-    action: str | None
-    arguments: dict[str, Any]
-    state: dict[str, Any] | None
-
-
-@frozen
-class Run:
-    """What one property's verdict rests on.
-
-    trace  empty if it has no trace
-    loop   the position in `trace` to which the run returns; None if it is no lasso
-    """
-
-    name: str
-    verdict: str
-    steps: int | None
-    trace: tuple[Entry, ...]
-    loop: int | None = None
-
-    @property
-    def is_witness(self) -> bool:
-        """Whether it leads to what is `reachable`: nothing else that holds has a trace."""
-        return self.verdict == "holds"
-
-    @property
-    def said(self) -> str:
-        """`NoLoss fails`, `TwoHolders is reached`"""
-        return f"{self.name} {'is reached' if self.is_witness else self.verdict}"
-
-
-@frozen
-class Recorded:
-    """
-    file   as `modelcheck check` finds it
-    about  the first paragraph of the file's own description, "" without one
-    story  what the file says of the check, "" for nothing
-    """
-
-    file: str
-    about: str
-    check: str
-    story: str
-    runs: tuple[Run, ...]
 
 
 # --- writing -------------------------------------------------------------------------
@@ -202,28 +146,3 @@ def _text(data: Any) -> str:
     if not isinstance(data, str):
         raise TypeError(f"{data!r} is no text")
     return data
-
-
-def shown(data: Any) -> str:
-    """An encoded value as the language writes it, as far as that can be told without its type."""
-    match data:
-        case bool():
-            return "true" if data else "false"
-        case {"tag": "None", **rest} if len(rest) == 1:
-            return "none"
-        case {"tag": "Some", "value": value}:
-            return shown(value)
-        case {"tag": name, "value": fields}:
-            return f"{name}({', '.join(map(shown, fields.values()))})" if fields else str(name)
-        case {"#set": items}:
-            return "{" + ", ".join(map(shown, items)) + "}"
-        case {"#map": pairs}:
-            return "{" + ", ".join(f"{shown(key)}: {shown(value)}" for key, value in pairs) + "}"
-        case {"#bigint": digits}:
-            return str(digits)
-        case dict():
-            return "(" + ", ".join(map(shown, data.values())) + ")"
-        case list():
-            return "[" + ", ".join(map(shown, data)) + "]"
-        case _:
-            return str(data)

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 
 from modelcheck.diagnostics import Diagnostic, hint, listing, near, there_are
 from modelcheck.model.model import Refinement
-from modelcheck.model.outcome import Outcome
-from modelcheck.report.cells import lane_names
+from modelcheck.report.trace.cells import lane_names
+from modelcheck.results.outcome import Outcome
 
 
 def long_chain() -> Diagnostic:
@@ -77,13 +77,6 @@ def too_many_cells(total: int) -> Diagnostic:
         f"the matrix has {total:,} cells",
         help=("leave one value of an axis: `-D NAME=VALUE`",),
     )
-
-
-def unknown_property(outcome: Outcome, name: str) -> Diagnostic:
-    """That there is no such property."""
-    close = near(name, [each.name for each in outcome.found])
-    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
-    return Diagnostic("unknown-property", f"no property `{name}`", help=help)
 
 
 def unknown_lanes(outcome: Outcome, only: Sequence[str]) -> list[Diagnostic]:

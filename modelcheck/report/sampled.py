@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck.model.expectations import is_listed, wanted
 from modelcheck.model.model import (
     ERROR_KINDS,
     ExpectCount,
@@ -16,12 +15,13 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
-from modelcheck.model.sample import Sampled
 from modelcheck.report import json_output
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import beside, expectation, finding, judged, settings
+from modelcheck.results.expectations import is_listed, wanted
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.sample import Sampled
 from modelcheck.text import plural, visible, wrap
 
 _HANG = " " * 4

@@ -19,8 +19,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.lazy_attrs import frozen
 from modelcheck.source import Source, Span
 from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap
 

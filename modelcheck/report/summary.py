@@ -11,13 +11,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from modelcheck.classes import frozen
-from modelcheck.model.expectations import is_listed, wanted
-from modelcheck.model.fairness_instances import judges_liveness, promises, shown
+from modelcheck.analysis.fairness_instances import judges_liveness, promises, shown
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.words import beside, finding, judged, mismatch, settings, surprises
+from modelcheck.results.expectations import is_listed, wanted
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.text import plural, visible, wrap
 
 _VERDICT_WIDTH = len("unfinished")

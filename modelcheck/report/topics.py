@@ -6,7 +6,7 @@ import re
 import textwrap
 from typing import Final
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 
 
 @frozen

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from modelcheck.model.estimate import Estimate
-from modelcheck.model.expectations import judge
 from modelcheck.model.limits import StopReason
-from modelcheck.model.outcome import Outcome, Proposal, Smaller
 from modelcheck.report import summary
 from modelcheck.report.words import finding, surprises
+from modelcheck.results.estimate import Estimate
+from modelcheck.results.expectations import judge
+from modelcheck.results.outcome import Outcome, Proposal, Smaller
 from modelcheck.text import visible
 
 _INDENT = " " * 12

@@ -18,9 +18,12 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.diagnose.after_error import possible_cause
+from modelcheck.diagnose.blame import Blame, blame, quoted
+from modelcheck.diagnose.timeline import Timeline, timeline
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     AlwaysPossible,
     Invariant,
@@ -34,25 +37,22 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.terms import Term
-from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import Value
-from modelcheck.referee.semantics import Semantics
-from modelcheck.report.cells import step_name
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.disabled import only_faults, why_disabled
 from modelcheck.report.fair_loop import fair_loop
-from modelcheck.report.lanes import table
 from modelcheck.report.obligation import broken_promise, manner
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.timeline import time_line, why_unplaced
+from modelcheck.report.trace.cells import step_name
+from modelcheck.report.trace.table import table
+from modelcheck.report.trace.timeline import time_line, why_unplaced
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Span
 from modelcheck.text import WIDTH, plural
-from modelcheck.why.after_error import possible_cause
-from modelcheck.why.blame import Blame, blame, quoted
-from modelcheck.why.timeline import Timeline, timeline
 
 _LONGEST_VALUE = 40  # a longer one is said in a note
 _MOST_DISABLED = 6

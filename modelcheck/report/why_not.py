@@ -13,20 +13,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from typing import Any, assert_never
 
-from modelcheck.diagnostics import Diagnostic, listing, near
-from modelcheck.interpreter.frame import Frame
-from modelcheck.model.model import Action
-from modelcheck.model.values import State
-from modelcheck.report.cells import call
-from modelcheck.report.disabled import obstacle
-from modelcheck.report.itf import encode
-from modelcheck.report.json_output import place
-from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.violation import told_by
-from modelcheck.source import Span, one_line
-from modelcheck.text import plural
-from modelcheck.why.blame import blame, quoted
-from modelcheck.why.disabled import (
+from modelcheck.diagnose.blame import blame, quoted
+from modelcheck.diagnose.disabled import (
     Attempt,
     BudgetSpent,
     Changes,
@@ -37,6 +25,17 @@ from modelcheck.why.disabled import (
     NotTaken,
     NoValue,
 )
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.model import Action
+from modelcheck.model.values import State
+from modelcheck.report.disabled import obstacle
+from modelcheck.report.json_output import place
+from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.trace.cells import call
+from modelcheck.report.violation import told_by
+from modelcheck.results.itf import encode
+from modelcheck.source import Span, one_line
+from modelcheck.text import plural
 
 _MOST_REASONS = 5
 _MOST_CHOICES = 3  # that are named in a headline
@@ -179,12 +178,3 @@ def shares(counted: Sequence[tuple[str, int]], total: int, *, everything: bool) 
 
 
 # --- what is refused -------------------------------------------------------------------
-
-
-def unknown_action(name: str, actions: Sequence[Action]) -> Diagnostic:
-    """That a file has no action of this name."""
-    names = [action.name for action in actions]
-    close = near(name, names)
-    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
-    notes = () if close else (f"the actions are {listing(names)}",)
-    return Diagnostic("unknown-action", f"no action `{name}`", notes=notes, help=help)

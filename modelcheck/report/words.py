@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import assert_never
 
-from modelcheck.model.expectations import matters
 from modelcheck.model.model import (
     ERROR_KINDS,
     Expectation,
@@ -14,9 +13,10 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.model.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
 from modelcheck.model.settings import setting_text
 from modelcheck.report.reasons import reason_text
+from modelcheck.results.expectations import matters
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
 from modelcheck.text import plural
 
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from modelcheck.diagnostics import Collector
-from modelcheck.model.matrix import Axis
 from modelcheck.model.settings import WITH, WITHOUT
 from modelcheck.model.types import Type
 from modelcheck.model.values import cardinality, is_finite, show, values_of
 from modelcheck.parse import tree
 from modelcheck.resolve.file import ResolvedFile, open_elaborator
-from modelcheck.resolve.names import ParameterEntity
+from modelcheck.resolve.symbols.names import ParameterEntity
+from modelcheck.results.matrix import Axis
 
 _MOST_VALUES = 100
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import inf, prod
 
+from modelcheck.analysis.possible_errors import errors_of
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.model.model import Liveness, Property
-from modelcheck.model.possible_errors import errors_of
 from modelcheck.model.proof import Axiom
 from modelcheck.model.terms import Count, Term, Truth
 from modelcheck.model.types import INT
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.model.visit import dependence
-from modelcheck.resolve.state import evaluate
+from modelcheck.resolve.declarations.state import evaluate
 
 
 def judge_choices(properties: Sequence[Property], collector: Collector, most: float = inf) -> None:

@@ -9,13 +9,13 @@ from typing import Literal, TypeAlias, assert_never
 
 from attrs import field
 
-from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, hint
+from modelcheck.lazy_attrs import define
 from modelcheck.model import model as core
 from modelcheck.model.settings import WITH, is_rule
 from modelcheck.parse import tree
-from modelcheck.resolve.names import Module, ParameterEntity, SortEntity, TemplateEntity
-from modelcheck.resolve.rules import judge_rule_name, judge_rules, rules_of
+from modelcheck.resolve.declarations.rules import judge_rule_name, judge_rules, rules_of
+from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity, TemplateEntity
 from modelcheck.source import Span
 
 Kind: TypeAlias = Literal["safety", "reachable", "liveness", "refines"]

@@ -11,7 +11,6 @@ from typing import TypeAlias
 
 from attrs import Factory, field
 
-from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import (
     Collector,
     Diagnostic,
@@ -20,13 +19,22 @@ from modelcheck.diagnostics import (
     listing,
     near,
 )
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model import terms as core
 from modelcheck.model.model import Expectation
 from modelcheck.model.types import Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
-from modelcheck.resolve.elaborating import CLOSED
-from modelcheck.resolve.names import (
+from modelcheck.resolve.declarations.parts import declare_parts
+from modelcheck.resolve.declarations.proof_ghosts import judge_proof_ghosts
+from modelcheck.resolve.declarations.protocol import Protocol
+from modelcheck.resolve.declarations.rank import rankings
+from modelcheck.resolve.declarations.refinement import refine_open
+from modelcheck.resolve.declarations.unused import warn_of_unused
+from modelcheck.resolve.expressions.context import CLOSED
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.proof_table import ProofTable
+from modelcheck.resolve.symbols.names import (
     FormEntity,
     GroupEntity,
     LowerEntity,
@@ -39,16 +47,8 @@ from modelcheck.resolve.names import (
     declare,
     declare_single_forms,
 )
-from modelcheck.resolve.parts import declare_parts
-from modelcheck.resolve.proof_ghosts import judge_proof_ghosts
-from modelcheck.resolve.proof_table import ProofTable
-from modelcheck.resolve.protocol import Protocol
-from modelcheck.resolve.rank import rankings
-from modelcheck.resolve.refinement import refine_open
-from modelcheck.resolve.scope import Scope
-from modelcheck.resolve.terms import Elaborator
-from modelcheck.resolve.unused import warn_of_unused
-from modelcheck.resolve.uses import UNWANTED, Uses
+from modelcheck.resolve.symbols.scope import Scope
+from modelcheck.resolve.symbols.uses import UNWANTED, Uses
 from modelcheck.source import NotAModelFile, Source, Span
 
 Parsed: TypeAlias = tuple[Source, tree.File]

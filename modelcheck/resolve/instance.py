@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from attrs import evolve, field
 
-from modelcheck.classes import define, frozen
+from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnostics import Collector, Diagnostic, Refused
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.capacities import SIZES, Inferred
-from modelcheck.model.exceeded import too_small
 from modelcheck.model.model import Action, Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
@@ -17,14 +17,14 @@ from modelcheck.model.values import show
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms, judge_choices
 from modelcheck.resolve.checks import changed, shown_budgets
-from modelcheck.resolve.closing import SETTING, Closing
+from modelcheck.resolve.declarations.protocol import Budgets, Protocol
+from modelcheck.resolve.declarations.refinement import refine
+from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.file import ResolvedFile
-from modelcheck.resolve.names import Module
-from modelcheck.resolve.protocol import Budgets, Protocol
-from modelcheck.resolve.refinement import refine
-from modelcheck.resolve.scope import Bound, Scope, Site
+from modelcheck.resolve.instantiate import SETTING, Closing
 from modelcheck.resolve.sizes import growth_of, sizes_of
-from modelcheck.resolve.terms import Elaborator
+from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.scope import Bound, Scope, Site
 
 
 @frozen

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 
 from attrs import evolve, field
 
-from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, Refused
+from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
@@ -16,13 +16,13 @@ from modelcheck.model.types import Bool
 from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import judge_axioms, judge_choices
-from modelcheck.resolve.calls import function, parameter_types
-from modelcheck.resolve.closing import Closing
+from modelcheck.resolve.declarations.protocol import Protocol
+from modelcheck.resolve.declarations.rank import rankings
+from modelcheck.resolve.expressions.calls import function, parameter_types
 from modelcheck.resolve.instance import enlarge_for_constant
-from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, SortEntity
+from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.proof_table import ProofTable
-from modelcheck.resolve.protocol import Protocol
-from modelcheck.resolve.rank import rankings
+from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, SortEntity
 
 _MOST_CHOICES = 1 << 16
 """Of a temporal `forall` in an instance. The solver needs no list of them, however many."""

@@ -7,11 +7,11 @@ from typing import TypeAlias
 
 from attrs import field
 
-from modelcheck.classes import define
 from modelcheck.diagnostics import Collector, Label, did_you_mean
+from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
-from modelcheck.resolve.names import TemplateEntity
+from modelcheck.resolve.symbols.names import TemplateEntity
 from modelcheck.source import Span
 
 Named: TypeAlias = tree.Property | tree.Claim | tree.Refines | tree.Axiom

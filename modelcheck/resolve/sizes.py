@@ -8,9 +8,9 @@ from modelcheck.model import terms as core
 from modelcheck.model.model import Growth, Model
 from modelcheck.model.types import Sort
 from modelcheck.parse import tree
-from modelcheck.resolve.closing import Closing
-from modelcheck.resolve.names import LetEntity, Module, ParameterEntity, TypeEntity
-from modelcheck.resolve.parts import parts_of
+from modelcheck.resolve.declarations.parts import parts_of
+from modelcheck.resolve.instantiate import Closing
+from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, TypeEntity
 from modelcheck.resolve.upper_bounds import upper_bounds
 
 

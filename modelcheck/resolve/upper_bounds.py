@@ -15,7 +15,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from modelcheck.parse import tree
-from modelcheck.resolve.parts import Part
+from modelcheck.resolve.declarations.parts import Part
 
 
 def upper_bounds(

@@ -17,7 +17,7 @@ from typing import Any
 import z3
 from attrs import Factory
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,

@@ -18,7 +18,7 @@ from typing import Any, Literal
 import z3
 from attrs import Factory
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.solver.queries import Question
 
 INDEX = "certificate.json"

@@ -13,7 +13,7 @@ from itertools import product
 import z3
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import (
     NO_RUNTIME_ERRORS,
@@ -23,10 +23,10 @@ from modelcheck.model.proof import (
     NoRuntimeErrors,
     Proof,
 )
-from modelcheck.model.query_subject import InductiveStep
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
+from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.formulas.algebra import total
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported

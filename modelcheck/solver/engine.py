@@ -8,17 +8,11 @@ from itertools import chain, islice
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import (
-    NO_RUNTIME_ERRORS,
-    Argument,
-    Instances,
-    Proof,
-    Query,
-    RejectedInstance,
-)
-from modelcheck.model.query_subject import BaseCase, InitialValue, NonVacuity
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Instances, Proof
+from modelcheck.results.proof import Query, RejectedInstance
+from modelcheck.results.query_subject import BaseCase, InitialValue, NonVacuity
 from modelcheck.solver import initial_values
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import (

@@ -6,7 +6,7 @@ from collections.abc import Container, Iterator, Sequence
 
 from attrs import Factory, evolve
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, Invariant, StepProperty
 from modelcheck.model.proof import (
     NO_RUNTIME_ERRORS,
@@ -16,9 +16,9 @@ from modelcheck.model.proof import (
     Proof,
     line_count,
 )
-from modelcheck.model.query_subject import BaseCase, BaseStep, Consequence, InductiveStep, Subject
 from modelcheck.model.terms import Read, Term
 from modelcheck.model.visit import walk
+from modelcheck.results.query_subject import BaseCase, BaseStep, Consequence, InductiveStep, Subject
 from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.formulas.system import System, Transition, runtime_error

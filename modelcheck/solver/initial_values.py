@@ -14,12 +14,12 @@ from collections.abc import Iterator
 
 from modelcheck.model.model import Initial
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
-from modelcheck.model.query_subject import InitialValue
 from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import Binder, Interval, Subsets, Values
 from modelcheck.model.types import INT, Bag, Seq, Set
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import dependencies
+from modelcheck.results.query_subject import InitialValue
 from modelcheck.solver.formulas.algebra import Expr, at_most, equal
 from modelcheck.solver.formulas.bounds import judge
 from modelcheck.solver.formulas.choices import alternatives

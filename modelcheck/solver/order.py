@@ -22,7 +22,7 @@ from typing import Any
 import z3
 from attrs import Factory
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 
 _UNKNOWN, _IF, _EQUAL = z3.Z3_OP_UNINTERPRETED, z3.Z3_OP_ITE, z3.Z3_OP_EQ
 _COMPARISONS = (_EQUAL, z3.Z3_OP_LE, z3.Z3_OP_LT, z3.Z3_OP_GE, z3.Z3_OP_GT)

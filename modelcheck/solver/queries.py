@@ -21,9 +21,9 @@ from typing import Any, Literal, NamedTuple
 import z3
 from attrs import evolve
 
-from modelcheck.classes import frozen
-from modelcheck.model.query_subject import Subject
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.stopping import stopping_when
+from modelcheck.results.query_subject import Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
 from modelcheck.solver.formulas.finite_sets import is_costly
@@ -107,7 +107,7 @@ def set_timeout(solver: Any, seconds: float | None) -> None:
 class Question:
     """Whether nothing satisfies all assertions.
 
-    about, name, line  as in `model.proof.Query`
+    about, name, line  as in `results/proof.py`
     """
 
     about: Subject

@@ -26,7 +26,7 @@ _KEYWORDS = {
 }  # fmt: skip
 """Keywords of the language that have two words. They are also the tags of `Literal` types."""
 
-_LLVM_MODULES = ("native.ir", "native.jit", "native.kernel.")
+_LLVM_MODULES = ("native.ir", "native.jit", "native.kernel.", "native.link", "native.shape")
 """They handle only LLVM IR and C."""
 
 _LLVM = re.compile(

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.model.proof import Standing
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
 from modelcheck.report.proof import run_of
+from modelcheck.results.proof import Standing
 
 # For each case the instance with the violation; None if the proof goes through.
 VIOLATED_IN = {

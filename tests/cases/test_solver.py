@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.model.outcome import VIOLATED, Outcome
-from modelcheck.model.proof import Standing
+from modelcheck.results.outcome import VIOLATED, Outcome
+from modelcheck.results.proof import Standing
 from modelcheck.solver.queries import Settings
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))

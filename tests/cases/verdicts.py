@@ -41,7 +41,7 @@ def verdicts(path: Path) -> dict[str, Any]:
 
 def _of_check(check: Check) -> dict[str, Any]:
     from modelcheck import Limits, api
-    from modelcheck.combine.shrink import is_too_large
+    from modelcheck.driver.shrink import is_too_large
 
     limited = api.check(check, Limits(states=2), engine="referee")
     return {

@@ -11,9 +11,9 @@ import sys
 from random import Random
 
 from modelcheck import api
-from modelcheck.model.outcome import Verdict
-from modelcheck.model.proof import Proved
 from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.results.outcome import Verdict
+from modelcheck.results.proof import Proved
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source

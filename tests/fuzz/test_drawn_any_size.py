@@ -13,7 +13,7 @@ import pytest
 import z3
 
 from modelcheck.interpreter.frame import Failed
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.formulas.algebra import formula, negated
 from modelcheck.solver.formulas.system import System

@@ -16,11 +16,11 @@ from attrs import frozen
 
 from modelcheck import api, shipped
 from modelcheck.commands.record import violations
-from modelcheck.model.expectations import is_listed, wanted
 from modelcheck.model.model import ExpectHolds
-from modelcheck.model.outcome import Outcome
 from modelcheck.report.summary import counts
 from modelcheck.report.words import expectation, finding
+from modelcheck.results.expectations import is_listed, wanted
+from modelcheck.results.outcome import Outcome
 
 ROOT = Path(__file__).resolve().parents[2]
 PROTOCOLS = ROOT / "protocols"

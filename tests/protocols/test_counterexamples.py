@@ -10,10 +10,10 @@ from click.testing import CliRunner
 from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.commands.record import INDEX, worth_keeping
-from modelcheck.commands.replay import follow
-from modelcheck.report.lanes import table
+from modelcheck.diagnose.replay import follow
 from modelcheck.report.markdown import index, pages
 from modelcheck.report.recorded import read, write
+from modelcheck.report.trace.table import table
 
 from .mechanisms import ROOT, load, outcome
 from .test_protocols import FILES, failures

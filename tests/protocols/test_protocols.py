@@ -13,7 +13,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.model import ExpectError, ExpectHolds, ExpectProperty
-from modelcheck.model.outcome import VIOLATED
+from modelcheck.results.outcome import VIOLATED
 
 from .mechanisms import PROTOCOLS, load, outcome
 

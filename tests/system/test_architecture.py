@@ -96,7 +96,7 @@ def broken_rules(imports: list[Import]) -> list[str]:
         if name is not None:
             if part not in ALLOWED:
                 broken.append(f"{where}: the part `{part}` has no row")
-            elif not under(name, ALLOWED[part] | {part, "classes"}):
+            elif not under(name, ALLOWED[part] | {part, "lazy_attrs"}):
                 broken.append(f"{where}: not allowed for `{part}`")
             continue
         top = each.imported.split(".")[0]
@@ -141,12 +141,12 @@ def test_a_part_imports_only_parts_above_it() -> None:
         ("model.terms", "from modelcheck.parse import tree"),
         ("model.terms", "import lark"),
         ("model.terms", "def f():\n    import modelcheck.report"),
-        ("resolve.types", "from modelcheck.parse.parser import parse"),
-        ("resolve.types", "from ..parse import parser"),
+        ("resolve.symbols.types", "from modelcheck.parse.parser import parse"),
+        ("resolve.symbols.types", "from ...parse import parser"),
         ("report.table", "from modelcheck.api import check"),
         ("report.table", "import click"),
-        ("native.search", "from modelcheck.referee.semantics import steps"),
-        ("solver.encode", "from modelcheck.referee import semantics"),
+        ("native.search", "from modelcheck.reference.semantics import steps"),
+        ("solver.encode", "from modelcheck.reference import semantics"),
         ("native.lower", "from ..interpreter.terms import meaning"),
         ("api", "import numpy"),
         ("newcomer", "from modelcheck.model import terms"),
@@ -159,9 +159,9 @@ def test_a_planted_import_is_caught(module: str, text: str) -> None:
 @pytest.mark.parametrize(
     ("module", "text"),
     [
-        ("resolve.types", "from modelcheck.parse import tree"),
-        ("resolve.types", "from modelcheck.parse.tree import Name"),
-        ("referee.search", "from . import semantics"),
+        ("resolve.symbols.types", "from modelcheck.parse import tree"),
+        ("resolve.symbols.types", "from modelcheck.parse.tree import Name"),
+        ("reference.search", "from . import semantics"),
         ("parse.parser", "from lark import Lark"),
         ("cli", "import click\nimport json"),
         ("report.table", "from attrs import frozen"),
@@ -171,22 +171,95 @@ def test_an_allowed_import_is_let_through(module: str, text: str) -> None:
     assert not broken_rules(imports_of(module, text))
 
 
-def test_there_is_no_import_cycle() -> None:
+def cycle_among(imports: list[Import]) -> list[str]:
+    """An import cycle between modules or folders, at any depth; empty if there is none.
+
+    An import counts as an edge between the two entries of the deepest folder that holds both ends.
+    So `native.search.store` importing `native.kernel.abi` is an edge from `native.search` to
+    `native.kernel`. A cycle of modules always shows as a cycle of such edges.
+    """
     known = modules()
-    needs: dict[str, set[str]] = {module: set() for module in known}
-    for each in all_imports():
+
+    def location(module: str) -> list[str]:
+        is_package = module != "__init__" and known[module].name == "__init__.py"
+        return module.split(".") + (["__init__"] if is_package else [])
+
+    needs: dict[str, set[str]] = {}
+    for each in imports:
         name = ours(each.imported)
         if name is None:
             continue
         # `from modelcheck.model import terms` names a module, `from .terms import Read` one of its
         # contents.
         target = name if name in known else name.rpartition(".")[0]
-        if target in known and target != each.module:
-            needs[each.module].add(target)
+        if target not in known or target == each.module:
+            continue
+        here, there = location(each.module), location(target)
+        depth = 1
+        while here[:depth] == there[:depth]:
+            depth += 1
+        needs.setdefault(".".join(here[:depth]), set()).add(".".join(there[:depth]))
     try:
         TopologicalSorter(needs).prepare()
     except CycleError as error:
-        pytest.fail("import cycle: " + " <- ".join(error.args[1]))
+        return list(error.args[1])
+    return []
+
+
+def test_there_is_no_import_cycle_between_modules_or_folders() -> None:
+    assert cycle_among(all_imports()) == []
+
+
+@pytest.mark.parametrize(
+    ("module", "text"),
+    [
+        ("model.types", "from modelcheck.model import terms"),
+        ("native.search.levels", "from modelcheck.native.cluster import exchange"),
+        ("native.kernel.build", "from modelcheck.native import jit"),
+        ("report.trace.picture.svg", "from modelcheck.report import fair_loop"),
+        ("resolve.symbols.uses", "from modelcheck.resolve.declarations import fairness"),
+    ],
+)
+def test_a_planted_cycle_is_caught(module: str, text: str) -> None:
+    assert cycle_among([*all_imports(), *imports_of(module, text)])
+
+
+def stale_pointers(module: str, text: str) -> list[str]:
+    """The pointers to modules in a text that lead nowhere.
+
+    A pointer stands in backticks. It is a path below the package, the repository or one of the
+    module's own folders; or a dotted name that starts with a folder of the package.
+    """
+    known = modules()
+    folders = [folder for folder in known[module].parents if folder.is_relative_to(ROOT)]
+    stale = [
+        path
+        for path in re.findall(r"`([\w/]+\.(?:py|c|h))`", text)
+        if not any((folder / path).is_file() for folder in folders)
+        and ("/" in path or not any((ROOT / PACKAGE).rglob(path)))
+    ]
+    for dotted in re.findall(r"`([a-z_]+(?:\.\w+)+)`", text):
+        parts = dotted.split(".")
+        if (ROOT / PACKAGE / parts[0]).is_dir() and dotted not in known:
+            owner = known.get(".".join(parts[:-1]))
+            defined = rf"^\s*(def |class )?{parts[-1]}\b"
+            if owner is None or not re.search(defined, owner.read_text("utf-8"), re.MULTILINE):
+                stale.append(dotted)
+    return stale
+
+
+def test_pointers_to_modules_lead_somewhere() -> None:
+    stale = [
+        f"{module}: {pointer}"
+        for module, path in modules().items()
+        for pointer in stale_pointers(module, path.read_text("utf-8"))
+    ]
+    assert stale == []
+
+
+def test_a_stale_pointer_is_caught() -> None:
+    text = "See `model/terms.py`, `model/gone.py`, `types.py`, `gone.py` and `native.gone`."
+    assert stale_pointers("model.values", text) == ["model/gone.py", "gone.py", "native.gone"]
 
 
 def test_lemma_search_is_used_only_through_its_package() -> None:

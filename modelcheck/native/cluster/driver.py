@@ -26,22 +26,22 @@ from attrs import evolve
 
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import AlwaysPossible, Liveness, Refinement
-from modelcheck.model.outcome import Machines
-from modelcheck.model.progress import Snapshot
-from modelcheck.model.reasons import NeedsOneMachine, Reason, Stopped
 from modelcheck.model.stopping import current_condition, stopping_when
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
 from modelcheck.native.cluster.part import Code, Part, Report
-from modelcheck.native.graph.refinement import Seen
 from modelcheck.native.histories import histories_of
 from modelcheck.native.memory import SHARE, available_memory
+from modelcheck.native.passes.refinement import Seen
 from modelcheck.native.search.breadth_first import NEVER, Explored, Search
 from modelcheck.native.search.checkpoint import Extent, NoCheckpoint, Record, damage
 from modelcheck.native.search.marks import Goal, Marked, StatesLost, joined
 from modelcheck.native.search.prepare import Prepared
 from modelcheck.native.search.searcher import Counts
+from modelcheck.results.outcome import Machines
+from modelcheck.results.progress import Snapshot
+from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
 
 T = TypeVar("T")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any, Protocol, TypeAlias
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 
 Tick: TypeAlias = Callable[[], object]
 """Called about ten times a second while the caller waits. What it raises ends the wait."""

@@ -12,7 +12,7 @@ import heapq
 from collections import Counter
 from collections.abc import Sequence
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.native.kernel.abi import C, Struct, struct
 from modelcheck.native.memory import as_bytes, state_words
 from modelcheck.native.search.levels import Range

@@ -21,21 +21,20 @@ from typing import Any, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
 from modelcheck.histories.numbering import with_new_history
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Refinement
-from modelcheck.model.progress import NOTHING, Reports
 from modelcheck.model.stopping import poll
 from modelcheck.native.cluster.exchange import NoCluster, Place
 from modelcheck.native.cluster.owners import Owners
-from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.graph.passes import Passes
-from modelcheck.native.graph.refinement import RefinementChecker, Seen
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.memory import allocate
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.passes import Passes
+from modelcheck.native.passes.refinement import RefinementChecker, Seen
 from modelcheck.native.search.checkpoint import (
     INDEX,
     Extent,
@@ -49,6 +48,7 @@ from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, Prepare
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import job_of
+from modelcheck.results.progress import NOTHING, Reports
 
 TURN_SECONDS = 0.5
 OUTBOX_WORDS = 1 << 19

@@ -7,12 +7,11 @@ from functools import reduce
 from itertools import product
 from typing import Protocol
 
-from modelcheck.classes import frozen
-from modelcheck.model.members import Member, renamed
+from modelcheck.analysis.members import Member, renamed
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant, Model, Obligation, Refinement
-from modelcheck.model.obligations import Binding
 from modelcheck.model.terms import Term
-from modelcheck.model.values import cardinality
+from modelcheck.model.values import Binding, cardinality
 from modelcheck.native.lower.claims import Names, Predicate
 from modelcheck.native.memory import Words, allocate
 from modelcheck.native.symmetry import Symmetry

@@ -1,7 +1,7 @@
 """Checks liveness under fairness on the stored states.
 
-As `referee.liveness`, with the same findings, for millions of states. An obligation is broken if a
-fair component lies among the states in which it is pending. If there is none, nothing can block
+As `reference.liveness`, with the same findings, for millions of states. An obligation is broken if
+a fair component lies among the states in which it is pending. If there is none, nothing can block
 either: some fair run goes on from every state.
 
 One sweep finds where each obligation is pending, and one walk the fair components among all these
@@ -23,37 +23,37 @@ from typing import Literal
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
-from modelcheck.model.lasso import fair_loop
-from modelcheck.model.members import Member
-from modelcheck.model.obligations import Broken
-from modelcheck.model.outcome import Coverage, Verdict
-from modelcheck.model.trace import Step, Trace
+from modelcheck.analysis.members import Member
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.values import cardinality
 from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.graph.claims import BoundObligation, Family, families
-from modelcheck.native.graph.components import ComponentFinder, Components, stepping_place
-from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.graph.passes import Bitmap, Passes
 from modelcheck.native.graph.pending import shortest_pending
-from modelcheck.native.graph.possible import (
-    PossibilityChecker,
-    make_indexed,
-    places_of,
-    spread_back,
-)
-from modelcheck.native.graph.predicates import Predicates, Truths
 from modelcheck.native.graph.stored_graph import StoredGraph, TooFar
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.kernel.link import with_kernel
+from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.claims import (
     Predicate,
     key_words,
     lower_claims,
 )
-from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
+from modelcheck.native.passes.components import ComponentFinder, Components, stepping_place
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.passes import Bitmap, Passes
+from modelcheck.native.passes.possible import (
+    PossibilityChecker,
+    make_indexed,
+    places_of,
+    spread_back,
+)
+from modelcheck.native.passes.predicates import Predicates, Truths
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
+from modelcheck.results.lasso import fair_loop
+from modelcheck.results.obligations import Broken
+from modelcheck.results.outcome import Coverage, Verdict
+from modelcheck.results.trace import Step, Trace
 
 _STACK_WORDS = 1 << 15
 _FEW_STATES = 5_000_000
@@ -164,7 +164,7 @@ class Obligations:
         return LivenessResult(None, said=tuple(self._said(line, claims) for line in range(lines)))
 
     def _said(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
-        """What came up of a line: see `model.antecedent`."""
+        """What came up of a line: see `analysis.antecedent`."""
         own = [claim for claim in claims if claim.line == line]
         triggered = any(c.premise is None or self.truths.maps[c.premise] for c in own)
         return Coverage(bool(own), triggered, any(map(self._open, own)))

@@ -5,13 +5,12 @@ from __future__ import annotations
 from attrs import evolve
 
 from modelcheck.model.limits import Limits
-from modelcheck.model.trace import Trace
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.graph.passes import Bitmap
+from modelcheck.native.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.lower.pending import SearchAddresses, lower_pending
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.passes import Bitmap
 from modelcheck.native.search.breadth_first import NEVER, explore
-from modelcheck.native.search.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import (
     AT_ONCE,
@@ -21,6 +20,7 @@ from modelcheck.native.search.prepare import (
 )
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.trace import Backtracker
+from modelcheck.results.trace import Trace
 
 _MANY_STATES = 200_000
 

@@ -10,8 +10,8 @@ from itertools import chain
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
-from modelcheck.model import reasons
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -22,14 +22,34 @@ from modelcheck.model.model import (
     Obligation,
     Refinement,
 )
-from modelcheck.model.obligations import (
-    Broken,
-    liveness_found,
-    refined_liveness_found,
+from modelcheck.model.stopping import stopping_when
+from modelcheck.native import record
+from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.native.engine import Run
+from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
+from modelcheck.native.graph.liveness import (
+    FairRuns,
+    LivenessResult,
+    Obligations,
+    TraceOmitted,
+    order,
 )
-from modelcheck.model.outcome import KINDS, VIOLATED, Failure, Found, Verdict
-from modelcheck.model.progress import ANY_VIOLATION, Reports
-from modelcheck.model.reasons import (
+from modelcheck.native.lower.claims import Predicate, lower_claims
+from modelcheck.native.lower.mapping import evaluated
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.passes import Pass, Passes
+from modelcheck.native.passes.possible import PossibilityChecker, as_invariant
+from modelcheck.native.passes.refinement import RefinementChecker
+from modelcheck.native.search.marks import Goal, StatesLost
+from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
+from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.store import Stopped
+from modelcheck.native.search.trace import Backtracker, ShortestPath
+from modelcheck.results import reasons
+from modelcheck.results.obligations import Broken, liveness_found, refined_liveness_found
+from modelcheck.results.outcome import KINDS, VIOLATED, Found, Verdict
+from modelcheck.results.progress import ANY_VIOLATION, Reports
+from modelcheck.results.reasons import (
     IN_INIT,
     AbstractLiveness,
     Evaluated,
@@ -42,30 +62,7 @@ from modelcheck.model.reasons import (
     Where,
     in_property,
 )
-from modelcheck.model.stopping import stopping_when
-from modelcheck.model.trace import Trace
-from modelcheck.native import record
-from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
-from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
-from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.graph.liveness import (
-    FairRuns,
-    LivenessResult,
-    Obligations,
-    TraceOmitted,
-    order,
-)
-from modelcheck.native.graph.passes import Pass, Passes
-from modelcheck.native.graph.possible import PossibilityChecker, as_invariant
-from modelcheck.native.graph.refinement import RefinementChecker
-from modelcheck.native.lower.claims import Predicate, lower_claims
-from modelcheck.native.lower.mapping import evaluated
-from modelcheck.native.search.engine import Run
-from modelcheck.native.search.marks import Goal, StatesLost
-from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
-from modelcheck.native.search.stepper import Record, Stepper
-from modelcheck.native.search.store import Stopped
-from modelcheck.native.search.trace import Backtracker, ShortestPath
+from modelcheck.results.trace import Trace
 
 _LEAST_SECONDS = 0.3
 """A search that was cut by time still lets what it has found be judged for so long."""

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from attrs import field
 
-from modelcheck.classes import define
-from modelcheck.model.graph import Edge
-from modelcheck.model.lasso import FairInstance, Taken
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import fair_number
 from modelcheck.model.values import Value
 from modelcheck.native import record
-from modelcheck.native.graph.deadline import Deadline
+from modelcheck.native.engine import Run
 from modelcheck.native.layout import ghost_bits
-from modelcheck.native.search.engine import Run
+from modelcheck.native.passes.deadline import Deadline
 from modelcheck.native.search.stepper import Record
+from modelcheck.results.graph import Edge
+from modelcheck.results.lasso import FairInstance, Taken
 
 MOST_STATES = 500_000
 """Half a minute's work, and more than any loop that a person would read."""

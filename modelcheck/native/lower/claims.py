@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 
 from attrs import evolve, field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model import values as core
 from modelcheck.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.model.statements import Guard

@@ -72,6 +72,7 @@ from modelcheck.native.lower.collections import (
 )
 from modelcheck.native.lower.context import Context, dry_run
 from modelcheck.native.lower.domains import each_choice, each_member, evaluate_number
+from modelcheck.native.lower.enumeration import rank_of, unrank
 from modelcheck.native.lower.failures import slot_of, undefined_if
 from modelcheck.native.lower.parts import (
     bit_count,
@@ -82,7 +83,6 @@ from modelcheck.native.lower.parts import (
     set_bit,
 )
 from modelcheck.native.lower.polls import is_long, write_poll
-from modelcheck.native.lower.ranks import rank_of, unrank
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import (
     WRITTEN_OUT,

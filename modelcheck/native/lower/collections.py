@@ -29,6 +29,7 @@ from modelcheck.native.lower.bits import (
     read_bits,
 )
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import rank_of, unrank
 from modelcheck.native.lower.parts import (
     bit_count,
     bits_value,
@@ -41,7 +42,6 @@ from modelcheck.native.lower.parts import (
     set_bit,
     word_of,
 )
-from modelcheck.native.lower.ranks import rank_of, unrank
 from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.lower.values import (
     are_equal,

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from attrs import Factory, evolve
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ErrorKind, Model
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type

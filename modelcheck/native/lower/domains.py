@@ -19,9 +19,9 @@ from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.code_size import most_values
 from modelcheck.native.lower.collections import bit_at
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import looked_up, unrank
 from modelcheck.native.lower.parts import each_rank, element_at, length_of
 from modelcheck.native.lower.polls import is_long, write_poll
-from modelcheck.native.lower.ranks import looked_up, unrank
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import are_equal, retype
 

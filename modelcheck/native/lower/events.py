@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from itertools import accumulate
 
-from modelcheck.model.antecedent import Line, lines_of
+from modelcheck.analysis.antecedent import Line, lines_of
 from modelcheck.model.model import Liveness, Property, StepProperty
-from modelcheck.model.outcome import Coverage
+from modelcheck.results.outcome import Coverage
 
 
 class Events:

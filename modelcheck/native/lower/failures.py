@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Literal
 
+from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.error_text import (
     no_key_clause,
     overflow_failure,
 )
-from modelcheck.model.exceeded import reported_kind
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import ErrorKind
-from modelcheck.model.outcome import Failure
 from modelcheck.model.types import (
     INT,
     Type,
 )
 from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.ranks import rank_of
+from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.scope import Describe, Scope, Site, Value, Word
 from modelcheck.native.lower.values import Explain, bail_out_if, coerce
 from modelcheck.source import Span

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from modelcheck.classes import frozen
+from modelcheck.analysis.possible_errors import errors_of
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
-from modelcheck.model.possible_errors import errors_of
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import (
     And,

@@ -20,8 +20,8 @@ from modelcheck.native.layout import Entry, Layout, layout_of
 from modelcheck.native.lower.bits import offset_of, write_value, zero_words
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_value
+from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.program import Program, context_of, write_program
-from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.scope import Scope, Site, Value
 from modelcheck.native.lower.terms import evaluate
 from modelcheck.native.lower.values import coerce

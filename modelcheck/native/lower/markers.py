@@ -13,8 +13,8 @@ from attrs import evolve
 
 from modelcheck.histories.numbering import BITS
 from modelcheck.model.error_text import RETURNS_TWICE
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import ERROR_KINDS
-from modelcheck.model.outcome import Failure
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.terms import Term
 from modelcheck.model.types import INT, Int, Range

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple
 
-from modelcheck.model.members import renamed
+from modelcheck.analysis.members import renamed
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Function, Operand, signed

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant, Model, Reachable
 from modelcheck.model.terms import Truth
 from modelcheck.model.types import Range

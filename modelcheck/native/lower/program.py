@@ -18,8 +18,8 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import TypeAlias
 
-from modelcheck.classes import frozen
-from modelcheck.model.equations import least_value
+from modelcheck.analysis.equations import least_value
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     ERROR_KINDS,
     Action,

@@ -32,6 +32,7 @@ from modelcheck.native.lower.bits import (
 )
 from modelcheck.native.lower.collections import empty_list, finish_list, insert_sorted
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import looked_up, rank_of, unrank
 from modelcheck.native.lower.markers import ask_history
 from modelcheck.native.lower.parts import (
     bits_value,
@@ -48,7 +49,6 @@ from modelcheck.native.lower.parts import (
     put_element,
     tag_of,
 )
-from modelcheck.native.lower.ranks import looked_up, rank_of, unrank
 from modelcheck.native.lower.scope import Value, Word
 from modelcheck.native.lower.steps import copy_state
 from modelcheck.native.lower.values import each_element, map_of

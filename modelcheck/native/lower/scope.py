@@ -11,9 +11,9 @@ from typing import Any, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import ErrorKind
-from modelcheck.model.outcome import Failure
 from modelcheck.model.types import Bool, Nothing, Type
 from modelcheck.native.ir import Flag, Operand
 from modelcheck.source import Span

@@ -31,10 +31,10 @@ from modelcheck.native.layout import WORD, ghost_bits, placed
 from modelcheck.native.lower.bits import Cells, code_of, read_value, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import apply_where, each_value
+from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.hoisting import hoist_guards
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import property_function
-from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.reporting import (
     emit_record,
     hits_operand,

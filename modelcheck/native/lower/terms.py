@@ -11,11 +11,11 @@ from typing import Any, assert_never
 
 from attrs import evolve
 
+from modelcheck.analysis.members import is_unordered
 from modelcheck.model.error_text import (
     division_clause,
     the_clause,
 )
-from modelcheck.model.members import is_unordered
 from modelcheck.model.terms import (
     Absent,
     And,

@@ -54,6 +54,7 @@ from modelcheck.native.lower.bits import (
     write_value,
 )
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import rank_of, unrank
 from modelcheck.native.lower.parts import (
     bit_count,
     bits_value,
@@ -75,7 +76,6 @@ from modelcheck.native.lower.parts import (
     tag_of,
     word_of,
 )
-from modelcheck.native.lower.ranks import rank_of, unrank
 from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.record import words_of
 

@@ -19,12 +19,9 @@ from typing import TypeAlias
 
 from attrs import evolve, field
 
-from modelcheck.classes import frozen
-from modelcheck.model.estimate import Estimate, estimate
+from modelcheck.analysis.members import Member
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
-from modelcheck.model.members import Member
-from modelcheck.model.outcome import Machines
-from modelcheck.model.progress import Progress, Reports, Snapshot
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import struct
 from modelcheck.native.memory import SHARE, Words, as_bytes, available_memory, state_words
@@ -36,6 +33,9 @@ from modelcheck.native.search.marks import Elsewhere
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.store import SearchCode, Store, job_of
 from modelcheck.native.threads import stoppable
+from modelcheck.results.estimate import Estimate, estimate
+from modelcheck.results.outcome import Machines
+from modelcheck.results.progress import Progress, Reports, Snapshot
 
 INITIAL = -1
 """The number of the expansion that finds the initial states."""

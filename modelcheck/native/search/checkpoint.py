@@ -27,7 +27,7 @@ from typing import NamedTuple
 
 from attrs import astuple, evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.histories import Histories
 from modelcheck.native.search.levels import Range

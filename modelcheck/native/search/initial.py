@@ -5,10 +5,10 @@ from __future__ import annotations
 import ctypes
 from collections.abc import Sequence
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.memory import state_words
+from modelcheck.native.shape import Shape
 
 _WORD = 64
 

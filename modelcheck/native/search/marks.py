@@ -11,10 +11,9 @@ from typing import Any, Protocol
 
 from attrs import Factory
 
-from modelcheck.classes import define, frozen
-from modelcheck.model.collective import is_collective
+from modelcheck.analysis.collective import is_collective
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.limits import Stop
-from modelcheck.model.reasons import Reason
 from modelcheck.model.stopping import poll
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Struct, struct
@@ -23,6 +22,7 @@ from modelcheck.native.search.levels import Levels, Range
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool, stoppable
+from modelcheck.results.reasons import Reason
 
 _CHUNK_WORDS = 1 << 16
 """Room for the rows that one call of the kernel may mark."""

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Status, struct
-from modelcheck.native.kernel.link import kernel_alone
+from modelcheck.native.link import kernel_alone
 from modelcheck.native.memory import allocate
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store, Worker

@@ -9,9 +9,9 @@ from hashlib import sha256
 
 from attrs import evolve
 
+from modelcheck.analysis.fingerprint import Content
 from modelcheck.cache import cached, code_digest, is_cached
-from modelcheck.classes import frozen
-from modelcheck.model.content import Content
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
@@ -19,13 +19,13 @@ from modelcheck.native import record
 from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.compression import add_compression, stored_state
 from modelcheck.native.jit import Native, cache_key, linked_text
-from modelcheck.native.kernel.link import text_for_kernel, with_kernel
-from modelcheck.native.kernel.shape import Shape, Tuning
 from modelcheck.native.layout import WORD, unpack
+from modelcheck.native.link import text_for_kernel, with_kernel
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import SearchCode
+from modelcheck.native.shape import Shape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.native.threads import stoppable
 

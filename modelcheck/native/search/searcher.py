@@ -8,9 +8,9 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from math import inf
 
-from modelcheck.classes import frozen
+from modelcheck.analysis.members import Member
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Stop, StopReason
-from modelcheck.model.members import Member
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status

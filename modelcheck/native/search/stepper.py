@@ -13,23 +13,23 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve, field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Model
-from modelcheck.model.outcome import Failure
 from modelcheck.model.stopping import polling
-from modelcheck.model.trace import Process
 from modelcheck.model.values import State, Value
 from modelcheck.native import record
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.kernel.link import with_kernel
-from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.layout import Layout
+from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.memory import as_bytes
 from modelcheck.native.record import joined, value_at
 from modelcheck.native.search.prepare import shape_of
+from modelcheck.native.shape import Shape
 from modelcheck.native.threads import stoppable
+from modelcheck.results.trace import Process
 
 _WORD_BYTES = 8
 _MOST_KNOWN = 1 << 14

@@ -18,15 +18,15 @@ from itertools import accumulate
 
 from attrs import field
 
-from modelcheck.classes import define
-from modelcheck.model.members import Member
+from modelcheck.analysis.members import Member
+from modelcheck.lazy_attrs import define
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
-from modelcheck.native.kernel.shape import Shape
 from modelcheck.native.memory import Region, address_space_is_limited, allocate
 from modelcheck.native.search.levels import Range
+from modelcheck.native.shape import Shape
 from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
 

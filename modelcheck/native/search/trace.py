@@ -24,9 +24,8 @@ from collections.abc import Sequence
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import ERROR_KINDS
-from modelcheck.model.trace import Step, Trace
 from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.kernel.abi import C
@@ -35,6 +34,7 @@ from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.marks import Goal, Marked, Marker
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.threads import stoppable
+from modelcheck.results.trace import Step, Trace
 
 CHANGE: int = 1 << C.CHANGE_BIT
 NO_PATH: int = 1 << C.NO_PATH_BIT

@@ -6,16 +6,23 @@ from collections.abc import Sequence
 
 from attrs import field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import ERROR_KINDS, Model, StepProperty
-from modelcheck.model.outcome import Failure
-from modelcheck.model.reasons import IN_CONSTRAINT, IN_INIT, IN_STOPS, Evaluated, Where, in_property
-from modelcheck.model.trace import Step, Trace
 from modelcheck.native import record
 from modelcheck.native.lower.events import Events
 from modelcheck.native.search.stepper import Record
 from modelcheck.native.simulation.replay import Label, Replayer
 from modelcheck.native.simulation.shorten import Path, Shortener
+from modelcheck.results.reasons import (
+    IN_CONSTRAINT,
+    IN_INIT,
+    IN_STOPS,
+    Evaluated,
+    Where,
+    in_property,
+)
+from modelcheck.results.trace import Step, Trace
 
 
 @frozen

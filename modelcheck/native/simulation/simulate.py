@@ -17,10 +17,8 @@ from typing import TypeAlias
 
 from attrs import Factory, evolve
 
-from modelcheck.classes import define, frozen
 from modelcheck.diagnostics import Diagnostic
-from modelcheck.model.conclude import broken_off
-from modelcheck.model.expectations import all_decided, judge, matters
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.limits import INTERRUPTION, Stop
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -34,11 +32,6 @@ from modelcheck.model.model import (
     Reachable,
     Refinement,
 )
-from modelcheck.model.notes import note
-from modelcheck.model.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
-from modelcheck.model.progress import NOTHING
-from modelcheck.model.reasons import NoTimeForTrace, NotInRuns, Undecided
-from modelcheck.model.sample import Origin, Sampled
 from modelcheck.model.stopping import (
     NOTE_GRACE_SECONDS,
     TRACE_GRACE_SECONDS,
@@ -61,6 +54,13 @@ from modelcheck.native.simulation.walker import (
     nothing,
 )
 from modelcheck.native.threads import start_threads
+from modelcheck.results.conclude import broken_off
+from modelcheck.results.expectations import all_decided, judge, matters
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.results.progress import NOTHING
+from modelcheck.results.reasons import NoTimeForTrace, NotInRuns, Undecided
+from modelcheck.results.sample import Origin, Sampled
 
 RUNS, SEED, STEPS = 1000, 0, 1000
 

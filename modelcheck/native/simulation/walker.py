@@ -9,16 +9,16 @@ from collections.abc import Iterator
 
 from attrs import evolve, field
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import Status, struct
-from modelcheck.native.kernel.link import with_kernel
-from modelcheck.native.kernel.shape import Shape
+from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.memory import Words, as_bytes
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.prepare import combinations, shape_of
+from modelcheck.native.shape import Shape
 from modelcheck.native.threads import stoppable
 
 TRIES = 1 << 16

@@ -7,7 +7,7 @@ from typing import Any
 from attrs import evolve
 from lark import Token
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder.base import Block, Names, Parameters, present
 from modelcheck.parse.builder.behaviour import BehaviourMaker

@@ -6,8 +6,8 @@ import textwrap
 from collections.abc import Callable, Iterable
 from typing import Final, Literal, TypeAlias
 
-from modelcheck.classes import frozen
 from modelcheck.diagnostics import Diagnostic, Label, listing
+from modelcheck.lazy_attrs import frozen
 from modelcheck.parse.examples import EXAMPLES, STATEMENT_EXAMPLES
 from modelcheck.parse.lines import Line, Piece, keyword_of
 from modelcheck.parse.tokens import RawToken

@@ -9,19 +9,19 @@ from typing import Literal, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.diagnose.blame import quoted
 from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Model
-from modelcheck.model.outcome import Found, Outcome
-from modelcheck.model.proof import Proved
 from modelcheck.report import proof, rank, snippet, summary, violation, words
-from modelcheck.report.picture.data import Picture
-from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.picture.mermaid import mermaid
+from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.reasons import reason_text
+from modelcheck.report.trace.picture.data import Picture
+from modelcheck.report.trace.picture.mermaid import mermaid
+from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.proof import Proved
 from modelcheck.source import Span
 from modelcheck.text import plural
-from modelcheck.why.blame import quoted
 
 Status: TypeAlias = Literal["passed", "failed", "not decided", "error", "warning"]
 """Passed means as expected: a violation that the file expects has passed."""

@@ -8,7 +8,7 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.model.exceeded import reported_kind
+from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.model import ErrorKind
 from modelcheck.model.subtypes import covers, has_capacity
 from modelcheck.model.types import (

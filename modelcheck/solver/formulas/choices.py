@@ -13,7 +13,7 @@ from typing import Any, NamedTuple, assert_never
 
 import z3
 
-from modelcheck.model.members import is_unordered, types_in
+from modelcheck.analysis.members import is_unordered, types_in
 from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Binder,

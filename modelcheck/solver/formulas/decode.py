@@ -7,7 +7,7 @@ from typing import Any, assert_never
 
 import z3
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Model
 from modelcheck.model.types import (
     Bag,

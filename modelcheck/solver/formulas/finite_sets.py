@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 import z3
 from attrs import Factory
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.solver.formulas.algebra import (
     NUMBER,
     TRUTH,

@@ -7,7 +7,7 @@ from typing import Any
 
 from attrs import evolve, field
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.model.terms import Term
 from modelcheck.solver.formulas.algebra import Expr
 from modelcheck.solver.formulas.path_condition import PathCondition

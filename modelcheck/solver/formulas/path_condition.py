@@ -14,7 +14,7 @@ from typing import Any, Final, Literal, TypeAlias
 
 from attrs import Factory
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ErrorKind
 from modelcheck.solver.formulas.algebra import (
     Expr,

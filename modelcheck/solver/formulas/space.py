@@ -7,7 +7,7 @@ from typing import Any
 
 from attrs import Factory, evolve
 
-from modelcheck.classes import define
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Probed
 from modelcheck.model.types import Int, Range, Sort, Type
 from modelcheck.model.visit import dependence

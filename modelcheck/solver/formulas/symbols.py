@@ -30,8 +30,8 @@ from typing import Any, NamedTuple, TypeAlias, assert_never
 
 import z3
 
-from modelcheck.classes import define
-from modelcheck.model.members import types_in
+from modelcheck.analysis.members import types_in
+from modelcheck.lazy_attrs import define
 from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
     Bag,

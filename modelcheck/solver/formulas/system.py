@@ -9,7 +9,7 @@ from typing import Any
 import z3
 from attrs import Factory, field
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import (
     Action,
     Event,

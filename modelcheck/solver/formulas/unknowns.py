@@ -15,7 +15,7 @@ from weakref import WeakKeyDictionary
 import z3
 from attrs import evolve
 
-from modelcheck.model.members import types_in
+from modelcheck.analysis.members import types_in
 from modelcheck.model.subtypes import has_capacity
 from modelcheck.model.types import (
     Bag,

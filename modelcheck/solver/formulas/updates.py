@@ -12,7 +12,7 @@ from typing import Any, TypeAlias, assert_never
 
 from attrs import field
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.statements import (
     AbandonOperation,
     Assign,

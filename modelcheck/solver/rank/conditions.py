@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
 from typing import TypeAlias
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
-from modelcheck.model.query_subject import RankCondition
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.stuttering import without_ghosts
 from modelcheck.model.terms import Not, Read, Term
 from modelcheck.model.visit import read_in, walk
+from modelcheck.results.query_subject import RankCondition
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,

@@ -6,12 +6,13 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 
 from attrs import Factory
 
-from modelcheck.classes import define, frozen
-from modelcheck.model.members import is_unbounded
+from modelcheck.analysis.members import is_unbounded
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, Invariant
-from modelcheck.model.proof import Instances, Proof, Query
+from modelcheck.model.proof import Instances, Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.values import State
+from modelcheck.results.proof import Query
 from modelcheck.solver.counterexample import (
     LARGER_CAPACITIES,
     LARGEST,

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.model.outcome import Outcome
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 

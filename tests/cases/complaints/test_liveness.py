@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
+from modelcheck.diagnose.fair_loop import treatment
 from modelcheck.model.limits import Limits
-from modelcheck.model.outcome import Verdict
-from modelcheck.referee.replay import replay
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.reasons import reason_text
-from modelcheck.why.fair_loop import treatment
+from modelcheck.results.outcome import Verdict
 
 from .ask import call, outcome, told
 

@@ -10,9 +10,9 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.values import State
-from modelcheck.referee.semantics import Semantics
-from modelcheck.report.cells import lanes
-from modelcheck.report.lanes import LONGEST_TRACE, table
+from modelcheck.reference.semantics import Semantics
+from modelcheck.report.trace.cells import lanes
+from modelcheck.report.trace.table import LONGEST_TRACE, table
 from modelcheck.report.violation import report
 
 from .ask import outcome, told

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from modelcheck import api
 from modelcheck.diagnostics import Refused
-from modelcheck.model.outcome import Outcome
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 Count = tuple[int, int, int]

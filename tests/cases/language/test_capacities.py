@@ -9,7 +9,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.native.search import engine
+from modelcheck.native import engine
 
 from .written import comes_out, load, refusal
 

@@ -9,10 +9,10 @@ import pytest
 from attrs import evolve
 
 from modelcheck import Check, Limits, Outcome, Verdict, api
-from modelcheck.combine.capacities import with_enough_room
-from modelcheck.model.agreement import Agreement
-from modelcheck.model.reasons import NotWithinSteps, Undecided
-from modelcheck.referee import engine as reference
+from modelcheck.driver.capacities import with_enough_room
+from modelcheck.reference import engine as reference
+from modelcheck.results.agreement import Agreement
+from modelcheck.results.reasons import NotWithinSteps, Undecided
 
 from .written import load
 

@@ -8,8 +8,8 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.combine.grow import grow
-from modelcheck.model.outcome import Outcome
+from modelcheck.driver.grow import grow
+from modelcheck.results.outcome import Outcome
 
 from .written import comes_out, load
 

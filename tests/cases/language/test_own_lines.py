@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.combine.fairness_needed import with_needs
+from modelcheck.driver.fairness_needed import with_needs
 
 from .written import comes_out, load, refusal
 

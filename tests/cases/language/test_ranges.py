@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.report.cells import lanes
+from modelcheck.report.trace.cells import lanes
 
 from .small import loaded, refused
 

@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import Refused
-from modelcheck.model.outcome import Outcome
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 from .small import refused, run, verdicts

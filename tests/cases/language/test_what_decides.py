@@ -8,9 +8,9 @@ from collections.abc import Iterable
 import pytest
 
 from modelcheck import api
-from modelcheck.model.outcome import VIOLATED, Outcome
 from modelcheck.native.simulation.simulate import Settings
 from modelcheck.report import summary
+from modelcheck.results.outcome import VIOLATED, Outcome
 
 from .small import loaded, ran
 

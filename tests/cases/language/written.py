@@ -6,8 +6,8 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import Refused
-from modelcheck.model.agreement import Agreement
 from modelcheck.parse.formatter import format_text
+from modelcheck.results.agreement import Agreement
 from modelcheck.source import Source
 from tests.outcomes import NEVER, compare
 

@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import Refused
-from modelcheck.model.outcome import Verdict
+from modelcheck.results.outcome import Verdict
 
 ABSTRACT = """\
 protocol Abstract

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from modelcheck.model.model import Model, Obligation
-from modelcheck.model.outcome import Found, Verdict
-from modelcheck.referee.replay import replay
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.outcome import Found, Verdict
 from tests.fuzz.generate.stuttering import stutters
 
 

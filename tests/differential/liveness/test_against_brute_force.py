@@ -8,10 +8,10 @@ from collections import Counter
 import pytest
 
 from modelcheck.model.limits import Limits
-from modelcheck.model.outcome import Verdict
-from modelcheck.referee.liveness import judge_liveness
-from modelcheck.referee.search import explore
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.liveness import judge_liveness
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.outcome import Verdict
 
 from .brute_force import BruteForce
 from .check_lasso import complaint

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.model.model import Liveness, Obligation
-from modelcheck.model.outcome import Verdict
 from modelcheck.model.types import INT, Range
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
+from modelcheck.results.outcome import Verdict
 from tests.unit.reference.build import (
     NODE,
     Building,

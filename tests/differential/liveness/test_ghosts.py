@@ -9,17 +9,18 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api, readable
-from modelcheck.commands.replay import follow
+from modelcheck import api
+from modelcheck.api import readable
+from modelcheck.diagnose.replay import follow
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, ExpectHolds, Initial, Model
-from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.model.terms import If, Term
 from modelcheck.model.types import Range
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.native.simulation.simulate import Settings
 from modelcheck.report import recorded
+from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.population import model as generated

@@ -10,14 +10,15 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.combine.search import native
+from modelcheck.driver.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.model.reasons import TraceTooLong
-from modelcheck.native.graph import components, pending, stored_graph
-from modelcheck.native.kernel.shape import SANITY
-from modelcheck.native.search.settings import SearchSettings
+from modelcheck.native.graph import pending, stored_graph
+from modelcheck.native.passes import components
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.shape import SANITY
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.results.reasons import TraceTooLong
 
 from .brute_force import BruteForce
 from .check_lasso import complaint

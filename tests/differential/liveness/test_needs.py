@@ -9,10 +9,10 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.combine.fairness_needed import with_needs
+from modelcheck.driver.fairness_needed import with_needs
 from modelcheck.model.limits import Limits
-from modelcheck.model.outcome import Verdict
 from modelcheck.report.fairness import needs
+from modelcheck.results.outcome import Verdict
 from modelcheck.source import Source
 
 # `door` is open every other moment: to go through it in the end takes strong fairness. `rest` is

@@ -8,8 +8,8 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck import api
+from modelcheck.analysis.fairness_instances import promises, too_many
 from modelcheck.cli import program
-from modelcheck.model.fairness_instances import promises, too_many
 from modelcheck.source import Source
 
 POST = """\

@@ -10,12 +10,12 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.model.outcome import Verdict
-from modelcheck.model.trace import Disabled, Step, Taken, Trace
-from modelcheck.referee.semantics import Semantics
+from modelcheck.diagnose.fair_loop import UnfairLoop, treatment, with_treatment
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.violation import report
+from modelcheck.results.outcome import Verdict
+from modelcheck.results.trace import Disabled, Step, Taken, Trace
 from modelcheck.source import Source
-from modelcheck.why.fair_loop import UnfairLoop, treatment, with_treatment
 
 from .check_lasso import _unfair
 from .random_graph import model_of, random_graph
@@ -125,7 +125,7 @@ def test_a_weakly_fair_instance_that_is_always_enabled_must_be_taken():
 def test_an_unfair_loop_is_a_bug_of_ours(tmp_path, monkeypatch):
     path = tmp_path / "ring.model"
     path.write_text(RING, "utf-8")
-    monkeypatch.setattr("modelcheck.why.fair_loop._taken", lambda model, trace: {})
+    monkeypatch.setattr("modelcheck.diagnose.fair_loop._taken", lambda model, trace: {})
     result = CliRunner().invoke(program, ["check", str(path)], standalone_mode=False)
     assert result.return_value == 70
     assert "UnfairLoop: the loop is unfair to `forward`" in result.stderr

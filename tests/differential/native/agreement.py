@@ -12,8 +12,9 @@ from typing import Any
 
 from attrs import Factory, define, frozen
 
+from modelcheck.analysis.antecedent import lines_of
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
-from modelcheck.model.antecedent import lines_of
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import (
     ERROR_KINDS,
     Event,
@@ -26,15 +27,14 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.outcome import Failure
 from modelcheck.model.values import State, Value
 from modelcheck.native import record
 from modelcheck.native.layout import unpack
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
 from modelcheck.native.search.stepper import Record, Stepper
-from modelcheck.referee.safety import all_of
-from modelcheck.referee.semantics import Instance, Semantics
+from modelcheck.reference.safety import all_of
+from modelcheck.reference.semantics import Instance, Semantics
 from tests.fuzz.generate.stuttering import stutters
 
 from .checked import checked

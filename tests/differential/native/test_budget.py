@@ -6,13 +6,13 @@ import psutil
 import pytest
 
 from modelcheck import api
-from modelcheck.combine.nearest_enabled import first_taken
+from modelcheck.driver.nearest_enabled import first_taken
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Verdict
 from modelcheck.native import background_compile, budget
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.results.outcome import Verdict
 
 LONG = "".join(f"define i64 @f{n}(i64 %a) {{\n  ret i64 %a\n}}\n" for n in range(100_000))
 

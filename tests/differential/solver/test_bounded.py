@@ -12,15 +12,15 @@ from typing import Any
 import pytest
 
 from modelcheck import api
-from modelcheck.combine import bounded as bounding
-from modelcheck.combine import cross_check
 from modelcheck.diagnostics import Refused
-from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.driver import bounded as bounding
+from modelcheck.driver import cross_check
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.results.agreement import Agreement, Disagreement
+from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.solver import bounded
 from modelcheck.solver.queries import Settings
 from modelcheck.source import Source

@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.combine import search
+from modelcheck.analysis.members import renamed, sorts_in
+from modelcheck.driver import search
 from modelcheck.model.limits import Limits
-from modelcheck.model.members import renamed, sorts_in
 from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
-from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.settings import SearchSettings
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.shape import SANITY, Tuning
 
 TWO_PHASE = Path(__file__).parents[3] / "benchmarks/models/twophase.model"
 GRAPHS = """

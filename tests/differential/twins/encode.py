@@ -7,8 +7,8 @@ from modelcheck.model.model import Action, Model
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.model.variables import Variable
-from modelcheck.referee.search import Exploration, explore
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.search import Exploration, explore
+from modelcheck.reference.semantics import Semantics
 from tests.differential.counts.common import Graph, Label, freeze
 from tests.differential.counts.common import State as NeutralState
 

@@ -17,9 +17,9 @@ from modelcheck.model.model import (
     Refinement,
     StepProperty,
 )
-from modelcheck.model.outcome import Found, Outcome, Verdict
-from modelcheck.referee import engine
-from modelcheck.referee.replay import replay
+from modelcheck.reference import engine
+from modelcheck.reference.replay import replay
+from modelcheck.results.outcome import Found, Outcome, Verdict
 from tests.differential.liveness.check_lasso import complaint
 
 from .loading import fixed

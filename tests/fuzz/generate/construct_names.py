@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from modelcheck.parse import tree
-from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.resolve.symbols.builtins import BUILTINS
 
 _WORDS = {
     tree.Import: "import",

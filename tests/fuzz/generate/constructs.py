@@ -8,11 +8,11 @@ from typing import Any
 
 import attrs
 
+from modelcheck.analysis.members import types_in
 from modelcheck.model import model as core_model
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model import variables
-from modelcheck.model.members import types_in
 from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Sort, Union
 from modelcheck.parse import tree
 

@@ -14,7 +14,7 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Check, Invariant, Reachable, StepProperty
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
-from modelcheck.referee.semantics import Instance, Semantics
+from modelcheck.reference.semantics import Instance, Semantics
 
 from .stuttering import stutters
 

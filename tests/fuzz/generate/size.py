@@ -7,7 +7,7 @@ from attrs import frozen
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.model import Model
 from modelcheck.model.values import State
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 
 
 @frozen

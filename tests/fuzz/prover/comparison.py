@@ -11,8 +11,9 @@ from attrs import Factory, define
 from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
-from modelcheck.model.proof import NO_RUNTIME_ERRORS, Concluded, Proved, Standing
+from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.parse.parser import parse
+from modelcheck.results.proof import Concluded, Proved, Standing
 from modelcheck.source import Source
 
 from . import oracle, provers

@@ -10,14 +10,15 @@ from collections.abc import Collection, Iterator, Mapping
 from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.model.capacities import AMPLE
+from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Liveness, Model
-from modelcheck.model.outcome import VIOLATED, Failure
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.model.values import State
-from modelcheck.referee.search import explore
-from modelcheck.referee.semantics import Instance, Semantics
-from modelcheck.referee.verdicts import Case, find_all
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.verdicts import Case, find_all
+from modelcheck.results.outcome import VIOLATED
 
 from .protocols import CHECK, Drawn
 

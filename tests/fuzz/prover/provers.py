@@ -7,8 +7,8 @@ from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
 from modelcheck import api
-from modelcheck.combine import prove, rank
-from modelcheck.model.proof import Proved
+from modelcheck.driver import prove, rank
+from modelcheck.results.proof import Proved
 from modelcheck.solver import engine, queries
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank import prover

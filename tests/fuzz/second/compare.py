@@ -10,13 +10,13 @@ from unittest.mock import patch
 from attrs import field, frozen
 
 from modelcheck import api
-from modelcheck.combine import search as engines
+from modelcheck.driver import search as engines
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Verdict
-from modelcheck.model.trace import Trace
+from modelcheck.native.engine import Run
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search import prepare
-from modelcheck.native.search.engine import Run
+from modelcheck.results.outcome import Verdict
+from modelcheck.results.trace import Trace
 from tests.differential.native.checked import checked
 
 from .protocol import RUNTIME, Protocol, draw

@@ -15,7 +15,7 @@ from attrs import evolve, frozen
 
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
-from modelcheck.resolve.rules import rules_in
+from modelcheck.resolve.declarations.rules import rules_in
 from modelcheck.source import Source
 
 

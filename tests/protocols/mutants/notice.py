@@ -7,14 +7,14 @@ from pathlib import Path
 from attrs import frozen
 
 from modelcheck import api
+from modelcheck.diagnose.vacuity import file_warnings
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, ExpectError
-from modelcheck.model.outcome import VIOLATED, Outcome
 from modelcheck.parse.parser import parse
 from modelcheck.resolve.file import resolve
+from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.source import Source
-from modelcheck.why.vacuity import file_warnings
 
 from .mutate import Mutant, mutants
 

@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck.parse import tree
-from modelcheck.resolve.rules import rules_in
+from modelcheck.resolve.declarations.rules import rules_in
 
 from .test_templates import shipped
 

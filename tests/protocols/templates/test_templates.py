@@ -17,10 +17,10 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck.model.expectations import is_listed
 from modelcheck.model.model import Check, ExpectHolds, ExpectProperty
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
+from modelcheck.results.expectations import is_listed
 from modelcheck.source import Source
 from tests import declared
 

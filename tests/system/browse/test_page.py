@@ -12,7 +12,7 @@ from click.testing import CliRunner
 from modelcheck.cli import program
 from modelcheck.commands.record import violations
 from modelcheck.report.markdown import pages
-from modelcheck.report.picture.svg import COLOURS
+from modelcheck.report.trace.picture.svg import COLOURS
 from tests.protocols.mechanisms import outcome
 from tests.protocols.test_counterexamples import KEPT, RECORDS
 from tests.unit.report.runs import hostile, relay

@@ -12,9 +12,9 @@ from modelcheck import api
 from modelcheck.browse.comparing import compared
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.cli import program
-from modelcheck.combine.nearest_enabled import nearest_from
-from modelcheck.referee.replay import replay
-from modelcheck.referee.semantics import Semantics
+from modelcheck.driver.nearest_enabled import nearest_from
+from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
 
 pytestmark = pytest.mark.each
 

@@ -16,8 +16,8 @@ import pytest
 
 from modelcheck.commands.interruption import Interruption
 from modelcheck.commands.terminal import progress
-from modelcheck.model.outcome import Found, Verdict
-from modelcheck.model.progress import Snapshot
+from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.progress import Snapshot
 
 pytestmark = [
     pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them"),
@@ -208,7 +208,7 @@ def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: s
 
 
 def test_the_compiler_is_left_alone_with_its_work(here: Path) -> None:
-    place = "native.search.engine.prepare"
+    place = "native.engine.prepare"
     out = at(here, "SIGTERM", place, "check", "short.model", "two", then=WORKS_ON)
     assert out.startswith("unfinished  two  stopped by an interruption; at least 0 states")
     assert out.endswith("short.model: 0 of 1 check as expected, 1 not decided\n")
@@ -228,7 +228,7 @@ def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
 
 
 def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
-    out = at(here, "SIGINT", "combine.nearest_enabled.Run", "why-not", "long.model", "all", "never")
+    out = at(here, "SIGINT", "driver.nearest_enabled.Run", "why-not", "long.model", "all", "never")
     assert "never is taken in no state visited: a limit stopped the search (an interr" in out
 
 

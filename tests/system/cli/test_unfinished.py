@@ -12,9 +12,9 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.combine import shrink
+from modelcheck.driver import shrink
 from modelcheck.model.limits import INTERRUPTION, Limits
-from modelcheck.model.outcome import Outcome, Proposal
+from modelcheck.results.outcome import Outcome, Proposal
 
 SWITCHES = """protocol Switches
 sort Node

@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api, cache, shipped
-from modelcheck.combine import search, verdict_cache
-from modelcheck.model.content import Content
+from modelcheck.analysis.fingerprint import Content
+from modelcheck.driver import search, verdict_cache
 from modelcheck.model.limits import Limits
-from modelcheck.model.outcome import Outcome
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
 from modelcheck.report import json_output, violation
 from modelcheck.report.reasons import reason_text
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 ROOT = Path(__file__).resolve().parents[3]

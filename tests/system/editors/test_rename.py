@@ -14,7 +14,7 @@ from modelcheck.lsp.index import WORD
 from modelcheck.lsp.rename import NotRenamed, rename
 from modelcheck.lsp.workspace import Workspace
 from modelcheck.parse import tree
-from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.resolve.symbols.builtins import BUILTINS
 
 VARIED = ("fenced_leader", "two_phase", "quorum_register", "raft")
 SHIPPED = [

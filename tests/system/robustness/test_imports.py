@@ -10,7 +10,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api, readable, shipped
+from modelcheck import api, shipped
+from modelcheck.api import readable
 from modelcheck.cli import program
 from modelcheck.diagnostics import Refused
 from modelcheck.lsp.workspace import Workspace

@@ -25,18 +25,18 @@ from modelcheck.interpreter.choices import subsets
 from modelcheck.model import stopping
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import VIOLATED, Outcome, Verdict
-from modelcheck.model.progress import Progress
-from modelcheck.model.reasons import NoTimeForTrace
 from modelcheck.model.stopping import OutOfTime, poll, stopping_when
+from modelcheck.native import engine as native_engine
 from modelcheck.native.cluster import driver
 from modelcheck.native.cluster.exchange import InProcess
 from modelcheck.native.lower import polls
 from modelcheck.native.lower.program import lower
-from modelcheck.native.search import engine as native_engine
 from modelcheck.native.simulation.simulate import Settings
-from modelcheck.referee import engine as reference_engine
+from modelcheck.reference import engine as reference_engine
 from modelcheck.report import violation
+from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.results.progress import Progress
+from modelcheck.results.reasons import NoTimeForTrace
 from tests.system.robustness.endless import (
     AFTER_THE_SEARCH,
     CHOICES,

@@ -12,13 +12,15 @@ from types import ModuleType
 import pytest
 
 import modelcheck.api
-import modelcheck.readable
+import modelcheck.api.readable
 
 ROOT = Path(__file__).resolve().parents[3]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("module", [modelcheck.api, modelcheck.readable], ids=lambda m: m.__name__)
+@pytest.mark.parametrize(
+    "module", [modelcheck.api, modelcheck.api.readable], ids=lambda m: m.__name__
+)
 def test_the_examples_of_a_module_run(module: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
     report: list[str] = []

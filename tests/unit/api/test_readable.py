@@ -9,6 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Record, state_as_dict, walk
+from modelcheck.api.readable import Plain, plain
 from modelcheck.model.types import (
     BOOL,
     INT,
@@ -25,7 +26,6 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import Value
-from modelcheck.readable import Plain, plain
 
 NODE = Sort("Node", 2, "n")
 COLOUR = Union("Colour", (Form("Red"), Form("Blue")))

@@ -10,7 +10,8 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.combine.nearest_enabled import first_taken, nearest_from
+from modelcheck.diagnose.disabled import attempts
+from modelcheck.driver.nearest_enabled import first_taken, nearest_from
 from modelcheck.interpreter.frame import Frame
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.model.constant import constant
@@ -30,9 +31,8 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import Value, values_of
-from modelcheck.referee.search import explore
-from modelcheck.referee.semantics import Semantics
-from modelcheck.why.disabled import attempts
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
 
 FENCED = "fencing/fenced_leader"
 NODE = Sort("Node", 2, "n")

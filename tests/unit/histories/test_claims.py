@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import Refused
-from modelcheck.model.outcome import Outcome, Verdict
+from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.cases.language.small import loaded, refused
 

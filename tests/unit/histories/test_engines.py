@@ -6,9 +6,9 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Found, Outcome
-from modelcheck.model.trace import Trace
-from modelcheck.referee import engine
+from modelcheck.reference import engine
+from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.trace import Trace
 from modelcheck.source import Source
 from tests.differential.native.agreement import compare
 

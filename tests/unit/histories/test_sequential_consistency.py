@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.model.outcome import Outcome, Verdict
 from modelcheck.report.json_output import check as as_record
 from modelcheck.report.violation import report
+from modelcheck.results.outcome import Outcome, Verdict
 
 from .texts import cell, shipped, stronger
 

@@ -9,7 +9,7 @@ import pytest
 
 from benchmarks import lemmas as shipped
 from benchmarks.proofs import without_lemmas
-from modelcheck.model.proof import Concluded, Standing, Suggestion
+from modelcheck.results.proof import Concluded, Standing, Suggestion
 from modelcheck.solver.queries import Settings
 
 from .files import BROKEN_TICKETS, TICKETS, loaded, text_of

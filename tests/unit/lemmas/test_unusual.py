@@ -8,8 +8,8 @@ from modelcheck.lemmas.separate import Clause, Rows, Sample, Separator, Shape
 from modelcheck.lemmas.text import declaration, term_of
 from modelcheck.lemmas.vocabulary import Vocabulary
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Standing
 from modelcheck.model.terms import Majority
+from modelcheck.results.proof import Standing
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer, Steps
 

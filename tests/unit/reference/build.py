@@ -34,7 +34,7 @@ from modelcheck.model.terms import (
 )
 from modelcheck.model.types import INT, Map, Range, Seq, Set, Sort, Type, Union
 from modelcheck.model.variables import Owner, Variable
-from modelcheck.referee.engine import Limits, check
+from modelcheck.reference.engine import Limits, check
 
 NODE = Sort("Node", 2, "n")
 

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck.model.model import ExpectCount, ExpectProperty
-from modelcheck.model.outcome import Verdict
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
+from modelcheck.results.outcome import Verdict
 
 from .build import run
 from .fenced_leader import fenced_leader

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.trace import Process
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.trace import Process
 from tests.cases.language.small import loaded
 
 

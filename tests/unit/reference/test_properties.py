@@ -13,10 +13,10 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.model.outcome import Verdict
 from modelcheck.model.statements import ReturnOperation
 from modelcheck.model.terms import Compare, Forall, Implies, Next, Result
 from modelcheck.model.types import INT
+from modelcheck.results.outcome import Verdict
 
 from .build import Building, add, binder, eq, less, lit, name, plus, put, read, run, to, when
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from modelcheck.model.model import ExpectProperty, Initial, Liveness, Obligation, Refinement
-from modelcheck.model.outcome import Verdict
 from modelcheck.model.terms import Arithmetic, If
 from modelcheck.model.types import INT, Range
 from modelcheck.report.reasons import reason_text
+from modelcheck.results.outcome import Verdict
 
 from .build import (
     NODE,

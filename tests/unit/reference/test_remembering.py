@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.interpreter import remembering
+from modelcheck.interpreter import memo
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Meanings
 from modelcheck.source import Source
@@ -41,10 +41,10 @@ def value(meaning, *frame):
 
 @pytest.mark.parametrize("most", [2, 1000])
 def test_values_and_failures_are_those_of_the_plain_meaning(most, monkeypatch):
-    monkeypatch.setattr(remembering, "_MOST", most)
+    monkeypatch.setattr(memo, "_MOST", most)
     model = api.load_source(Source("sums.model", TEXT))["all"].model
     (even,), (grows,) = (each.parts for each in model.properties)
-    plain, kept = Meanings(), remembering.RememberingMeanings()
+    plain, kept = Meanings(), memo.RememberingMeanings()
     for right, ours in (plain.of(even), kept.of_state(even)), (plain.of(grows), kept.of(grows)):
         seen = set()
         for state in STATES:

@@ -6,8 +6,8 @@ import pytest
 from attrs import evolve
 
 from modelcheck.model.model import ExpectProperty
-from modelcheck.model.trace import Trace
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
+from modelcheck.results.trace import Trace
 
 from .build import run
 from .fenced_leader import fenced_leader

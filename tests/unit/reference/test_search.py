@@ -12,13 +12,13 @@ from modelcheck.model.model import (
     Reachable,
     StepProperty,
 )
-from modelcheck.model.outcome import Verdict
 from modelcheck.model.statements import Bind
 from modelcheck.model.terms import Arithmetic, Next, Or, SeqOf, Values
 from modelcheck.model.types import INT, Seq
-from modelcheck.referee.replay import replay
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.results.outcome import Verdict
 
 from .build import (
     NODE,
@@ -279,7 +279,7 @@ def test_a_limit_that_is_not_met_is_no_limit():
 
 def test_progress_is_told_and_an_interrupt_passes_through():
     from modelcheck.model.model import Check, ExpectHolds
-    from modelcheck.referee.engine import check
+    from modelcheck.reference.engine import check
 
     def interrupt(stats):
         raise KeyboardInterrupt

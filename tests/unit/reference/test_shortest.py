@@ -7,10 +7,10 @@ from itertools import pairwise
 
 import pytest
 
-from modelcheck.model.graph import NOT_TAKEN, Edge, Graph
-from modelcheck.model.trace import Process
-from modelcheck.referee.shortest import shortest_path
-from modelcheck.referee.targets import Target, Targets
+from modelcheck.reference.shortest import shortest_path
+from modelcheck.reference.targets import Target, Targets
+from modelcheck.results.graph import NOT_TAKEN, Edge, Graph
+from modelcheck.results.trace import Process
 
 PROCESSES = [Process("a"), Process("b"), Process("b", 1)]
 FAULTS = (0, 0, 1)

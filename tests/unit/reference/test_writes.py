@@ -8,7 +8,7 @@ from modelcheck.model.model import Model
 from modelcheck.model.statements import Choice, Effect, Invoke, Lose, Repeat, ReturnOperation
 from modelcheck.model.terms import BagOf, Make, MapOf, Number, SeqOf, SetOf
 from modelcheck.model.types import Bag, Field, Form, Map, Range, Seq, Set, Union
-from modelcheck.referee.semantics import Instance, Semantics
+from modelcheck.reference.semantics import Instance, Semantics
 
 from .build import (
     NODE,

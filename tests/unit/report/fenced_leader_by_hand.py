@@ -26,10 +26,10 @@ from modelcheck.model.terms import (
     Universe,
     Values,
 )
-from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.model.types import BOOL, INT, Field, Form, Option, Range, Set, Sort, Union
 from modelcheck.model.values import State, Value
 from modelcheck.model.variables import Owner, Variable
+from modelcheck.results.trace import Process, Step, Trace
 from modelcheck.source import Source, Span
 
 SOURCE = Source(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from modelcheck.diagnose.blame import Blame, Part, blame
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.terms import (
     And,
@@ -26,7 +27,6 @@ from modelcheck.model.terms import (
 from modelcheck.model.types import BOOL, INT, Set
 from modelcheck.model.variables import Variable
 from modelcheck.source import Source, Span
-from modelcheck.why.blame import Blame, Part, blame
 
 from .fenced_leader_by_hand import NODE, SERVICE, VALUE
 

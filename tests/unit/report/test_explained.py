@@ -5,9 +5,9 @@ from __future__ import annotations
 from textwrap import dedent
 
 from modelcheck import api
-from modelcheck.model.outcome import Outcome
 from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import surprises
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 PROTOCOL = """\

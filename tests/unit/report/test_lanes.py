@@ -6,11 +6,11 @@ from attrs import evolve
 
 from modelcheck.model.model import Action, Model
 from modelcheck.model.terms import Binder, Universe, Values
-from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.model.types import BOOL, Bag, Map, Range, Seq, Set, Sort
 from modelcheck.model.values import State
 from modelcheck.model.variables import Owner, Variable
-from modelcheck.report.lanes import table
+from modelcheck.report.trace.table import table
+from modelcheck.results.trace import Process, Step, Trace
 
 from .fenced_leader_by_hand import ACTIONS, MODEL, STATES, TRACE, step
 

@@ -17,15 +17,15 @@ from modelcheck.browse.stepping import ManualStepper
 from modelcheck.cli import program
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
-from modelcheck.model.trace import Process
 from modelcheck.report import words
-from modelcheck.report.lanes import table
-from modelcheck.report.picture import data
-from modelcheck.report.picture.build import picture_of
-from modelcheck.report.picture.data import Picture, Zombie
-from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.picture.mermaid import LONGEST, mermaid
-from modelcheck.report.picture.svg import svg
+from modelcheck.report.finding_picture import picture_of_finding
+from modelcheck.report.trace.picture import data
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.data import Picture, Zombie
+from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
+from modelcheck.report.trace.picture.svg import svg
+from modelcheck.report.trace.table import table
+from modelcheck.results.trace import Process
 from tests.differential.native.small import model
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import load

@@ -7,14 +7,15 @@ import json
 import pytest
 from attrs import evolve
 
-from modelcheck import api, readable
+from modelcheck import api
+from modelcheck.api import readable
 from modelcheck.browse.documents import run_document
-from modelcheck.commands.replay import follow
-from modelcheck.model.outcome import Outcome
+from modelcheck.diagnose.replay import follow
 from modelcheck.model.stopping import stopping_when
 from modelcheck.report import json_output, recorded
-from modelcheck.report.cells import lane_names
-from modelcheck.report.picture.build import picture_of
+from modelcheck.report.trace.cells import lane_names
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 TEXT = """\

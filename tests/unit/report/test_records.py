@@ -6,11 +6,11 @@ import json
 from typing import Any
 
 from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.model.outcome import Found, Outcome, Stats, Verdict
 from modelcheck.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
 from modelcheck.model.values import Value
-from modelcheck.report.itf import encode, encode_state
 from modelcheck.report.json_output import document
+from modelcheck.results.itf import encode, encode_state
+from modelcheck.results.outcome import Found, Outcome, Stats, Verdict
 
 from .fenced_leader_by_hand import CHECK, MODEL, NODE, ROLE, STATES, TRACE, WRITE, span
 

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from modelcheck.report.render import Color, paint, wants_color
+from modelcheck.report.color import Color, paint, wants_color
 from modelcheck.text import visible, wrap, wrap_values
 
 REPORT = """\

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.diagnose.vacuity import file_warnings
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     Action,
@@ -14,14 +15,13 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.model.outcome import Coverage, Found, Outcome, Stats, Verdict
-from modelcheck.model.reasons import Undecided
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
 from modelcheck.report.snippet import diagnostic
 from modelcheck.report.words import expectation
-from modelcheck.why.vacuity import file_warnings
+from modelcheck.results.outcome import Coverage, Found, Outcome, Stats, Verdict
+from modelcheck.results.reasons import Undecided
 
 from .fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 

@@ -14,9 +14,9 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.model.outcome import Outcome, Vacuity
+from modelcheck.diagnose.vacuity import file_warnings
+from modelcheck.results.outcome import Outcome, Vacuity
 from modelcheck.source import Source
-from modelcheck.why.vacuity import file_warnings
 
 COUNTER = """\
 protocol Counter

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Liveness, Obligation
-from modelcheck.model.outcome import Failure, Found, Outcome, Stats, Verdict
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Compare, Number, Read, Truth
-from modelcheck.model.trace import Trace
 from modelcheck.model.types import INT
 from modelcheck.report.violation import report, violation
+from modelcheck.results.outcome import Found, Outcome, Stats, Verdict
+from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 
 from .fenced_leader_by_hand import (

@@ -12,7 +12,7 @@ from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.model.types import Range
 from modelcheck.report.explanations import page
-from modelcheck.resolve.builtins import BUILTINS
+from modelcheck.resolve.symbols.builtins import BUILTINS
 
 
 @pytest.mark.parametrize("id", ["builtin-name", "unknown-function"])

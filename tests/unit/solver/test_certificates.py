@@ -15,7 +15,7 @@ import pytest
 
 from benchmarks.proofs import FILES
 from modelcheck import api
-from modelcheck.model.proof import Standing
+from modelcheck.results.proof import Standing
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import Settings
 

@@ -14,8 +14,8 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.model.proof import Interrupted, Standing
-from modelcheck.model.query_subject import BaseCase
+from modelcheck.results.proof import Interrupted, Standing
+from modelcheck.results.query_subject import BaseCase
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Question, Settings, ask_all, question
@@ -31,7 +31,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """A proof that goes through and one that lacks a lemma; no lemma is found."""
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
-    monkeypatch.setattr("modelcheck.combine.prove.suggest_lemma", lambda *_: None)
+    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", lambda *_: None)
 
 
 def prove(*arguments: str) -> tuple[int, str]:
@@ -49,7 +49,7 @@ def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
     def look(*_: Any) -> None:
         print("LOOKING")
 
-    monkeypatch.setattr("modelcheck.combine.prove.suggest_lemma", look)
+    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", look)
     before, after = prove("tokens.model")[1].split("LOOKING")
     assert "is not kept by write(n1)" in before and "lemma" not in before
     assert "a lemma seems to be missing" in after and "not inductive" not in after
@@ -81,7 +81,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
 
 
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.combine.prove.suggest_lemma", interrupt)
+    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
     assert code == 130 and shown.startswith("proved         Kept")
     assert shown.count("is not kept by write(n1)") == 1
@@ -91,7 +91,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     assert stopped["stopped"] == "it was interrupted"
 
 
-@pytest.mark.parametrize("place", ["combine.prove.suggest_lemma", "commands.prove.api.prove"])
+@pytest.mark.parametrize("place", ["driver.prove.suggest_lemma", "commands.prove.api.prove"])
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

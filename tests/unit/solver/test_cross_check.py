@@ -13,12 +13,13 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api, cli
-from modelcheck.combine import cross_check
 from modelcheck.commands.bug_report import save
-from modelcheck.model.agreement import Agreement, Disagreement
+from modelcheck.driver import cross_check
 from modelcheck.model.limits import Limits
-from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.model.proof import Argument, Concluded, Proved, Standing
+from modelcheck.model.proof import Argument
+from modelcheck.results.agreement import Agreement, Disagreement
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.results.proof import Concluded, Proved, Standing
 
 ELECTION = """\
 protocol Election

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.model.proof import Standing
+from modelcheck.results.proof import Standing
 from modelcheck.solver.queries import Settings
 
 from .tokens import opened

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.model.proof import Counterexample, Proved, Reach, Standing
-from modelcheck.referee.replay import replay
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report.proof import run_of
 from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.results.proof import Counterexample, Proved, Reach, Standing
 from modelcheck.solver.counterexample import scopes
 from modelcheck.solver.queries import Settings
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.model.proof import Proved, Standing
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
+from modelcheck.results.proof import Proved, Standing
 
 TRUTH = """
 protocol Truth

@@ -19,12 +19,13 @@ from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant
-from modelcheck.model.outcome import Verdict
-from modelcheck.model.proof import Proof, Standing
-from modelcheck.model.query_subject import InductiveStep
+from modelcheck.model.proof import Proof
 from modelcheck.parse.parser import parse
 from modelcheck.resolve.file import resolve
 from modelcheck.resolve.proof import open_proof
+from modelcheck.results.outcome import Verdict
+from modelcheck.results.proof import Standing
+from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Settings, ask
 from tests.protocols.mutants.mutate import mutants

@@ -9,7 +9,7 @@ from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import Proof
 from modelcheck.model.terms import Arithmetic, Number, Parameter, Read, Subsets, Universe, Values
 from modelcheck.model.types import BOOL, INT, Int, Map, Range, Seq, Set, Sort, Type
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import instances, open_proof, proof_instance
 
 from .tokens import PROOF, TOKENS, opened

@@ -10,7 +10,7 @@ import pytest
 import z3
 
 from modelcheck import api
-from modelcheck.model.proof import Standing
+from modelcheck.results.proof import Standing
 from modelcheck.solver import queries
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, applied, exists, for_all
 from modelcheck.solver.order import ordered

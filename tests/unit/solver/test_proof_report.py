@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.model.proof import Concluded, Counterexample, Proved, Reach, Standing, Suggestion
-from modelcheck.model.trace import Process, Step, Trace
 from modelcheck.report.proof import report, summary, verdict
 from modelcheck.report.proof_json import record
+from modelcheck.results.proof import Concluded, Counterexample, Proved, Reach, Standing, Suggestion
+from modelcheck.results.trace import Process, Step, Trace
 
 from .tokens import (
     INSTANCE,

@@ -13,7 +13,8 @@ from click.testing import CliRunner, Result
 
 import modelcheck
 from modelcheck.cli import program
-from modelcheck.model.proof import Instances, Proof, Proved
+from modelcheck.model.proof import Instances, Proof
+from modelcheck.results.proof import Proved
 from modelcheck.solver.queries import Settings
 
 from .tokens import (
@@ -50,7 +51,7 @@ def solver(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Solver:
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + PROOF, "utf-8")
     played = Solver()
-    monkeypatch.setattr("modelcheck.combine.prove.prove", played.prove)
+    monkeypatch.setattr("modelcheck.driver.prove.prove", played.prove)
     return played
 
 
@@ -105,7 +106,7 @@ def test_a_certificate_that_cannot_be_written_is_told(
     def fail(*_: Any) -> Proved:
         raise PermissionError("no room in out")
 
-    monkeypatch.setattr("modelcheck.combine.prove.prove", fail)
+    monkeypatch.setattr("modelcheck.driver.prove.prove", fail)
     result = prove("tokens.model", "--certificate", "out")
     assert result.return_value == 2
     assert "cannot write the certificate: no room in out" in result.output

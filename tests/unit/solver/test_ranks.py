@@ -14,13 +14,13 @@ from modelcheck.diagnostics import Refused
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
-from modelcheck.model.agreement import Agreement, Disagreement
-from modelcheck.model.proof import Proved, Reach, Standing
 from modelcheck.parse.formatter import format_text
-from modelcheck.referee.replay import replay
+from modelcheck.reference.replay import replay
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.results.agreement import Agreement, Disagreement
+from modelcheck.results.proof import Proved, Reach, Standing
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
@@ -509,7 +509,7 @@ def test_no_drawn_rank_proves_what_the_search_refutes(seeds: range) -> None:
 
 @pytest.mark.full
 def test_the_referee_confirms_why_a_drawn_rank_fails(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.combine.rank._violated", lambda *_: None)
+    monkeypatch.setattr("modelcheck.driver.rank._violated", lambda *_: None)
     verdicts = {seed: came(proved(drawn(seed))) for seed in range(60)}
     assert {"proved", "raised", "stuck", "dropped"} <= set(verdicts.values())
     assert "unknown" not in verdicts.values()

@@ -10,9 +10,9 @@ import re
 
 import pytest
 
-from modelcheck.model.proof import Proved, Standing
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
+from modelcheck.results.proof import Proved, Standing
 from modelcheck.solver.queries import Settings
 
 from .tokens import opened

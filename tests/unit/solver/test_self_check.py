@@ -9,8 +9,8 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck.cli import program
-from modelcheck.combine.solver_trace import Disagreement
-from modelcheck.model.proof import Standing
+from modelcheck.driver.solver_trace import Disagreement
+from modelcheck.results.proof import Standing
 from modelcheck.solver import induction
 from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most

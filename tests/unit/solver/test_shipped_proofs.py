@@ -17,16 +17,16 @@ import pytest
 from attrs import evolve, frozen
 
 from modelcheck import api
-from modelcheck.combine import prove
-from modelcheck.combine.cross_check import _happens_no_more_often
+from modelcheck.driver import prove
+from modelcheck.driver.cross_check import _happens_no_more_often
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectProperty, Invariant
-from modelcheck.model.proof import Counterexample, Proved, Reach, Standing
-from modelcheck.referee.replay import replay
-from modelcheck.referee.search import explore
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.replay import replay
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.results.proof import Counterexample, Proved, Reach, Standing
 from modelcheck.solver.queries import Settings
 from tests import declared
 

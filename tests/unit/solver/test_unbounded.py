@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.model.proof import Proved, Reach, Standing
+from modelcheck.results.proof import Proved, Reach, Standing
 from modelcheck.solver.queries import Settings
 
 from .tokens import opened

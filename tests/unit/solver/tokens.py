@@ -5,20 +5,19 @@ from __future__ import annotations
 from pathlib import Path
 
 from modelcheck.api import File, load_source
-from modelcheck.model.proof import (
-    NO_RUNTIME_ERRORS,
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
+from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.results.proof import (
     Concluded,
     Counterexample,
-    Proof,
     Proved,
     Query,
     Reach,
     Standing,
     Suggestion,
 )
-from modelcheck.model.query_subject import BaseCase, InductiveStep
-from modelcheck.model.trace import Process, Step, Trace
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.results.query_subject import BaseCase, InductiveStep
+from modelcheck.results.trace import Process, Step, Trace
 from modelcheck.source import Source
 
 _FILE = Path(__file__).with_name("tokens.model").read_text("utf-8")

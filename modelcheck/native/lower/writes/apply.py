@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Literal
 
+from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.error_text import (
     overflow_failure,
 )
-from modelcheck.model.exceeded import reported_kind
-from modelcheck.model.outcome import Failure
+from modelcheck.model.failure import Failure
 from modelcheck.model.types import (
     INT,
     Bag,

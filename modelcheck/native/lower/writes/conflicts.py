@@ -18,8 +18,8 @@ from modelcheck.model.types import (
 )
 from modelcheck.native.ir import Flag
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.parts import element_at, entry_at, length_of
-from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.union_terms import get_field
 from modelcheck.native.lower.values import are_equal, coerce

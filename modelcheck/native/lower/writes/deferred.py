@@ -6,7 +6,7 @@ from typing import Any, Literal, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.classes import frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.statements import Place
 from modelcheck.model.types import Type
 from modelcheck.native.ir import Flag, Operand

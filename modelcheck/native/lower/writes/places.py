@@ -11,7 +11,7 @@ from typing import Any, Literal
 
 from attrs import Factory
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.error_text import (
     index_failure,
     no_field_clause,
@@ -38,8 +38,8 @@ from modelcheck.native.layout import (
 )
 from modelcheck.native.lower.bits import Cells, offset_of, read_value
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.parts import length_of, tag_of
-from modelcheck.native.lower.ranks import rank_of
 from modelcheck.native.lower.reporting import record_failure
 from modelcheck.native.lower.scope import Describe, Site, Value, Word
 from modelcheck.native.lower.values import Explain, bail_out_if, coerce

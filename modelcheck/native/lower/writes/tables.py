@@ -15,7 +15,7 @@ from typing import Any, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.classes import define, frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.error_text import twice_clause
 from modelcheck.model.types import INT, NOTHING, Bag, Map, Seq, Set, Type
 from modelcheck.model.values import cardinality
@@ -29,8 +29,8 @@ from modelcheck.native.lower.collections import (
     most_of,
 )
 from modelcheck.native.lower.context import Context, dry_run
+from modelcheck.native.lower.enumeration import unrank
 from modelcheck.native.lower.parts import bits_value
-from modelcheck.native.lower.ranks import unrank
 from modelcheck.native.lower.scope import OneOf, Scope, Value, Word
 from modelcheck.native.lower.values import are_equal, each_element, join, retype, set_type
 from modelcheck.native.lower.writes.apply import apply_update

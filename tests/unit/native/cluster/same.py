@@ -8,8 +8,8 @@ from typing import Any
 
 from modelcheck import api
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Outcome
 from modelcheck.report import json_output, violation
+from modelcheck.results.outcome import Outcome
 
 ROOT = Path(__file__).resolve().parents[4]
 

@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from modelcheck.native.kernel.abi import C
-from modelcheck.native.kernel.link import kernel_alone
+from modelcheck.native.link import kernel_alone
 from modelcheck.native.search.packets import Packer, _divided, bytes_address, most_states
 
 

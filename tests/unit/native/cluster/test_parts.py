@@ -14,20 +14,20 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.combine.search import native
 from modelcheck.commands import terminal
 from modelcheck.diagnostics import Refused
+from modelcheck.driver.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
-from modelcheck.model.outcome import Machines, Outcome
-from modelcheck.model.progress import Snapshot
 from modelcheck.native.cluster import driver, owners, part
 from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place, Tick
-from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search import breadth_first, marks, packets
-from modelcheck.native.search.settings import SearchSettings
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.report import json_output, summary, violation
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.results.outcome import Machines, Outcome
+from modelcheck.results.progress import Snapshot
 from modelcheck.source import Source
 from tests import declared
 from tests.cases.refinement.test_refinement import SEEDED, Seeded
@@ -318,7 +318,7 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
 
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
     monkeypatch.setattr(part, "OUTBOX_WORDS", 10)
-    monkeypatch.setattr("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
     parts = Hanging()
     outcome = api.check(
         two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
@@ -367,7 +367,7 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
         return end == "interruption" and bool(parts.fatal)
 
     check, parts = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
-    with patch("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1):
+    with patch("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1):
         outcome = api.check(check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough)
     assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
     assert outcome["Consistent"].steps == 11 and parts.calls.count("expand") == 12
@@ -439,7 +439,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(part, "OUTBOX_WORDS", 1000)
-    monkeypatch.setattr("modelcheck.model.progress._BETWEEN_REPORTS_SECONDS", -1)
+    monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
     check = two_phase("n6_bug")
     before, whole = (api.check(check, Limits(depth=d)).stats.distinct for d in (12, 13))
     outcome = api.check(

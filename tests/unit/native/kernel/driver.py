@@ -108,7 +108,7 @@ def main() -> None:
     parser.add_argument("--source", type=Path, default=FOLDER, help="another copy of the kernel")
     options = parser.parse_args()
     memory.allocate = allocate  # before the modules below import it
-    from modelcheck.native.kernel.shape import Tuning
+    from modelcheck.native.shape import Tuning
 
     with tempfile.TemporaryDirectory() as scratch:
         for name, value in {

@@ -13,8 +13,8 @@ from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.ir import Function
 from modelcheck.native.layout import pack
 from modelcheck.native.lower.bits import write_value
+from modelcheck.native.lower.enumeration import rank_of, unrank
 from modelcheck.native.lower.program import context_of
-from modelcheck.native.lower.ranks import rank_of, unrank
 
 _SMALL_SET = Set(Range(0, 3))
 _ROW = Union(

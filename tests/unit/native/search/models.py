@@ -12,11 +12,11 @@ from typing import TypeAlias
 from attrs import field, frozen
 
 from modelcheck.native.ir import Function, Module
-from modelcheck.native.kernel.link import with_kernel
-from modelcheck.native.kernel.shape import Shape, Tuning
+from modelcheck.native.link import with_kernel
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Levels
 from modelcheck.native.search.store import SearchCode
+from modelcheck.native.shape import Shape, Tuning
 
 Successors: TypeAlias = Iterable[tuple[int, int]]
 """Action and packed state."""

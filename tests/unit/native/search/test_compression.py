@@ -8,12 +8,12 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.combine import search
+from modelcheck.driver import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.engine import Run
-from modelcheck.native.search.settings import SearchSettings
+from modelcheck.native.engine import Run
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.report.reasons import stop_texts
 from tests.outcomes import differences
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.model import progress
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.model.progress import Snapshot
 from modelcheck.native.budget import OutOfTime
 from modelcheck.native.graph.liveness import FairRuns, Obligations
 from modelcheck.report.reasons import reason_text
+from modelcheck.results import progress
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.results.progress import Snapshot
 from tests.fuzz.generate.loading import load
 
 WIDE = """protocol Wide
@@ -138,8 +138,8 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
     def enough(so_far: Snapshot) -> bool:
         return bool(so_far.violated)
 
-    monkeypatch.setattr("modelcheck.native.search.engine.Backtracker", interrupt)
-    monkeypatch.setattr("modelcheck.referee.engine.find_in_time", interrupt)
+    monkeypatch.setattr("modelcheck.native.engine.Backtracker", interrupt)
+    monkeypatch.setattr("modelcheck.reference.engine.find_in_time", interrupt)
     outcome = api.check(wide(), engine=engine, progress=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)

@@ -10,8 +10,8 @@ import pytest
 
 from benchmarks import estimate as benchmark
 from modelcheck.commands.terminal import _counts
-from modelcheck.model.estimate import WEIGHTS, Estimate, estimate
-from modelcheck.model.progress import Snapshot
+from modelcheck.results.estimate import WEIGHTS, Estimate, estimate
+from modelcheck.results.progress import Snapshot
 
 
 def after(sizes: Sequence[int]) -> Estimate:

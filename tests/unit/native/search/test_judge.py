@@ -9,17 +9,17 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck.combine import search
+from modelcheck.driver import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
-from modelcheck.model.outcome import Found, Outcome, Verdict
 from modelcheck.native.budget import OutOfMemory, OutOfTime
-from modelcheck.native.graph import passes, predicates
-from modelcheck.native.graph.deadline import Deadline
-from modelcheck.native.kernel.shape import SANITY, Tuning
-from modelcheck.native.search.settings import SearchSettings
-from modelcheck.referee import engine
+from modelcheck.native.passes import passes, predicates
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.reference import engine
 from modelcheck.report.reasons import reason_text
+from modelcheck.results.outcome import Found, Outcome, Verdict
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.size import size_of

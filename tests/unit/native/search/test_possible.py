@@ -8,9 +8,10 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.model.outcome import Verdict
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.graph import liveness, possible
+from modelcheck.native.graph import liveness
+from modelcheck.native.passes import possible
+from modelcheck.results.outcome import Verdict
 from modelcheck.source import Source
 
 CYCLE = Path(__file__).resolve().parents[3] / "cases" / "always_possible_on_a_long_cycle.model"

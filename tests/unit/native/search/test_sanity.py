@@ -13,9 +13,9 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.limits import Limits
-from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.breadth_first import Explored, explore
 from modelcheck.native.search.prepare import Prepared, combinations, prepare
+from modelcheck.native.shape import SANITY, Tuning
 
 ROOT = Path(__file__).resolve().parents[4]
 TINY = [

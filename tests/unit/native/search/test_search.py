@@ -12,14 +12,14 @@ import pytest
 from attrs import evolve
 
 from modelcheck.model.limits import Limits
-from modelcheck.model.progress import Snapshot
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.kernel.shape import SANITY, Tuning
 from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import SearchCode, Store
+from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.native.threads import ThreadPool
 from modelcheck.report.reasons import stop_texts
+from modelcheck.results.progress import Snapshot
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
 from .plain import Plain, combinations_of, search

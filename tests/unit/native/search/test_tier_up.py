@@ -10,8 +10,8 @@ import pytest
 import modelcheck
 from modelcheck.model.limits import Limits
 from modelcheck.native import threads
+from modelcheck.native.engine import Run
 from modelcheck.native.search import breadth_first, tier_up
-from modelcheck.native.search.engine import Run
 from modelcheck.native.search.prepare import prepare
 from modelcheck.native.symmetry import symmetry_of
 

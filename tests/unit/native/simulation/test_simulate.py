@@ -9,12 +9,12 @@ from modelcheck import load
 from modelcheck.api import simulate
 from modelcheck.diagnostics import Refused
 from modelcheck.model.model import Check
-from modelcheck.model.outcome import Outcome, Verdict
-from modelcheck.model.sample import Sampled
 from modelcheck.native.simulation.simulate import Settings
-from modelcheck.referee import engine
-from modelcheck.referee.replay import replay
+from modelcheck.reference import engine
+from modelcheck.reference.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.results.sample import Sampled
 
 from . import texts
 

@@ -11,7 +11,7 @@ import pytest
 from modelcheck import load
 from modelcheck.model.values import State
 from modelcheck.native.simulation.walker import Walker, compile_walks
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 
 from . import texts
 

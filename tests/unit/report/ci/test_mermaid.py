@@ -12,13 +12,13 @@ import pytest
 
 from modelcheck import api
 from modelcheck.commands import replay
-from modelcheck.model.outcome import Found, Verdict
-from modelcheck.model.trace import Step, Trace
-from modelcheck.referee.semantics import Semantics
+from modelcheck.reference.semantics import Semantics
 from modelcheck.report import recorded
-from modelcheck.report.picture.build import picture_of
-from modelcheck.report.picture.finding import picture_of_finding
-from modelcheck.report.picture.mermaid import LONGEST, mermaid
+from modelcheck.report.finding_picture import picture_of_finding
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
+from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.trace import Step, Trace
 from tests.unit.report.runs import hostile
 
 KEPT = Path(__file__).resolve().parents[4] / "counterexamples"

@@ -17,8 +17,8 @@ from attrs import evolve, frozen
 
 from modelcheck import api, cli
 from modelcheck.diagnostics import Label
-from modelcheck.model.agreement import Disagreement
 from modelcheck.report.ci import cases, github, junit, sarif
+from modelcheck.results.agreement import Disagreement
 from modelcheck.source import Source, Span
 from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR, run
 from tests.unit.report.runs import relay

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from modelcheck.api import format_source
 from modelcheck.cli import program
-from modelcheck.model.outcome import FoundKind
+from modelcheck.results.outcome import FoundKind
 from modelcheck.source import Source
 
 from .documents import (

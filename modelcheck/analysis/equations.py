@@ -1,0 +1,127 @@
+"""Finds the equations in `init`, so that initial values are computed instead of tried."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from attrs import evolve
+
+from modelcheck.analysis.possible_errors import errors_of
+from modelcheck.model import terms as core
+from modelcheck.model.model import Equation, Model
+from modelcheck.model.types import Bool, Map, Range, Set, Sort, Type, Union
+from modelcheck.model.values import Value, cardinality
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import walk
+
+
+def with_equations(model: Model) -> Model:
+    """The same initial states, with fewer combinations to try.
+
+    Errors stay the same too: all values of a variable are tried if they may decide about one.
+    """
+    found, read, tried = dict[Variable, Equation](), set[Variable](), set[Variable]()
+    for line in (part for term in model.init for part in _conjuncts(term)):
+        if may_fail := errors_of(line):
+            tried |= read
+        for each in _equations(line):
+            is_free = model.initial[each.variable.position].choice and each.variable not in found
+            if is_free and each.variable not in tried and _ordered([*found.values(), each]):
+                found[each.variable] = each
+                break
+        read |= variables_read(line)
+        if may_fail:
+            tried |= read
+    within = (in_choice(each, model.initial[each.position].choice) for each in found)
+    init = (*model.init, *filter(None, within))
+    return evolve(model, init=init, equations=_ordered(list(found.values())))
+
+
+def _conjuncts(term: core.Term) -> Iterator[core.Term]:
+    match term:
+        case core.And(operands):
+            yield from (part for each in operands for part in _conjuncts(each))
+        case core.Forall(_, body) if not errors_of(term):
+            yield from (evolve(term, body=part) for part in _conjuncts(body))
+        case _:
+            yield term
+
+
+def _equations(line: core.Term) -> Iterator[Equation]:
+    """The ways to read `x == t`, and `forall n in Node: n.x == t`."""
+    member, key = None, None
+    match line:
+        case core.Forall((core.Binder(name, core.Values(core.Universe(of)), None),), body):
+            member, key, line = name, of, body
+    if isinstance(line, core.Equal):
+        for read, value in ((line.left, line.right), (line.right, line.left)):
+            if isinstance(read, core.Read) and read == read_of(read.variable, member):
+                yield from [Equation(read.variable, member, value)] * (
+                    read.variable.owner.key == key
+                )
+
+
+def _ordered(waiting: list[Equation]) -> tuple[Equation, ...]:
+    """Each after those that it reads; none if that goes round in a circle."""
+    done = list[Equation]()
+    while waiting:
+        unknown = {each.variable for each in waiting}
+        ready = [each for each in waiting if not unknown & variables_read(each.value)]
+        if not ready:
+            return ()
+        done, waiting = done + ready, [each for each in waiting if each not in ready]
+    return tuple(done)
+
+
+def variables_read(part: object) -> set[Variable]:
+    """Also by way of a `let`."""
+    return {each.variable for each in walk(part) if isinstance(each, core.Read)}
+
+
+def read_of(variable: Variable, member: str | None) -> core.Read:
+    """The variable; in an `each` group that of the member with this name."""
+    key = variable.owner.key
+    index = core.Name(member, type=key) if key and member else None
+    return core.Read(variable, index, type=variable.type, span=variable.span)
+
+
+def of_all(variable: Variable, member: str, line: core.Term) -> core.Term:
+    """The line, for each member of the variable's group."""
+    if (key := variable.owner.key) is None:
+        return line
+    return core.Forall((core.Binder(member, any_value(key), type=key),), line, span=line.span)
+
+
+def any_value(type_: Type) -> core.Values:
+    """The domain of all its values."""
+    return core.Values(core.Universe(type_, type=Set(type_)))
+
+
+def in_choice(variable: Variable, choice: core.Domain | None) -> core.Term | None:
+    """That the variable has a value of its choice; None if any will do."""
+    read = read_of(variable, "<member>")
+    match choice:
+        case core.Interval(low, high):
+            ends = core.Compare("<=", (low,), (read,)), core.Compare("<=", (read,), (high,))
+            return of_all(variable, "<member>", core.And(ends))
+        case core.Subsets(whole):
+            return of_all(variable, "<member>", core.Subset(read, whole))
+        case core.Values(values) if choice != any_value(variable.type):
+            return of_all(variable, "<member>", core.In(read, values))
+    return None
+
+
+def least_value(type_: Type) -> Value:
+    """The first value of a type."""
+    match type_:
+        case Bool():
+            return False
+        case Sort():
+            return 0
+        case Range(low):
+            return low
+        case Union(_, forms):
+            return (0, *(least_value(field.type) for field in forms[0].fields))
+        case Map(key, value):
+            return (least_value(value),) * cardinality(key)
+    return ()

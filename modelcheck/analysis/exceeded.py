@@ -1,0 +1,46 @@
+"""Tells the overflow of an inferred bound from an error of the protocol."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from modelcheck.analysis.members import types_in
+from modelcheck.model.capacities import Inferred
+from modelcheck.model.model import ErrorKind, Probed
+from modelcheck.model.types import Bag, Range, Seq, Set, Type
+
+
+def too_small(exceeded: Type, sizes: Mapping[Inferred, int]) -> list[Inferred]:
+    """The inferred bounds to raise after a value did not fit `exceeded`; [] if the file is wrong.
+
+    sizes  the current size of each inferred bound
+
+    Types are equal whether or not their bound was inferred, so a cache may hand out one for the
+    other. A type without the mark therefore counts as written only once no inferred bound equals
+    it. Raising a bound needlessly costs a search; missing one would report a false error.
+    """
+    equal = [each for each, size in sizes.items() if _has_bound(exceeded, each.kind, size)]
+    if isinstance(exceeded, Range | Set | Bag | Seq) and exceeded.inferred in equal:
+        return [exceeded.inferred]
+    return [each for each in equal if each.after(sizes[each])]
+
+
+def reported_kind(kind: ErrorKind, place_type: Type, probed: Probed) -> ErrorKind:
+    """The kind under which an engine reports that a value does not fit a place of this type.
+
+    That is `kind` itself, except in a probe. A probe looks for overflows of inferred bounds, and
+    the first error of a kind hides all later ones. So it reports an error that can only come from
+    a written bound as `undefined`. The step is not taken either way, so the states are the same.
+    """
+    if not probed:
+        return kind
+    sizes = [size for each, size in probed if each.kind == kind]
+    if any(_has_bound(part, kind, size) for part in types_in(place_type) for size in sizes):
+        return kind
+    return "undefined"
+
+
+def _has_bound(type_: Type, kind: str, size: int) -> bool:
+    if kind == "range":
+        return type_ == Range(-size, size - 1)
+    return isinstance(type_, Set | Bag | Seq) and type_.bound == size

@@ -1,0 +1,169 @@
+"""Which errors a term or an update may have, judged by its types. In doubt it may."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from modelcheck.analysis.members import is_unordered, member_loops, sorts_in, types_in
+from modelcheck.model.model import ERROR_KINDS, Action, ErrorKind, Model, Obligation, Refinement
+from modelcheck.model.statements import (
+    AbandonOperation,
+    Assign,
+    AtField,
+    AtKey,
+    CallOperation,
+    Change,
+    Invoke,
+    Lose,
+    Place,
+    ReturnOperation,
+)
+from modelcheck.model.subtypes import covers, has_capacity
+from modelcheck.model.terms import (
+    Arithmetic,
+    At,
+    Call,
+    End,
+    Extreme,
+    Function,
+    Get,
+    Item,
+    Lookup,
+    Make,
+    MapOf,
+    Read,
+    Replace,
+    Rest,
+    Result,
+    The,
+)
+from modelcheck.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import walk
+
+
+def errors_of(part: object) -> set[ErrorKind]:
+    """Of evaluating all terms in a term, binder or statement; not of storing what is written."""
+    return {kind for node in walk(part) for kind in _own_errors(node)}
+
+
+def may_fail(write: Assign | Change) -> bool:
+    """Of an update by itself."""
+    return bool(errors_of(write) or _write_errors(write)) or _may_be_missing(write.place)
+
+
+def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
+    """The kinds of which one may be reported instead of another, by the order of members.
+
+    Of several errors the first is reported. Whether there is any never depends on that order.
+    """
+    parts = model.init, model.actions, model.properties, model.stops, model.constraint
+    rivals = (kinds for node in walk(parts) for kinds in _rivals(node))
+    return {kind for kinds in rivals if len(kinds) > 1 for kind in kinds}
+
+
+def _rivals(node: Any) -> Iterator[set[ErrorKind]]:
+    """Groups of errors that are looked for member by member."""
+    binders = (node.binder,) if isinstance(node, The) else getattr(node, "binders", ())
+    loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))
+    if loops or (isinstance(node, MapOf) and sorts_in(node.type)):
+        yield errors_of(node)
+        if any(_may_be_missing(each.place) for each in _writes(node)):
+            yield {"undefined", "two-writes"}
+    if isinstance(node, Action):  # places are judged in the order of their first writes
+        looped = {each.place.variable for loop in member_loops(node) for each in _writes(loop)}
+        writes = (each for each in _writes(node) if each.place.variable in looped)
+        yield {kind for each in writes for kind in _write_errors(each)}
+    if isinstance(node, Refinement):
+        yield from (errors_of(term) for member, term in node.mapping if member)
+    targets = [target for target, source in _conversions(node) if _misfits(target, source)]
+    if isinstance(node, Assign | Change) and _write_errors(node):
+        targets.append(node.place.type)
+    for type_ in (each for target in targets for each in types_in(target)):
+        match type_:
+            case Set(inner) | Bag(inner) | Map(_, inner) if sorts_in(type_):
+                yield _misfits(inner, None)
+
+
+def _writes(part: object) -> Iterator[Assign | Change]:
+    return (each for each in walk(part) if isinstance(each, Assign | Change))
+
+
+def _own_errors(node: Any) -> Iterator[ErrorKind]:
+    if _may_be_undefined(node):
+        yield "undefined"
+    if isinstance(node, CallOperation | ReturnOperation | AbandonOperation):
+        yield from ERROR_KINDS
+    for target, source in _conversions(node):
+        yield from _misfits(target, source)
+
+
+def _may_be_undefined(node: Any) -> bool:
+    match node:
+        case Get():
+            return None in node.places
+        case Read(Variable(_, owner), key) | Place(Variable(_, owner), key) | Lose(owner, key):
+            return key is not None and key.type != owner.key
+        case Lookup(map_, key):
+            return not isinstance(map_.type, Map) or key.type != map_.type.key
+        case Arithmetic("div" | "mod", _, right):
+            return not (isinstance(right.type, Range) and right.type.low > 0)
+    return isinstance(node, Item | Replace | At | End | Rest | Extreme | The | Result)
+
+
+def _may_be_missing(place: Place) -> bool:
+    type_ = place.variable.type
+    for step in place.path:
+        match type_, step:
+            case Map(key, value), AtKey(index) if covers(key, index.type):
+                type_ = value
+            case Union(_, (_,)), AtField():
+                type_ = step.type
+            case _:
+                return True
+    return False
+
+
+def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
+    """The types that values must fit, each with the type that they have, if that is known."""
+    match node:
+        case Make(form, arguments, type=Union(_, forms)):
+            wanted = (field.type for field in forms[form].fields)
+            yield from zip(wanted, (each.type for each in arguments), strict=True)
+        case Call(called, arguments) | Invoke(called, arguments):
+            wanted = (type_ for _, type_ in called.parameters)
+            yield from zip(wanted, (each.type for each in arguments), strict=True)
+        case Function(_, _, result, body):
+            yield result, body.type
+        case Replace():
+            yield node.type, None
+
+
+def _write_errors(write: Assign | Change) -> set[ErrorKind]:
+    """Of a written value that does not fit its place."""
+    target, source = write.place.type, write.value.type
+    if any(isinstance(step, AtField) for step in write.place.path):  # its type depends on the form
+        return _misfits(write.place.variable.type, None)
+    if isinstance(write, Assign):
+        return _misfits(target, source)
+    if not isinstance(target, Set | Bag | Seq):
+        return {"range"}
+    added = source if isinstance(target, Seq) else getattr(source, "element", None)
+    kinds = _misfits(target.element, added)
+    return kinds | {"capacity"} if _is_bounded(target) else kinds
+
+
+def _misfits(target: Type, source: Type | None) -> set[ErrorKind]:
+    if source is not None and covers(target, source):
+        return set()
+    return {
+        "range" if isinstance(each, Range | Int) else "capacity"
+        for each in types_in(target)
+        if _is_bounded(each)
+    }
+
+
+def _is_bounded(type_: Type) -> bool:
+    """Also by a bound that a proof leaves open."""
+    return type_ != INT if isinstance(type_, Range | Int) else has_capacity(type_)

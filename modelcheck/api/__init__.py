@@ -1,0 +1,664 @@
+"""The tool as a library: load a file, check what it says.
+
+    >>> import modelcheck
+    >>> file = modelcheck.load("fencing/fenced_leader")
+    >>> outcome = modelcheck.check(file["read_before_fence"])
+    >>> outcome.verdict, outcome.as_expected
+    ('violated', True)
+
+The stages are decode, parse, resolve, instantiate, search. Each raises
+`Refused` with everything it has found wrong, or hands on a result that the
+next one can rely on.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from math import prod
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from attrs import evolve
+
+from modelcheck import shipped
+from modelcheck.diagnostics import Diagnostic, Refused, hint
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, ExpectProperty
+from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
+from modelcheck.results.outcome import Outcome
+from modelcheck.source import Source
+
+if TYPE_CHECKING:
+    from modelcheck.native.cluster.exchange import Exchange
+    from modelcheck.native.simulation.simulate import Settings
+    from modelcheck.parse import tree
+    from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
+    from modelcheck.resolve.symbols.uses import Uses
+    from modelcheck.results.agreement import Agreement, Disagreement
+    from modelcheck.results.matrix import Axis, Cell
+    from modelcheck.results.progress import Progress
+    from modelcheck.results.proof import Proved
+    from modelcheck.results.sample import Sampled
+    from modelcheck.solver.queries import Settings as ProofSettings
+
+ENGINES = ("native", "referee")
+"""How a model can be searched: the first is the default."""
+
+_MOST_CELLS = 10_000
+
+_DEEPEST_RECURSION = 20_000
+"""Terms nest as deep as people write them; Python's own limit is meant for runaway recursion."""
+
+
+def allow_deep_recursion() -> None:
+    """Raise Python's recursion limit; never lower what a caller has set."""
+    if sys.getrecursionlimit() < _DEEPEST_RECURSION:
+        sys.setrecursionlimit(_DEEPEST_RECURSION)
+
+
+@contextmanager
+def _refusing_long_chains() -> Iterator[None]:
+    """Refuses a file in which names stand for names for thousands of levels.
+
+    Each text in it is shallow, so it is not the parser that can tell.
+    """
+    allow_deep_recursion()
+    try:
+        yield
+    except RecursionError:
+        from modelcheck.report.refusals import long_chain
+
+        raise Refused([long_chain()]) from None
+
+
+@frozen
+class File:
+    """A file that has been read and resolved; no instance of it has been made yet.
+
+    Iterating goes through the names of its checks, and `file[name]` is a check.
+
+    >>> file = load("fencing/fenced_leader")
+    >>> file.protocol, list(file)
+    ('FencedLeader', ['fenced', 'read_before_fence', 'reused_token'])
+    """
+
+    path: str
+    resolved: ResolvedFile
+
+    @property
+    def protocol(self) -> str | None:
+        """The protocol's name, None for a library."""
+        return self.resolved.protocol
+
+    @property
+    def about(self) -> str:
+        """The first paragraph of the file's doc comment, in one line; "" without one.
+
+        >>> load("fencing/fenced_leader").about
+        'A lease can outlive the right to use it: one counter, kept in a fenced store.'
+        """
+        file = self.resolved.module.file
+        doc = None if file is None else file.doc
+        return " ".join((doc or "").split("\n\n")[0].split())
+
+    @property
+    def checks(self) -> tuple[CheckInfo, ...]:
+        """What the file says of its checks, in its order."""
+        return self.resolved.checks
+
+    @property
+    def proofs(self) -> tuple[ProofInfo, ...]:
+        """What the file says of its proofs, in its order."""
+        return self.resolved.proofs
+
+    @property
+    def warnings(self) -> tuple[Diagnostic, ...]:
+        """What resolving found that does not refuse the file."""
+        return self.resolved.warnings
+
+    @property
+    def reachable(self) -> frozenset[str]:
+        """The names of the file's own `reachable` properties."""
+        from modelcheck.parse import tree
+
+        file = self.resolved.module.file
+        declared = () if file is None else file.declarations
+        return frozenset(each.name.name for each in declared if isinstance(each, tree.Reachable))
+
+    @property
+    def properties(self) -> frozenset[str]:
+        """The names of what a check of the file may judge, the four errors and deadlock aside."""
+        return frozenset(self.resolved.table.properties)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(each.name for each in self.checks)
+
+    def require_checks(self) -> None:
+        """Raises Refused if the file has no checks: running nothing must not count as success.
+
+        >>> load("fencing/fenced_leader").require_checks()
+        """
+        from modelcheck.report.refusals import no_checks
+
+        if not self.checks:
+            library = self.protocol is None
+            raise Refused([no_checks(self.path, library=library, unset=self.resolved.unset)])
+
+    def _info(self, name: str) -> CheckInfo:
+        """What the file says of the check `name`. Raises Refused."""
+        for each in self.checks:
+            if each.name == name:
+                return each
+        raise Refused([unknown_check(name, [self])])
+
+    @_refusing_long_chains()
+    def proof_errors(self) -> tuple[Diagnostic, ...]:
+        """The reasons why `prove` would reject a proof of the file. They do not affect its checks.
+
+        >>> load("commit/two_phase").proof_errors()
+        ()
+        """
+        from modelcheck.resolve.proof import open_proof
+
+        errors: dict[object, Diagnostic] = {}
+        for each in self.proofs:
+            try:
+                open_proof(self.resolved, each.name)
+            except Refused as refused:
+                for error in refused.diagnostics:
+                    errors.setdefault(error.order, error)
+        return tuple(errors.values())
+
+    def __getitem__(self, name: str) -> Check:
+        """The check `name`, closed, as the file has it. Raises Refused."""
+        return self.instance(name)
+
+    @_refusing_long_chains()
+    def instance(
+        self,
+        name: str,
+        settings: Sequence[tuple[str, str]] = (),
+        faults: str | None = None,
+        shown: Sequence[str] = (),
+        without: Sequence[str] = (),
+    ) -> Check:
+        """The check `name` with some settings and fault budgets replaced. Raises Refused.
+
+        settings  parameters and sorts by name, each with a value as the file would write it
+        faults    budgets as `--faults` takes them: "crash=1,suspect=any", or "none"
+        shown     terms that its traces show beside the state; they may name members, `n1.role`
+        without   rules to leave out; the same as the setting `("fenced", "without")`
+
+        >>> file = load("fencing/fenced_leader")
+        >>> smaller = file.instance("fenced", [("Node", "1")], faults="crash=1")
+        >>> smaller.model.settings
+        (('Node', '1'), ('MAX_TOKEN', '2'), ('MAX_VALUE', '2'), ('faults', 'crash = 1'))
+        """
+        from modelcheck.parse.fragments import parse_budgets, parse_term
+        from modelcheck.resolve.instance import Overrides, instantiate
+
+        self._info(name)
+        given = _settings([*settings, *((rule, WITHOUT) for rule in without)])
+        budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
+        terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
+        return instantiate(self.resolved, name, Overrides(given, budgets, terms))
+
+    @property
+    def rules(self) -> tuple[str, ...]:
+        """The names of the rules that a check may leave out.
+
+        >>> load("zoo/commit_broadcast").rules
+        ('tells_first',)
+        """
+        return tuple(self.resolved.table.rules)
+
+    def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
+        """The parameters that span the file's matrix, without those that are set. Raises Refused.
+
+        >>> [axis.name for axis in load("streams/exactly_once_matrix").axes([("SINK", "Plain")])]
+        ['MECHANISM', 'DETERMINISTIC']
+        """
+        from modelcheck.resolve.axes import axes
+
+        given = dict(settings)
+        return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
+
+    def matrix_axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
+        """The same. Raises Refused unless they span a matrix that can be searched and read.
+
+        >>> len(load("streams/exactly_once_matrix").matrix_axes())
+        3
+        """
+        from modelcheck.report.refusals import no_axes, too_many_cells
+
+        axes = self.axes(settings)
+        if not axes or not self.checks:
+            raise Refused([no_axes(self.path, bool(self.checks))])
+        if (total := prod(len(axis.values) for axis in axes)) > _MOST_CELLS:
+            raise Refused([too_many_cells(total)])
+        return axes
+
+    def cell(
+        self,
+        name: str,
+        place: Sequence[str],
+        settings: Sequence[tuple[str, str]] = (),
+        faults: str | None = None,
+    ) -> Cell:
+        """The cell of the file's matrix at a place: a value for each axis. Raises Refused.
+
+        Where the file has a check for these values, the cell is that check; elsewhere it is like
+        the check `name`, and expects that everything holds. The rest is as for `instance`.
+        If the file has several checks for these values, this is the first of `cells`.
+
+        >>> cell = load("streams/exactly_once_matrix").cell("millwheel", ("Spark", "true", "Plain"))
+        >>> cell.check.name, cell.named
+        ('spark_plain', True)
+        """
+        return self.cells(name, place, settings, faults)[0]
+
+    def cells(
+        self,
+        name: str,
+        place: Sequence[str],
+        settings: Sequence[tuple[str, str]] = (),
+        faults: str | None = None,
+    ) -> tuple[Cell, ...]:
+        """As `cell`, but one for each check that the file has for the place. Raises Refused.
+
+        There is at least one. The check `name` comes first, the others in the order of the file.
+
+        >>> file = load("streams/exactly_once_matrix")
+        >>> [each.check.name for each in file.cells("millwheel", ("Spark", "true", "Plain"))]
+        ['spark_plain']
+        """
+        from modelcheck.model.model import ExpectHolds
+        from modelcheck.resolve.axes import set_apart
+        from modelcheck.results.matrix import Cell
+
+        here = {**dict(self._info(name).settings), **dict(settings)}
+        here |= zip((axis.name for axis in self.axes(settings)), place, strict=True)
+        wanted = set_apart(self.resolved, here.items())
+        own = [e.name for e in self.checks if set_apart(self.resolved, e.settings) == wanted]
+        # The check's own `faults`, `init` and `constraint` lines apply anyway.
+        replaced = tuple((key, value) for key, value in here.items() if key not in LINES)
+        if own and not faults:
+            own.sort(key=lambda each: each != name)
+            return tuple(Cell(tuple(place), self.instance(each, replaced), True) for each in own)
+        check = evolve(self.instance(name, replaced, faults), expectations=(ExpectHolds(),))
+        return (Cell(tuple(place), check, False),)
+
+    def unchanged_checks(
+        self, settings: Sequence[tuple[str, str]] = (), faults: str | None = None
+    ) -> tuple[str, ...]:
+        """The names of the checks that already have these settings; none if `faults` is given.
+
+        Values are compared as they are written.
+
+        >>> load("streams/exactly_once_matrix").unchanged_checks([("EVENTS", "7")])
+        ('larger',)
+        """
+        from modelcheck.resolve.axes import set_apart
+
+        def is_unchanged(check: CheckInfo) -> bool:
+            replaced = {**dict(check.settings), **dict(settings)}.items()
+            return set_apart(self.resolved, replaced) == set_apart(self.resolved, check.settings)
+
+        return () if faults else tuple(each.name for each in self.checks if is_unchanged(each))
+
+    def prove(
+        self,
+        name: str | None = None,
+        settings: ProofSettings | None = None,
+        replaced: Sequence[tuple[str, str]] = (),
+    ) -> tuple[Proved, ...]:
+        """What comes of the proof `name`, or of each of the file's. Raises Refused.
+
+        replaced  parameters and sorts by name, each with a value as the file would write it
+
+        >>> (proved,) = load("tests/unit/solver/models/lock_server.model").prove()
+        >>> proved.standing.value, proved.proof.general
+        ('proved', ('Client',))
+        """
+        return prove(self, name, settings, replaced=replaced)
+
+
+def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
+    """Settings as the command line has them, parsed. Raises Refused."""
+    from modelcheck.parse.fragments import parse_settings
+
+    return tuple(
+        setting
+        for left, right in written
+        for setting in parse_settings(
+            setting_text(left, right), " ".join(option_words(left, right))
+        )
+    )
+
+
+def load(path: str | os.PathLike[str]) -> File:
+    """The file at `path`, or a shipped one of that name. Raises Refused.
+
+    >>> load("fencing/fenced_leader").path
+    'protocols/fencing/fenced_leader.model'
+    >>> load("fencing/fence_leader")
+    Traceback (most recent call last):
+    modelcheck.diagnostics.Refused: no file `fencing/fence_leader`
+    """
+    return load_file(shipped.find(os.fspath(path)))
+
+
+def load_file(path: Path) -> File:
+    """The file at exactly this path. Raises Refused."""
+    return load_source(read_source(path))
+
+
+def load_source(source: Source) -> File:
+    """A file whose text is at hand; its imports are read from disk. Raises Refused."""
+    from modelcheck.parse.stored import parse
+
+    allow_deep_recursion()
+    return load_tree(source, parse(source), _read_import)
+
+
+@_refusing_long_chains()
+def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
+    """A file whose tree is at hand; the rest is as for `resolve`. Raises Refused."""
+    from modelcheck.parse.tree import Import
+    from modelcheck.resolve.file import resolve
+    from modelcheck.resolve.symbols.uses import UNWANTED
+
+    try:
+        resolved = resolve(source, parsed, read, shipped.importable, uses or UNWANTED)
+    except Refused as refused:
+        imports = (each for each in parsed.declarations if isinstance(each, Import))
+        origins = {name.name: each.path for each in imports for name in each.names}
+        raise shipped.noting_hidden(refused, source.path, origins) from None
+    return File(source.path, resolved)
+
+
+def read_source(path: Path) -> Source:
+    """The text of a file. Raises Refused."""
+    return decode(path.as_posix(), shipped.read(path))
+
+
+def decode(path: str, data: bytes) -> Source:
+    """The text in `data`, which was read from `path`. Raises Refused."""
+    from modelcheck.parse.decode import decode
+
+    return decode(path, data)
+
+
+def format_source(source: Source) -> str:
+    """The text in the one layout. Raises Refused if it does not parse."""
+    from modelcheck.parse.formatter import format_text
+
+    allow_deep_recursion()
+    return format_text(source)
+
+
+@_refusing_long_chains()
+def check(
+    check: Check,
+    limits: Limits | None = None,
+    engine: str = "native",
+    *,
+    keep_going: bool = False,
+    until: Sequence[str] = (),
+    threads: int | None = None,
+    least: bool = False,
+    surprises: bool = False,
+    symmetry: bool = True,
+    cache: str | os.PathLike[str] | None = None,
+    checkpoint: str | os.PathLike[str] | None = None,
+    cluster: str | Exchange | None = None,
+    hand_over: int | None = None,
+    progress: Progress | None = None,
+) -> Outcome:
+    """What a search of the check's model finds. Raises Refused if there is nothing to judge.
+
+    engine      "native", or "referee": slow, and obviously right; they come to the same
+    keep_going  search everything, even when all that the check lists is decided
+    until       if given, search until each of these properties, or of `deadlock` and the four
+                errors, was seen violated (of `reachable`, satisfied); what else there is may
+                then be undecided
+    threads     how many search; None is one for each processor. The outcome does not depend on it
+    least       of all shortest traces show the least in the order of the file, whoever acts
+    surprises   only violations that the check does not expect need a trace: the others may lack
+                theirs, which takes less time
+    symmetry    store one state for all that differ by a renaming of members. Verdicts, counts and
+                traces do not depend on it
+    cache       a folder that keeps outcomes: what was searched before is not searched again
+    checkpoint  a folder that keeps each finished level: a search that was stopped goes on there
+    cluster     "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short, or
+                a level has `hand_over` states (a million). Liveness must still fit here
+    progress    called now and then with the counts so far. If it returns true, the search ends as
+                soon as it can, and so it does if it is interrupted and progress then returns true
+
+    What ends a search is an outcome too, and never a success:
+
+    >>> from modelcheck import Limits
+    >>> outcome = check(load("fencing/fenced_leader")["fenced"], Limits(states=100))
+    >>> outcome.verdict, outcome.as_expected, outcome.limits[0].reason.name
+    ('unfinished', None, 'STATES')
+    """
+    if engine not in ENGINES:
+        raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
+    if engine == "referee" and (checkpoint or cluster):
+        raise ValueError("checkpoints and clusters are for the native engine")
+    from modelcheck.diagnose.after_error import with_possible_causes
+    from modelcheck.diagnose.empty_check import nothing_to_judge
+    from modelcheck.diagnose.fair_loop import with_treatment
+    from modelcheck.diagnose.limit_notes import with_edge
+    from modelcheck.driver.engines import search
+    from modelcheck.native.settings import SearchSettings
+
+    how = SearchSettings(
+        threads or processors(), keep_going, tuple(until), least, surprises, symmetry
+    )
+    how = evolve(how, checkpoint=None if checkpoint is None else Path(checkpoint))
+    how = evolve(how, cluster=cluster, hand_over=hand_over or how.hand_over)
+    folder = None if cache is None else Path(cache)
+
+    def annotate(outcome: Outcome) -> Outcome:
+        return with_edge(with_treatment(outcome))
+
+    outcome = search(check, limits or Limits(), engine, how, folder, progress, annotate)
+    nothing = nothing_to_judge(outcome)
+    if nothing is not None:
+        raise Refused([nothing])
+    return with_possible_causes(outcome)
+
+
+@_refusing_long_chains()
+def simulate(
+    check: Check,
+    settings: Settings | None = None,
+    progress: Callable[[int, int], None] | None = None,
+) -> Sampled:
+    """What random runs of the check's model show: never that it holds. Raises Refused.
+
+    progress  called now and then with the runs and steps so far
+
+    >>> sampled = simulate(load("fencing/fenced_leader")["read_before_fence"])
+    >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
+    ('fails', 50)
+    """
+    from modelcheck.driver.capacities import with_enough_room
+    from modelcheck.driver.search import refusing_uncompiled
+    from modelcheck.native.simulation import simulate as engine
+
+    tries, began = [], time.monotonic()
+
+    def walk(sized: Check) -> Outcome:
+        tries.append(engine.simulate(sized, settings, progress, time.monotonic() - began))
+        return tries[-1].outcome
+
+    with refusing_uncompiled():
+        outcome = with_enough_room(check, walk)
+    return evolve(tries[-1], outcome=outcome)
+
+
+@_refusing_long_chains()
+def prove(
+    file: File,
+    name: str | None = None,
+    settings: ProofSettings | None = None,
+    progress: Callable[[str], None] | None = None,
+    replaced: Sequence[tuple[str, str]] = (),
+    early: Callable[[Proved], None] | None = None,
+) -> tuple[Proved, ...]:
+    """What comes of the proof `name`, or of each of the file's. Raises Refused.
+
+    replaced  parameters and sorts by name, each with a value as the file would write it; what a
+              proof holds for any of, it then holds for this value of
+    progress  called with what is being done, in a few words
+    early     called with counterexamples to induction, before lemmas are looked for
+    """
+    from modelcheck.driver.prove import prove
+    from modelcheck.report.refusals import no_proofs
+    from modelcheck.resolve.proof import instances, open_proof
+    from modelcheck.solver.queries import Settings as ProofSettings
+
+    others = _settings(replaced)
+    names = [each.name for each in file.proofs]
+    if name is not None and name not in names:
+        from modelcheck.report.refusals import unknown_proof
+
+        raise Refused([unknown_proof(name, names)])
+    if not names:
+        raise Refused([no_proofs(file.path)])
+    chosen = names if name is None else [name]
+    return tuple(
+        prove(
+            open_proof(file.resolved, each, others),
+            instances(file.resolved, each, others),
+            settings or ProofSettings(),
+            progress,
+            early,
+        )
+        for each in chosen
+    )
+
+
+@_refusing_long_chains()
+def bounded(
+    check: Check,
+    steps: int,
+    settings: ProofSettings | None = None,
+    progress: Callable[[int, int], None] | None = None,
+) -> Outcome:
+    """What the solver finds in at most so many steps from an initial state. Raises Refused.
+
+    That nothing is found does not mean that anything holds: such an outcome is never complete.
+    Every run that the solver finds is taken again by the referee.
+    """
+    from modelcheck.driver import bounded
+    from modelcheck.driver.capacities import with_enough_room
+
+    def search(sized: Check, most: int | None = None) -> Outcome:
+        return bounded.check(sized, steps if most is None else most, settings, progress)
+
+    return with_enough_room(check, search, probe=search)
+
+
+@_refusing_long_chains()
+def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | Disagreement:
+    """Whether a bounded search, and what has been proved, go with the outcome of a search.
+
+    proved  what came of the file's proofs; those that are not about this check do not count
+
+    >>> outcome = check(load("fencing/fenced_leader")["read_before_fence"])
+    >>> type(cross_check(outcome)).__name__
+    'Agreement'
+    """
+    from modelcheck.driver.cross_check import cross_check
+
+    return cross_check(outcome, proved)
+
+
+def sources(file: File) -> dict[str, Source]:
+    """The file's text and those of all that it imports, by the path at which they are looked for.
+
+    That is beside the importing file, also for a shipped one.
+    """
+    from modelcheck.parse import tree
+    from modelcheck.parse.stored import parse
+
+    found = {file.path: file.resolved.source}
+    todo = [(file.path, file.resolved.source.path, parse(file.resolved.source))]
+    while todo:
+        place, path, parsed = todo.pop()
+        for each in parsed.declarations:
+            if not isinstance(each, tree.Import):
+                continue
+            imported = _read_import(path, each.path)
+            target = os.path.normpath(os.path.join(os.path.dirname(place), each.path))
+            if imported is not None and target not in found:
+                found[target] = imported[0]
+                todo.append((target, imported[0].path, imported[1]))
+    return found
+
+
+def processors() -> int:
+    """How many processors this process may use."""
+    if hasattr(os, "sched_getaffinity"):
+        return len(os.sched_getaffinity(0))
+    return os.cpu_count() or 1
+
+
+def emit_ir(check: Check) -> str:
+    """The module of the check's search as LLVM IR, not optimised. Raises Refused."""
+    from modelcheck.driver.search import refusing_uncompiled
+    from modelcheck.native.search.prepare import text_of
+
+    with refusing_uncompiled():
+        return text_of(check.model)
+
+
+def emit_layout(check: Check) -> str:
+    """How a state of the check's model lies in words, as a table. Raises Refused."""
+    from modelcheck.driver.search import refusing_uncompiled
+    from modelcheck.native.layout import layout_of
+
+    with refusing_uncompiled():
+        return layout_of(check.model).table()
+
+
+def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
+    """That none of the files has a check of this name, which may be that of a property."""
+    from modelcheck.text import command_line
+
+    names = [each for file in files for each in file]
+    for file in files:
+        if name in file.properties and file.checks:
+            about = [
+                check
+                for check in file.checks
+                for each in check.expectations
+                if isinstance(each, ExpectProperty) and each.name == name
+            ]
+            check = (about or file.checks)[0].name
+            trace = command_line(["modelcheck", "trace", shipped.called(file.path), check, name])
+            return Diagnostic(
+                "unknown-check",
+                f"`{name}` is a property, not a check",
+                help=(f"`{trace}` shows what becomes of it in a check",),
+            )
+    help = hint(name, names)
+    return Diagnostic("unknown-check", f"no check `{name}`", help=(help,) if names else ())
+
+
+def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
+    """An imported file; None if it is nowhere. Raises NotAModelFile."""
+    from modelcheck.parse.stored import parse
+
+    if (found := shipped.find_import(importing, path)) is None:
+        return None
+    source = read_source(shipped.shown(found))
+    return source, parse(source)

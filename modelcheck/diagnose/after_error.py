@@ -1,0 +1,48 @@
+"""Findings that may be mere consequences of a runtime error.
+
+A step that raises a runtime error is not taken, so the states behind it are never reached. A goal
+may then be out of reach, and an action never enabled, although the error is the only mistake.
+"""
+
+from __future__ import annotations
+
+from attrs import evolve
+
+from modelcheck.diagnostics import listing
+from modelcheck.model.model import ERROR_KINDS
+from modelcheck.results.expectations import is_listed, matters
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import VIOLATED, Found, Outcome
+
+
+def unexpected_errors(outcome: Outcome) -> list[str]:
+    """The kinds of runtime error that have occurred and that the check does not list.
+
+    An error that the check lists is part of the intended behaviour, and so is what follows from it.
+    """
+    return [
+        each.kind
+        for each in outcome.found
+        if each.kind in ERROR_KINDS
+        and each.verdict in VIOLATED
+        and not is_listed(outcome.check, each.name)
+    ]
+
+
+def possible_cause(outcome: Outcome, found: Found) -> str | None:
+    """A note that the finding may only follow from a runtime error; None if it cannot."""
+    errors = unexpected_errors(outcome)
+    if not errors or not found.misses_a_goal:
+        return None
+    return (
+        f"`{found.name}` may fail only because of the {listing(errors, 'or')} error: "
+        "a step with a runtime error is not taken"
+    )
+
+
+def with_possible_causes(outcome: Outcome) -> Outcome:
+    """The outcome with a warning for each finding that may only follow from a runtime error."""
+    counting = (each for each in outcome.found if matters(outcome.check, each.name))
+    causes = filter(None, (possible_cause(outcome, each) for each in counting))
+    notes = (note("after-error", each) for each in causes)
+    return evolve(outcome, warnings=(*outcome.warnings, *notes))

@@ -1,0 +1,64 @@
+"""The edge of a model: the states in which a `limit` holds a step back, and what rests on them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from attrs import evolve
+
+from modelcheck.diagnostics import listing
+from modelcheck.model.model import Model
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.expectations import matters
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import Found, Outcome, Verdict
+
+_MOST_STATES = 300
+"""That are looked at behind the end of a trace."""
+
+
+def with_edge(outcome: Outcome) -> Outcome:
+    """The outcome with notes on the states at the edge, and on the verdicts that depend on it."""
+    model, counts = outcome.check.model, outcome.stats.at_limits
+    if not any(counts):
+        return outcome
+    reached = {text: count for text, count in zip(model.limits, counts[1:], strict=True) if count}
+    notes = []
+    if outcome.complete:
+        parts = (f"`{text}`" + f" in {n:,}" * (len(reached) > 1) for text, n in reached.items())
+        states = "1 state lies" if counts[0] == 1 else f"{counts[0]:,} states lie"
+        notes.append(f"{states} at a limit: {', '.join(parts)}")
+    for found in outcome.found:
+        if matters(outcome.check, found.name) and (limits := _behind(found, model, reached)):
+            notes.append(
+                f"`{found.name}` may fail only because of the limit {listing(limits, 'or')}"
+            )
+    held = [e.name for e in outcome.found if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
+    if held and outcome.verdict == "holds":
+        notes.append("liveness holds of the runs that the limits allow")
+    return evolve(
+        outcome, warnings=(*outcome.warnings, *(note("at-limit", each) for each in notes))
+    )
+
+
+def _behind(found: Found, model: Model, reached: Collection[str]) -> list[str]:
+    """The limits that may be why a goal is not reached. In doubt, all that the search has met."""
+    if not found.misses_a_goal:
+        return []
+    if found.trace is None:
+        return list(reached)
+    actions = tuple(each for each in model.actions if not each.fault)
+    semantics = Semantics(evolve(model, actions=actions))
+    loops = found.verdict is Verdict.LIVELOCKS
+    states = list(found.trace.states[found.trace.loop if loops else -1 :])
+    seen = set(states)
+    for state in states:  # which grows
+        if limits := semantics.limits_at(state):
+            return sorted(limits)
+        for step in () if loops else semantics.successors(state):
+            if step.after is not None and step.after not in seen:
+                seen.add(step.after)
+                states.append(step.after)
+        if not loops and len(states) > _MOST_STATES:
+            return [each for each in reached if each in semantics.model.limits]
+    return []

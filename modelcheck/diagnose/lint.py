@@ -1,0 +1,115 @@
+"""Warns of actions that no check enabled, and of liveness without fairness."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.model import Action, Check, ExpectProperty
+from modelcheck.model.statements import Guard
+from modelcheck.results.conclude import without_fairness
+from modelcheck.results.outcome import Outcome
+from modelcheck.source import one_line
+
+_ENABLE_IT = "add a check that enables it, or remove the action"
+_GO_ON = "a search ends when what its check lists is decided; `--keep-going` visits every state"
+
+
+def always_disabled(
+    outcomes: Sequence[Outcome], without: Collection[str] = ()
+) -> list[tuple[Diagnostic, bool]]:
+    """A warning for each action that no check has ever enabled, `without` some.
+
+    With it whether no longer search could refute it. Nothing is said of an action that only a
+    check whose search ended early could enable: the states that it did not go on from may do so.
+    """
+    enabled: dict[str, int] = {}
+    for outcome in outcomes:
+        for name, count in outcome.stats.enabled:
+            enabled[name] = enabled.get(name, 0) + count
+    found = []
+    for name, count in enabled.items():
+        able = [outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))]
+        if "." in name and not able:  # a part offers more than a protocol needs
+            continue
+        certain = all(outcome.complete for outcome in able)
+        if count or name in without or not (certain or any(each.complete for each in able)):
+            continue
+        where = "reachable state of any check" if certain else "state from which a check went on"
+        warning = Diagnostic(
+            "always-disabled",
+            f"`{name}` is enabled in no {where}",
+            _header(_action(outcomes[0], name)),
+            notes=tuple(_false_guards(name, outcomes)),
+            help=(_ENABLE_IT if certain else _GO_ON,),
+            severity=Severity.WARNING,
+        )
+        found.append((warning, certain))
+    return found
+
+
+def _is_ruled_out(action: Action | None) -> bool:
+    """Whether the settings of a check alone keep the action from being enabled."""
+    if action is None or action.at_most == 0:
+        return True
+    return any(isinstance(each, Guard) and _is_false(each) for each in action.body)
+
+
+def _action(outcome: Outcome, name: str) -> Action | None:
+    return next((a for a in outcome.check.model.actions if a.name == name), None)
+
+
+def _header(declared: Action | None) -> Label | None:
+    span = None if declared is None else declared.span
+    return None if span is None else Label(one_line(span))
+
+
+def _false_guards(name: str, outcomes: Sequence[Outcome]) -> list[str]:
+    """Guards that are false whatever the state is, and the checks in which they are."""
+    checks_of: dict[str, list[str]] = {}
+    for outcome in outcomes:
+        action = _action(outcome, name)
+        for statement in () if action is None else action.body:
+            if isinstance(statement, Guard) and _is_false(statement):
+                assert statement.condition.span is not None
+                text = " ".join(statement.condition.span.text.split())
+                checks_of.setdefault(text, []).append(outcome.check.name)
+    return [f"its guard `{text}` is false in {listing(names)}" for text, names in checks_of.items()]
+
+
+def _is_false(guard: Guard) -> bool:
+    """Whether the guard is false without a look at a state or an argument."""
+    if guard.condition.span is None:
+        return False
+    try:
+        return not Meanings().of(guard.condition)(Frame((), {}))
+    except (Failed, LookupError):  # it reads the state, which is empty here, or a name
+        return False
+
+
+def no_fairness(check: Check) -> Diagnostic | None:
+    """That liveness is about to be judged without any fairness: known before the search.
+
+    Not where the check expects that the properties fail.
+    """
+    expected_to_fail = {
+        each.name
+        for each in check.expectations
+        if isinstance(each, ExpectProperty) and each.verdict != "holds"
+    }
+    names = [name for name in without_fairness(check.model) if name not in expected_to_fail]
+    if not names:
+        return None
+    spans = [check.model.property(name).span for name in names]
+    known = [Label(one_line(span)) for span in spans if span is not None]
+    return Diagnostic(
+        "no-fairness",
+        f"no action is fair: a run may stop anywhere, and {listing(names)} must hold all the same",
+        known[0] if known else None,
+        tuple(known[1:]),
+        notes=("without `fair` an action that is enabled for ever need never be taken",),
+        help=("mark with `fair` the actions that the implementation will not put off for ever",),
+        severity=Severity.WARNING,
+    )

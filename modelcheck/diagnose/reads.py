@@ -1,0 +1,186 @@
+"""What a step of a run reads: variables, and messages in channels.
+
+The step is evaluated again, by meanings that take notes. A message is *heard* if the step chooses
+it, or a condition is true because it is there. What stands under a `not`, in a condition that comes
+out false, or on the smaller side of a comparison (`size(network) < ROOM`) hears nothing;
+but `not empty(nacks)` hears them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from typing import Any, NamedTuple, TypeAlias
+
+from attrs import Factory
+
+from modelcheck.interpreter.choices import Quantified, acceptance, quantified_meaning
+from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.next_state import Written
+from modelcheck.interpreter.statements import Statements, guard_meaning
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.lazy_attrs import define
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.types import Bool, Map, Seq
+from modelcheck.model.values import State, Value, key_positions
+from modelcheck.model.visit import walk
+from modelcheck.results.trace import Step
+
+
+class Mailbox(NamedTuple):
+    """Where messages lie: a channel's variable by its position, and the keys into its maps."""
+
+    variable: int
+    keys: tuple[Value, ...] = ()
+
+
+Heard: TypeAlias = "tuple[Mailbox, Value | None]"
+"""One message, or with None all that are there."""
+
+
+@define
+class Notes:
+    """What an evaluation has looked at.
+
+    reads  positions of variables, each with that of the member, or None
+    """
+
+    reads: set[tuple[int, int | None]] = Factory(set)
+    heard: list[Heard] = Factory(list)
+
+
+@define
+class Observed:
+    """Notes on the guards of a step and on its updates; `chosen` are the messages in its head."""
+
+    guards: Notes = Factory(Notes)
+    updates: Notes = Factory(Notes)
+    chosen: list[Heard] = Factory(list)
+    written: Written = Factory(Written)
+
+
+class Observer(Meanings):
+    """Observes the steps of one model."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._plain, self._notes = Meanings().of, Notes()
+        self._statements = Statements(self)
+
+    def observe(self, state: State, step: Step) -> Observed:
+        """What the step reads in the state; of one that fails, as far as it comes."""
+        seen, frame, body = Observed(), Frame(state, {}), step.action.body
+        asks = [isinstance(each, stmt.Guard | stmt.Bind) for each in body]
+        first_update = [*asks, False].index(False)
+        guards = len(step.action.guards)
+        self._notes = seen.guards
+        with contextlib.suppress(Failed):
+            for binder, value in zip(step.action.binders, step.arguments, strict=False):
+                if isinstance(binder.domain, core.Values):
+                    self.of(binder.domain.term)(frame)
+                frame.names[binder.name] = value
+                seen.chosen += self._chosen(binder, frame)
+                if accept := acceptance(binder, self.of):
+                    accept(frame)
+            if len(step.arguments) == len(step.action.binders):
+                for each in body[:first_update]:
+                    guard_meaning(each, self)(frame)
+                self._notes = seen.updates  # a `let` behind the last guard counts for both
+                self._statements.block(body[guards:])(frame, seen.written)
+        return seen
+
+    def _build(self, term: core.Term) -> Meaning:
+        meaning = self._quantified(term) if isinstance(term, Quantified) else super()._build(term)
+
+        def noting(frame: Frame) -> Any:
+            heard = self._notes.heard
+            before = len(heard)
+            value = meaning(frame)
+            if isinstance(term, core.Read):
+                self._notes.reads.add((term.variable.position, self._member(term, frame)))
+            heard[before:] = self._heard(term, frame, value, heard[before:])
+            return value
+
+        return noting
+
+    def _heard(self, term: core.Term, frame: Frame, value: Any, inside: list[Heard]) -> list[Heard]:
+        """What a term of this value hears, given what its parts have."""
+        match term:
+            case core.Not(core.IsEmpty(whole)) if value and not isinstance(whole.type, Seq):
+                box = self._mailbox(whole, frame)
+                return [(box, None)] if box else []
+        if isinstance(term, core.Not) or (isinstance(term.type, Bool) and not value):
+            return []
+        if not isinstance(term.type, Map) and (box := self._mailbox(term, frame)):
+            return [(box, None)]
+        match term:
+            case core.In(element, whole) if box := self._mailbox(whole, frame):
+                return [(box, self._plain(element)(frame))]
+            case core.At(whole) | core.End(_, whole) if box := self._mailbox(whole, frame):
+                return [(box, value)]
+            case core.Size(whole) if isinstance(whole.type, Seq):
+                return []  # a queue is read element by element
+            case core.Compare(operator, left, right):
+                smaller = left if operator.startswith("<") else right
+                return [] if _counts(smaller) else inside
+            case _:
+                return inside
+
+    def _quantified(self, term: Quantified) -> Meaning:
+        """It hears the messages that it collects, or that make its body true."""
+        binders = (term.binder,) if isinstance(term, core.The) else term.binders
+        body = term.head if isinstance(term, core.Collect) else term.body
+        domains = [each.domain.term for each in binders if isinstance(each.domain, core.Values)]
+        collects = isinstance(term, core.Collect | core.Sum)
+
+        def noting(frame: Frame) -> Any:
+            value = self.of(body)(frame)
+            if collects or (value and not isinstance(term, core.Forall)):
+                self._notes.heard += [one for each in binders for one in self._chosen(each, frame)]
+            return value
+
+        def of(part: core.Term) -> Meaning:
+            if _is_in_channel(part) and any(part is each for each in domains):
+                return self._plain(part)
+            return noting if part is body else self.of(part)
+
+        return quantified_meaning(term, of)
+
+    def _chosen(self, binder: core.Binder, frame: Frame) -> list[Heard]:
+        domain = binder.domain
+        box = self._mailbox(domain.term, frame) if isinstance(domain, core.Values) else None
+        return [] if box is None else [(box, frame.names[binder.name])]
+
+    def _mailbox(self, term: core.Term, frame: Frame) -> Mailbox | None:
+        match term:
+            case core.Read(variable) if _is_in_channel(term):
+                return Mailbox(variable.position)
+            case core.Call(function, ()):  # such as `votes.ready`
+                body = function.body
+                return self._mailbox(body.sequence if isinstance(body, core.Slice) else body, frame)
+            case core.Lookup(whole, key) if box := self._mailbox(whole, frame):
+                return Mailbox(box.variable, (*box.keys, self._plain(key)(frame)))
+            case _:
+                return None
+
+    def _member(self, read: core.Read, frame: Frame) -> int | None:
+        key = read.variable.owner.key
+        if key is None or read.index is None:
+            return None
+        return key_positions(key)[self._plain(read.index)(frame)]
+
+
+def _is_in_channel(term: core.Term) -> bool:
+    if isinstance(term, core.Lookup):
+        return _is_in_channel(term.map)
+    if isinstance(term, core.Call) and not term.arguments:
+        return _is_in_channel(term.function.body)
+    return isinstance(term, core.Read) and term.variable.owner.kind == "channel"
+
+
+def _counts(side: object) -> bool:
+    """Whether a side of a comparison counts messages."""
+    nodes = list(walk(side))
+    return any(
+        isinstance(each, core.Size | core.Count | core.Multiplicity) for each in nodes
+    ) and any(isinstance(each, core.Read) and _is_in_channel(each) for each in nodes)

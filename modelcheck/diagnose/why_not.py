@@ -1,0 +1,169 @@
+"""Resolves the question of `why-not`: the action, its arguments, and the trace that is meant."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from modelcheck.diagnose.disabled import Attempt, NothingToChoose
+from modelcheck.diagnostics import Diagnostic, Refused, listing, near
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.arguments import Wanted, fits
+from modelcheck.model.model import Action, Check
+from modelcheck.model.types import Type
+from modelcheck.model.values import MOST, Value, cardinality, show, values_of
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.text import plural
+
+_MOST_NAMED = 8
+"""Values that are listed where another was written."""
+
+
+_MOST_VALUES = 100_000
+"""Values of an argument's type that are compared with what was written."""
+
+
+@frozen
+class Question:
+    """What is asked: the action with values for its arguments, and where.
+
+    arguments  as written, `_` for any; none for all choices
+    at         the step of a trace after which the state is asked about; None: its last state
+    trace      of which property, None for the first violation
+    """
+
+    action: str
+    arguments: tuple[str, ...] = ()
+    at: int | None = None
+    trace: str | None = None
+
+
+def no_state_to_ask_about(check: Check) -> Diagnostic:
+    return Diagnostic(
+        "no-initial-state",
+        f"`{check.name}` has no initial state",
+        notes=("`init` is false or undefined for every combination of initial values",),
+        help=("`modelcheck check` shows where it is undefined",),
+    )
+
+
+def attempts_with(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
+    """Those that speak of the wanted arguments. What a `where` says of other values does not."""
+
+    def is_of_others(each: Attempt) -> bool:
+        at, answer = len(each.arguments), each.answer
+        named = at < len(wanted) and wanted[at] is not None
+        return named and isinstance(answer, NothingToChoose) and answer.ruled_out
+
+    return [each for each in tried if fits(each.arguments, wanted) and not is_of_others(each)]
+
+
+def action_named(check: Check, name: str) -> Action:
+    """The action called so. Raises Refused."""
+    for action in check.model.actions:
+        if action.name == name:
+            return action
+    raise Refused([unknown_action(name, check.model.actions)])
+
+
+def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | None, ...]:
+    """The values that were written for the arguments. Raises Refused."""
+    if not written:
+        return tuple(None for _ in action.binders)
+    if len(written) != len(action.binders):
+        names = ", ".join(binder.name for binder in action.binders)
+        raise Refused(
+            [
+                Diagnostic(
+                    "why-not-arguments",
+                    f"`{action.name}` has {plural(len(action.binders), 'argument')}, and "
+                    f"{len(written)} {'is' if len(written) == 1 else 'are'} given",
+                    notes=(f"they are ({names})",) if names else (),
+                    help=("write `_` for an argument that may be any",) if names else (),
+                )
+            ]
+        )
+    pairs = zip(action.binders, written, strict=True)
+    return tuple(
+        None if text == "_" else _value(binder.name, binder.type, text) for binder, text in pairs
+    )
+
+
+def _value(name: str, type_: Type, text: str) -> Value:
+    """The value that is shown as the text. Raises Refused."""
+    count = min(cardinality(type_), MOST)
+    plain = "".join(text.split())
+    shown: list[str] = []
+    if count <= _MOST_VALUES:
+        for value in values_of(type_):
+            shown.append(show(type_, value))
+            if "".join(shown[-1].split()) == plain:
+                return value
+    close = near(text, shown)
+    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    note = f"`{name}` has {count:,} values"
+    if not shown:
+        note += ", too many to look through"
+    elif count <= _MOST_NAMED:
+        note = f"`{name}` is {listing(shown, 'or')}"
+    message = f"`{text}` is no value of `{name}`"
+    raise Refused([Diagnostic("why-not-arguments", message, notes=(note,), help=help)])
+
+
+def has_trace(outcome: Outcome, name: str | None) -> bool:
+    """Whether `traced_result` has a trace to give, or an unknown name to reject."""
+    if name is None:
+        return any(each.trace for each in outcome.found if each.verdict in VIOLATED)
+    return all(each.trace for each in outcome.found if each.name == name)
+
+
+def traced_result(outcome: Outcome, name: str | None) -> Found:
+    """The finding whose trace is meant. Raises Refused."""
+    check = outcome.check.name
+    if name is not None:
+        found = next((each for each in outcome.found if each.name == name), None)
+        if found is None:
+            raise Refused([unknown_property(outcome, name)])
+        if found.trace is None:
+            raise Refused([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(found)}")])
+        return found
+    violated = [each for each in outcome.found if each.verdict in VIOLATED]
+    traced = [each for each in violated if each.trace is not None]
+    if not traced:
+        raise Refused([_no_trace(f"`{check}` violates nothing, so that it has no trace")])
+    return traced[0]
+
+
+def _came(found: Found) -> str:
+    return "is undecided" if found.verdict is Verdict.UNDECIDED else found.verdict.value
+
+
+def _no_trace(headline: str) -> Diagnostic:
+    return Diagnostic(
+        "no-trace",
+        headline,
+        help=("leave `--at` and `--trace` out to ask about the initial state",),
+    )
+
+
+def no_such_step(found: Found, at: int, last: int) -> Diagnostic:
+    return Diagnostic(
+        "no-trace",
+        f"there is no state after step {at} of the trace of `{found.name}`",
+        notes=(f"its last state is the one after step {last}",),
+    )
+
+
+def unknown_action(name: str, actions: Sequence[Action]) -> Diagnostic:
+    """That a file has no action of this name."""
+    names = [action.name for action in actions]
+    close = near(name, names)
+    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    notes = () if close else (f"the actions are {listing(names)}",)
+    return Diagnostic("unknown-action", f"no action `{name}`", notes=notes, help=help)
+
+
+def unknown_property(outcome: Outcome, name: str) -> Diagnostic:
+    """That there is no such property."""
+    close = near(name, [each.name for each in outcome.found])
+    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    return Diagnostic("unknown-property", f"no property `{name}`", help=help)

@@ -1,0 +1,252 @@
+"""Finds the bounds that a file leaves open: a search starts small, and is repeated with more.
+
+An outcome counts only if no value has exceeded an inferred bound, so it is that of the unbounded
+model.
+
+A search reports only the first error of each kind. So a real `range` error, one of a bound that the
+file writes, can hide a later overflow of an inferred bound, and with it all states behind that
+step. A second search, the *probe*, looks for such overflows: see `analysis/exceeded.py`. Where the
+probe cannot rule them out, nothing that depends on the hidden states is claimed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from math import inf
+from typing import TypeAlias
+
+from attrs import Factory, evolve
+
+from modelcheck.analysis.exceeded import too_small
+from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.lazy_attrs import define
+from modelcheck.model.capacities import SIZES, Inferred
+from modelcheck.model.limits import INTERRUPTION, StopReason
+from modelcheck.model.model import Check, ExpectHolds, Model
+from modelcheck.results.expectations import judge, matters
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.reasons import NotWithinSteps, Reason, SolverGaveUp, Stopped, Undecided
+
+Search: TypeAlias = Callable[[Check], Outcome]
+Probe: TypeAlias = Callable[[Check, int | None], Outcome]
+"""Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
+
+
+def with_enough_room(check: Check, search: Search, probe: Probe | None = None) -> Outcome:
+    """The outcome of `search` with inferred bounds that are large enough.
+
+    probe  None for an engine that claims neither that something holds nor that a trace is shortest
+
+    Costs a search each time that a bound is raised, and a probe as well if the protocol has a
+    `range` or `capacity` error of its own. Raises Refused if the largest bounds are too small.
+    """
+    if check.resized is None or not check.model.inferred:
+        return search(check)
+    sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
+    return _Sizing(check, check.resized, search, probe, sizes).run()
+
+
+@define(eq=False)
+class _Sizing:
+    """The searches of one check.
+
+    sizes    the current size of each inferred bound
+    real     the kinds of error that the protocol itself has; a search does not end at these
+    growing  a warning about the bound that was raised last
+    """
+
+    check: Check
+    resized: Callable[[dict[Inferred, int]], Model]
+    search: Search
+    probe: Probe | None
+    sizes: dict[Inferred, int]
+    real: set[str] = Factory(set)
+    growing: Diagnostic | None = None
+
+    def run(self) -> Outcome:
+        """Search until the bounds suffice, or until it is clear that this cannot be known."""
+        while True:
+            model = self.resized(self.sizes)
+            guessed = tuple(each for each in model.inferred if each.kind not in self.real)
+            outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
+            error = self._suspect(outcome)
+            if error is None:
+                probed = self._probed(model, outcome)
+                if isinstance(probed, Outcome):
+                    return self._finished(probed)
+                error = probed
+            so_far = self._doubted(outcome, self._first_possible_overflow(outcome))
+            small = _too_small(error, self.sizes)
+            if INTERRUPTION in outcome.limits or (error.failure is None and not small):
+                return self._finished(so_far, still_small=True)
+            if not small:
+                self.real.add(error.kind)
+                continue
+            self.growing = _growing(small[0], error)
+            if so_far.verdict == "violated" and not all(e.after(self.sizes[e]) for e in small):
+                return self._finished(so_far, still_small=True)
+            self.sizes |= {each: _larger(each, self.sizes[each], error) for each in small}
+
+    def _errors(self, outcome: Outcome) -> list[Found]:
+        """The findings for the kinds of error that an inferred bound can cause."""
+        return [outcome[kind] for kind in dict.fromkeys(each.kind for each in self.sizes)]
+
+    def _suspect(self, outcome: Outcome) -> Found | None:
+        """An error of the outcome that is not known to be the protocol's own."""
+        for error in self._errors(outcome):
+            if error.verdict not in VIOLATED:
+                continue
+            if error.kind not in self.real or (error.failure and _too_small(error, self.sizes)):
+                return error
+        return None
+
+    def _first_possible_overflow(self, outcome: Outcome) -> float:
+        """A number of steps such that no shorter run exceeds an inferred bound."""
+        first = inf
+        for error in self._errors(outcome):
+            if isinstance(error.reason, SolverGaveUp):
+                first = min(first, error.reason.steps)
+            elif error.steps is not None:
+                first = min(first, error.steps)
+        return first
+
+    def _probed(self, model: Model, outcome: Outcome) -> Outcome | Found:
+        """For an outcome that shows no overflow: a hidden one, or else what can be claimed."""
+        first = self._first_possible_overflow(outcome)
+        if first == inf:
+            return outcome
+        doubted = self._doubted(outcome, first)
+        # If the check fails anyway, it is enough to confirm the lengths. To search further could
+        # take very long, because the small bounds may be all that has kept the model finite.
+        is_whole = outcome.complete and doubted.as_expected is not False
+        depth = None if is_whole else max(_steps_claimed(each) for each in outcome.found)
+        if self.probe is None or not self.real or INTERRUPTION in outcome.limits:
+            return doubted
+        if depth is not None and doubted.found == self._doubted(outcome, depth + 1).found:
+            return doubted  # the probe could not confirm anything more
+        probing = evolve(model, probed=tuple(self.sizes.items()))
+        errors = self._errors(
+            self.probe(evolve(self.check, model=probing, expectations=(ExpectHolds(),)), depth)
+        )
+        for error in errors:
+            if error.verdict in VIOLATED and _too_small(error, self.sizes):
+                return error
+        if not all(_is_absent(error, depth) for error in errors):
+            return doubted
+        return outcome if depth is None else self._doubted(outcome, depth + 1)
+
+    def _doubted(self, outcome: Outcome, first: float) -> Outcome:
+        """The outcome without what is false if a run of `first` steps or more has overflowed."""
+        reason: Reason = Undecided.CAPACITY_UNKNOWN
+        if not self.real:
+            reason = Stopped(outcome.limits) if outcome.limits else Undecided.CAPACITY_TOO_SMALL
+        for error in self._errors(outcome):
+            if isinstance(error.reason, SolverGaveUp):
+                reason = error.reason
+        unconfirmed = {each.kind for each in self.sizes} - self.real
+        found, warnings = [], list(outcome.warnings)
+        for each in outcome.found:
+            if not _stands(each, first) or (each.kind in unconfirmed and each.verdict in VIOLATED):
+                each = Found(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
+            elif each.shortest and each.steps is not None and each.steps > first:
+                each = evolve(each, shortest=False)
+                if matters(self.check, each.name):
+                    warnings.append(_maybe_not_shortest(each))
+            found.append(each)
+        as_expected, unmet = judge(self.check, found, outcome.stats, complete=False)
+        outcome = evolve(outcome, found=tuple(found), complete=False, warnings=tuple(warnings))
+        return evolve(outcome, as_expected=as_expected, unmet=unmet)
+
+    def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
+        """The outcome as it is returned: the bounds of its model are no guess any more."""
+        model = evolve(outcome.check.model, inferred=())
+        outcome = evolve(outcome, check=evolve(outcome.check, model=model))
+        if self.growing is None:
+            return outcome
+        if outcome.limits or still_small:
+            outcome = evolve(outcome, warnings=(*outcome.warnings, self.growing))
+        if outcome.stats.measured:  # the estimate is for these bounds only
+            measured = evolve(outcome.stats.measured, estimate=None)
+            outcome = evolve(outcome, stats=evolve(outcome.stats, measured=measured))
+        return outcome
+
+
+def _too_small(error: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
+    """The inferred bounds that the error may be due to; [] if it is an error of the protocol.
+
+    An error without a trace names no bound: then all of its kind that can still be raised.
+    """
+    if error.failure is None:
+        return [each for each in sizes if each.kind == error.kind and each.after(sizes[each])]
+    assert error.failure.overflow is not None
+    return too_small(error.failure.overflow.type, sizes)
+
+
+def _steps_claimed(found: Found) -> int:
+    """The length of the runs that a finding says something about, short of all runs."""
+    if isinstance(found.reason, NotWithinSteps):
+        return found.reason.steps
+    return found.steps or 0
+
+
+def _is_absent(error: Found, depth: int | None) -> bool:
+    """Whether a probe has shown that no run of up to `depth` steps (None: no run) has the error."""
+    if error.verdict is not Verdict.UNDECIDED or depth is None:
+        return error.verdict is Verdict.HOLDS
+    match error.reason:
+        case NotWithinSteps(steps):
+            return steps >= depth
+        case Stopped(stops):
+            return any(each.reason is StopReason.DEPTH for each in stops)
+        case _:
+            return False
+
+
+def _stands(found: Found, first: float) -> bool:
+    """Whether the verdict is right even if runs of `first` steps or more are missing."""
+    if isinstance(found.reason, NotWithinSteps):
+        return found.reason.steps < first
+    if found.verdict is Verdict.UNDECIDED:
+        return True
+    # A finite run is evidence in any larger model. That a goal is out of reach is not.
+    shown_by_a_run = Verdict.HOLDS if found.kind == "reachable" else Verdict.FAILS
+    return found.verdict is shown_by_a_run and found.kind != "always possible"
+
+
+def _maybe_not_shortest(found: Found) -> Diagnostic:
+    return note(
+        "maybe-not-shortest",
+        f"`{found.name}` may have a shorter trace: an inferred bound may have been too small",
+    )
+
+
+def _growing(small: Inferred, error: Found) -> Diagnostic:
+    headline = f"`{small.owner}.{small.name}` was still growing{_by(error)}"
+    if error.failure is None:
+        headline = f"a `{error.kind}` error has no trace to tell what lacks room"
+    return note("keeps-growing", headline)
+
+
+def _by(error: Found) -> str:
+    if error.trace is None or not error.trace.steps:
+        return ""
+    return f", by `{error.trace.steps[-1].action.name}`"
+
+
+def _larger(each: Inferred, size: int, error: Found) -> int:
+    """The next size. Raises Refused if there is none."""
+    if larger := each.after(size):
+        return larger
+    assert error.failure is not None
+    diagnostic = Diagnostic(
+        "keeps-growing",
+        f"`{each.owner}.{each.name}` keeps growing{_by(error)}",
+        Label(error.failure.span) if error.failure.span else None,
+        notes=(f"after {error.steps:,} steps {error.failure.reason}",),
+        help=(
+            "hold the action back with a `limit`; if it does end, write the bound into the type",
+            "see `modelcheck explain bounds`, and for time `modelcheck explain clock`",
+        ),
+    )
+    raise Refused([diagnostic])

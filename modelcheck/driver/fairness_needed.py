@@ -1,0 +1,115 @@
+"""Which `fair` marks a verdict rests on: each is dropped alone, and the property decided anew.
+
+A strongly fair action is made weakly fair first: only where that is enough is the
+mark dropped altogether. A property that needs no mark by itself may still need one
+of several; it is decided without any.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import TypeAlias
+
+from attrs import evolve
+
+from modelcheck.analysis.fairness_instances import promises
+from modelcheck.model.model import (
+    Action,
+    Check,
+    ExpectProperty,
+    Liveness,
+    Property,
+    Refinement,
+)
+from modelcheck.results.expectations import matters
+from modelcheck.results.outcome import Found, Mark, Needs, Outcome, Verdict
+
+Decide: TypeAlias = Callable[[Check], Outcome]
+"""What searches a check."""
+
+Others: TypeAlias = "dict[str, Found]"
+"""What became of each property under another fairness."""
+
+
+def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
+    """The outcome with what each liveness property needs that counts, and holds.
+
+    Cost: a search for each fair action of the file, two for one that is strongly fair, and
+    one without any fairness.
+    """
+    held = [each for each in outcome.check.model.properties if _holds_by_fairness(each, outcome)]
+    if not held:
+        return evolve(outcome, needs=())
+    asking = _Asking(outcome.check, held, decide)
+    fair = [each.action for each in promises(outcome.check.model)]
+    changes = [(action, *asking.without(action)) for action in fair]
+    marks = {each.name: _marks(each.name, changes) for each in held}
+    unsure = any(not _needed(of) for of in marks.values())
+    without = asking.under(fair, weak=False) if unsure and fair else {}
+    needs = (
+        Needs(
+            each.name,
+            marks[each.name],
+            None if _needed(marks[each.name]) else without.get(each.name),
+        )
+        for each in held
+    )
+    return evolve(outcome, needs=tuple(needs))
+
+
+def _holds_by_fairness(each: Property, outcome: Outcome) -> bool:
+    """Whether it is a claim of liveness that counts, and holds."""
+    match each:
+        case Liveness():
+            pass
+        case Refinement() if each.liveness:
+            pass
+        case _:
+            return False
+    return matters(outcome.check, each.name) and outcome[each.name].verdict is Verdict.HOLDS
+
+
+def _marks(name: str, changes: Sequence[tuple[Action, Others | None, Others]]) -> tuple[Mark, ...]:
+    marks = []
+    for action, weak, none in changes:
+        assert action.fairness is not None
+        weakened = None if weak is None else weak[name]
+        enough = weakened is None or weakened.verdict is Verdict.HOLDS
+        dropped = none.get(name) if enough else None
+        marks.append(Mark(" or ".join(action.fair_with), action.fairness.strong, weakened, dropped))
+    return tuple(marks)
+
+
+def _needed(marks: Sequence[Mark]) -> bool:
+    return any(mark.needed is not None for mark in marks)
+
+
+class _Asking:
+    """Decides the properties under other fairness."""
+
+    def __init__(self, check: Check, held: Sequence[Property], decide: Decide) -> None:
+        self.check, self.held, self.decide = check, tuple(held), decide
+
+    def without(self, action: Action) -> tuple[Others | None, Others]:
+        """With weak fairness, None if the action has no more than that; and without any."""
+        assert action.fairness is not None
+        weak = None
+        if action.fairness.strong:
+            weak = self.under([action], weak=True)
+            if all(found.verdict is not Verdict.HOLDS for found in weak.values()):
+                return weak, {}
+        return weak, self.under([action], weak=False)
+
+    def under(self, fair: Sequence[Action], *, weak: bool) -> Others:
+        """What becomes of the properties if these actions are only weakly fair, or not at all."""
+        model, names = self.check.model, {name for each in fair for name in each.fair_with}
+        actions = tuple(
+            evolve(each, fairness=evolve(each.fairness, strong=False) if weak else None)
+            if each.fairness and each.name in names
+            else each
+            for each in model.actions
+        )
+        expected = tuple(ExpectProperty(each.name, "holds") for each in self.held)
+        changed = evolve(model, actions=actions, properties=self.held)
+        outcome = self.decide(evolve(self.check, model=changed, expectations=expected))
+        return {each.name: outcome[each.name] for each in self.held}

@@ -1,0 +1,65 @@
+"""Searches larger instances of a check that holds, the smallest first.
+
+An instance is tried when all that are smaller by one have held. So the largest ones that hold stand
+for everything between the check and them. Nothing below the check is tried.
+"""
+
+from __future__ import annotations
+
+import heapq
+import time
+from collections.abc import Callable, Iterator
+from operator import ge
+
+from modelcheck.diagnostics import Refused
+from modelcheck.model.limits import INTERRUPTION
+from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
+
+
+def grow(
+    first: Outcome, seconds: float, search: Callable[[dict[str, int], float], Outcome]
+) -> Grown:
+    """From an outcome that holds, for so many seconds.
+
+    search  from the sizes that differ, and the seconds that it may take. It may raise Refused
+    """
+    growth = first.check.growth()
+    given, end = growth.sizes, time.monotonic() + seconds
+    start, failed = tuple(given.values()), None
+    held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str | Outcome]]()
+    waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
+    while waiting and failed is None and (left := end - time.monotonic()) > 0.1:
+        *_, sizes = heapq.heappop(waiting)
+        changed = {name: n for name, n in zip(given, sizes, strict=True) if n != given[name]}
+        try:
+            outcome = search(changed, round(left / 2 if waiting else left, 1))
+        except Refused as refused:
+            skipped.append((sizes, refused.diagnostics[0].headline))
+            continue
+        if INTERRUPTION in outcome.limits:
+            break
+        if outcome.verdict == "violated":  # a runtime error too: `check` fails on that instance
+            failed = sizes, outcome
+        elif outcome.verdict != "holds":
+            skipped.append((sizes, outcome))
+        else:
+            held[sizes] = outcome.stats.distinct
+            for larger in _neighbours(sizes, 1):
+                below = [each for each in _neighbours(larger, -1) if all(map(ge, each, start))]
+                if all(each in held for each in below):
+                    heapq.heappush(waiting, (sum(larger), max(held[e] for e in below), larger))
+    top = (e for e in held if e != start and held.keys().isdisjoint(_neighbours(e, 1)))
+    frontier = tuple(sorted(top, key=lambda e: -held[e]))
+    return Grown(tuple(given), frontier, failed, tuple(skipped), growth.left_alone)
+
+
+def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:
+    return ((*sizes[:i], size + by, *sizes[i + 1 :]) for i, size in enumerate(sizes))
+
+
+def lack_of_room(outcome: Outcome) -> str | None:
+    """A bound of the file that is too small, unless a trace shows something worse."""
+    shown = [each for each in outcome.found if each.verdict is Verdict.FAILS and each.trace]
+    if any(each.kind not in ("range", "capacity", "always possible") for each in shown):
+        return None
+    return next((each.failure.reason for each in shown if each.failure), None)

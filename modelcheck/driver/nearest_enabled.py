@@ -1,0 +1,138 @@
+"""The nearest reachable state in which an action can be taken.
+
+That some step of the action is taken is asked as a property of steps that any such step breaks:
+so the engine that searches for violations finds the shortest way, and takes budgets, `where` and
+guards as it always does.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from attrs import evolve
+
+from modelcheck.driver.search import refusing_uncompiled
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.arguments import Wanted, fits
+from modelcheck.model.constant import constant
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Action, Check, Event, ExpectProperty, StepProperty
+from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
+from modelcheck.model.types import Type
+from modelcheck.model.values import State, Value
+from modelcheck.native.engine import NotCompiled, Run
+from modelcheck.native.settings import SearchSettings
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.conclude import why_open
+from modelcheck.results.progress import Progress
+from modelcheck.results.reasons import Reason
+from modelcheck.results.trace import Step, Trace
+
+_NAME = "taken"
+
+
+@frozen(eq=False)
+class Enabling:
+    """What a search for a step of an action has found.
+
+    trace     a shortest run that ends with such a step; None if there is none
+    why_open  why there may be one all the same; None if every reachable state was visited
+    levels    the states visited, by depth
+    """
+
+    trace: Trace | None
+    why_open: Reason | None
+    levels: Sequence[Iterator[State]]
+
+    def states(self, most: int) -> tuple[list[State], bool]:
+        """Of the states visited the first levels, at most so many; and whether that is all."""
+        found: list[State] = []
+        for level in self.levels:
+            states = list(islice(level, most - len(found) + 1))
+            if len(found) + len(states) > most:
+                return found or states[:most], False
+            found += states
+        return found, True
+
+
+def first_taken(
+    check: Check,
+    action: Action,
+    wanted: Wanted,
+    limits: Limits,
+    threads: int = 1,
+    progress: Progress | None = None,
+) -> Enabling:
+    """The nearest step of the action. Raises Refused."""
+    asked = _asked(check, action, wanted)
+    try:
+        with refusing_uncompiled():
+            run = Run(asked, limits, SearchSettings(threads, symmetry=False), progress)
+    except NotCompiled as stopped:
+        return Enabling(None, why_open(False, (stopped.limit,)), ())
+    (found,) = run.found()
+    depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
+    levels = [map(run.unpack, run.codes(depth)) for depth in depths]
+    # Without time for its trace, a step that was found must not look like one that is never taken.
+    reason = why_open(False, run.trace_cut) if run.trace_cut else run.why_open
+    return Enabling(None if found is None else found.trace, reason, levels)
+
+
+def _asked(check: Check, action: Action, wanted: Wanted) -> Check:
+    """The check that fails as soon as the step is taken."""
+    names = tuple(f"argument {binder.name}" for binder in action.binders)
+    given = [
+        _is(name, binder.type, value)
+        for name, binder, value in zip(names, action.binders, wanted, strict=True)
+        if value is not None
+    ]
+    other: Term = Not(And(tuple(given))) if given else Truth(False)
+    event = Event(action.name, names)
+    taken = StepProperty(_NAME, (event,), (other,))
+    model = evolve(check.model, properties=(taken,))
+    return evolve(check, model=model, expectations=(ExpectProperty(_NAME, "fails"),))
+
+
+def _is(name: str, type_: Type, value: Value) -> Term:
+    return Equal(Name(name, type=type_), constant(type_, value))
+
+
+# --- from a state on -------------------------------------------------------------------
+
+
+def nearest_from(
+    semantics: Semantics, state: State, action: Action, wanted: Wanted, most: int
+) -> tuple[Trace | None, bool]:
+    """A shortest run from a state that ends with such a step, breadth first by the referee.
+
+    And whether that is sure: without a run it is if there are no more than `most` states.
+    """
+    came: dict[State, tuple[State, Step] | None] = {state: None}
+    waiting = [state]
+    for here in waiting:
+        if not semantics.is_within_constraint(here):
+            continue
+        for each in semantics.successors(here):
+            if each.after is None:
+                continue
+            step = Step(each.action, each.arguments, each.process, each.result)
+            if each.action.name == action.name and fits(each.arguments, wanted):
+                states, steps = _way(came, here)
+                return Trace((*states, each.after), (*steps, step)), True
+            if each.after not in came:
+                if len(came) >= most:
+                    return None, False
+                came[each.after] = (here, step)
+                waiting.append(each.after)
+    return None, True
+
+
+def _way(
+    came: dict[State, tuple[State, Step] | None], end: State
+) -> tuple[list[State], list[Step]]:
+    states, steps = [end], list[Step]()
+    while (before := came[states[-1]]) is not None:
+        states.append(before[0])
+        steps.append(before[1])
+    return states[::-1], steps[::-1]

@@ -1,0 +1,283 @@
+"""Searches of the finite instances of a proof, for violations and runtime errors."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Refused
+from modelcheck.driver.engines import search
+from modelcheck.model.capacities import AMPLE
+from modelcheck.model.constant import constant
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import (
+    ERROR_KINDS,
+    Check,
+    Expectation,
+    ExpectError,
+    ExpectProperty,
+    Invariant,
+    Liveness,
+    Model,
+    Property,
+    Reachable,
+    StepProperty,
+)
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
+from modelcheck.model.terms import And, Equal, Read, Term, Truth
+from modelcheck.model.types import Bag, Map, Set, Type
+from modelcheck.model.values import State, values_of
+from modelcheck.model.visit import read_in
+from modelcheck.native.settings import SearchSettings
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.progress import Progress, Snapshot
+from modelcheck.results.proof import Concluded, Counterexample, Reach, Searched, Standing
+from modelcheck.results.trace import Trace
+from modelcheck.solver.instances import with_capacities
+from modelcheck.solver.queries import Settings
+
+FIRST = "the first state"
+"""The name of the claim that a state is reached."""
+
+LIMITS = Limits(states=500_000, seconds=10.0)
+"""Of a search in an instance. What it leaves open is told as such."""
+
+_FEW = Limits(states=200, seconds=0.3)
+"""So far the referee gets while the model would be compiled."""
+
+_COMPARED = Limits(states=5_000, seconds=3.0)
+"""Among these states the nearest is looked for."""
+
+
+def with_searches(
+    proof: Proof,
+    each: Concluded,
+    among: Iterable[tuple[dict[str, int], Proof]],
+    settings: Settings,
+    told: Callable[[str], None],
+) -> Iterator[Concluded]:
+    """The conclusion after each search of one more instance, until a run breaks a goal.
+
+    A goal that is false needs no other explanation; a lemma that is false explains the rest.
+    An instance is passed over if a smaller one was too large, unless a check is as large.
+    """
+    goals = [goal.name for goal in each.argument.goals]
+    names = [*goals, *(lemma.name for lemma in each.argument.lemmas)]
+    too_large: list[Mapping[str, int]] = []
+    for sizes, instance in among if names else ():
+        shown = proof.shown(sizes)
+        if settings.late:
+            return
+        if any(done.instance == shown for done in each.searched):
+            continue
+        checked = any(_covers(dict(check), sizes) for check in proof.checked)
+        if not checked and any(_covers(sizes, other) for other in too_large):
+            continue
+        label = ", ".join(f"{name} = {size}" for name, size in shown)
+
+        def advance(so_far: Snapshot, label: str = label) -> None:
+            told(f"searching {label}, {so_far.distinct:,} states")
+
+        outcome = search_instance(instance, names, settings, progress=advance)
+        if outcome is None:
+            continue
+        found = first_finding(outcome, names)
+        if not outcome.complete:
+            too_large.append(sizes)
+        ends = found is not None and (found.name in goals or found.failure is not None)
+        if found is None and outcome.stats.distinct:
+            complete = _is_exhaustive(outcome) and not instance.sampled
+            each = evolve(
+                each, searched=(*each.searched, Searched(shown, outcome.stats.distinct, complete))
+            )
+        elif found is not None and (ends or each.standing is not Standing.VIOLATED):
+            met = as_counterexample(shown, outcome.check.model, found)
+            each = evolve(each, standing=Standing.VIOLATED, counterexample=met, reason=None)
+        yield each
+        if ends:
+            return
+
+
+def _covers(sizes: Mapping[str, int], other: Mapping[str, int]) -> bool:
+    return all(sizes.get(name, size) >= size for name, size in other.items())
+
+
+def search_instance(
+    instance: Proof,
+    names: Sequence[str],
+    settings: Settings,
+    limits: Limits = LIMITS,
+    progress: Progress | None = None,
+) -> Outcome | None:
+    """Search a finite instance for violations of the named properties; None if that cannot begin.
+
+    names  may include that of `NO_RUNTIME_ERRORS`
+
+    Types without bounds get ample ones, beyond which nothing is searched.
+    """
+    model = with_capacities(instance, AMPLE).model
+    claims = tuple(model.property(name) for name in names if name != NO_RUNTIME_ERRORS.name)
+    expected: list[Expectation] = [ExpectProperty(each.name, "fails") for each in claims]
+    if NO_RUNTIME_ERRORS.name in names:
+        expected += map(ExpectError, ERROR_KINDS)
+
+    def is_enough(outcome: Outcome) -> bool:
+        return NO_RUNTIME_ERRORS.name in names and first_finding(outcome, names) is not None
+
+    check = _check(model, claims, expected)
+    return _searched(check, settings, limits, progress, is_enough, symmetry=not instance.sampled)
+
+
+def first_finding(outcome: Outcome, names: Sequence[str]) -> Found | None:
+    """The violation of the first of the named properties that has one with a trace."""
+    errors = [outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED]
+    for name in names:
+        if name == NO_RUNTIME_ERRORS.name:
+            real = (each for each in errors if not _is_artificial(each))
+            found = min(real, key=lambda each: each.steps or 0, default=None)
+        else:
+            found = outcome[name]
+        if found is None or found.verdict not in VIOLATED or found.trace is None:
+            continue
+        # A step with an error is not taken, and its absence may be all that blocks a run.
+        if found.kind != "liveness" or not errors:
+            return found
+    return None
+
+
+def _is_artificial(error: Found) -> bool:
+    """Whether the error may be due to a bound that only the finite instance has."""
+    return error.failure is None or error.failure.exceeds_inferred_bound
+
+
+def _is_exhaustive(outcome: Outcome) -> bool:
+    """Whether the search has seen every state, also beyond the bounds of the finite instance."""
+    errors = (outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED)
+    return outcome.complete and not any(map(_is_artificial, errors))
+
+
+def searchable_liveness(instance: Proof, name: str) -> bool:
+    """Whether a search can check the liveness property.
+
+    It chooses the values of a `forall` before it has a state, so they cannot come from an open set.
+    """
+    claim = instance.model.property(name)
+    assert isinstance(claim, Liveness)
+    return not any(read_in(each.binders) for each in claim.obligations)
+
+
+def as_counterexample(
+    instance: tuple[tuple[str, str], ...], model: Model, found: Found
+) -> Counterexample:
+    """A violation or runtime error that a search of the instance has found, with its run."""
+    assert found.trace is not None
+    if found.failure is not None:
+        name = NO_RUNTIME_ERRORS.name
+        return Counterexample(
+            instance, model, found.trace, name, 0, True, Reach.REACHABLE, found=found
+        )
+    each = model.property(found.name)
+    assert isinstance(each, Invariant | StepProperty | Liveness)
+    parts = each.obligations if isinstance(each, Liveness) else each.parts
+    line = next((i for i, part in enumerate(parts) if part is found.part), 0)
+    met = Counterexample(instance, model, found.trace, found.name, line, True, Reach.REACHABLE)
+    return evolve(met, found=found) if isinstance(each, Liveness) else met
+
+
+def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, Trace | None]:
+    """Whether a state of the instance is reachable, and by which run."""
+    model = with_capacities(instance, AMPLE).model
+    claim = Reachable(FIRST, (_is_state(model, state),))
+    check = _check(model, (claim,), [ExpectProperty(FIRST, "fails")])
+    outcome = _searched(check, settings, LIMITS, symmetry=False)
+    if outcome is None:
+        return Reach.UNKNOWN, None
+    found = outcome[FIRST]
+    if found.verdict is Verdict.HOLDS and found.trace is not None:
+        # Budgets of faults are part of a state, and no term reads them.
+        exact = found.trace.states[-1] == state
+        return (Reach.REACHABLE, found.trace) if exact else (Reach.UNKNOWN, None)
+    return (Reach.NOT_IN_SCOPE if _is_exhaustive(outcome) else Reach.UNKNOWN), None
+
+
+def _check(model: Model, claims: tuple[Property, ...], expected: Iterable[Expectation]) -> Check:
+    """A check that ends when all that is expected was found. A proof says nothing of deadlock."""
+    model = evolve(model, properties=claims, history=None, stops=Truth(True))
+    return Check("scope", model, tuple(expected))
+
+
+def _searched(
+    check: Check,
+    settings: Settings,
+    most: Limits,
+    progress: Progress | None = None,
+    is_enough: Callable[[Outcome], bool] = lambda _: False,
+    *,
+    symmetry: bool,
+) -> Outcome | None:
+    """The outcome of the reference engine if few states suffice, else that of the native one.
+
+    is_enough  whether an unfinished outcome of the reference engine will do
+    symmetry   False where terms name members of sorts, as no file can
+    """
+    how = SearchSettings(settings.threads, symmetry=symmetry)
+    outcome = None
+    for engine, limits in (("referee", _FEW), ("native", most)):
+        if settings.late or (outcome is not None and (not outcome.limits or is_enough(outcome))):
+            break
+        try:
+            outcome = search(check, _within(limits, settings), engine, how, None, progress)
+        except Refused:
+            break
+    return outcome
+
+
+def _within(limits: Limits, settings: Settings) -> Limits:
+    return evolve(limits, seconds=settings.left(limits.seconds))
+
+
+def _is_state(model: Model, state: State) -> Term:
+    """What is true in this state only, budgets apart."""
+    parts = []
+    for variable in model.variables:
+        value: Any = state[variable.position]
+        key, type_ = variable.owner.key, variable.type
+        members = [None] if key is None else [constant(key, each) for each in values_of(key)]
+        for member, entry in zip(members, [value] if key is None else value, strict=True):
+            parts.append(Equal(Read(variable, member, type=type_), constant(type_, entry)))
+    return And(tuple(parts))
+
+
+def nearest(instance: Proof, state: State, settings: Settings) -> State | None:
+    """The reachable state that differs from this one in the fewest values; of many, the first ones.
+
+    One with the same open sets and maps is preferred.
+    """
+    model = evolve(instance.model, properties=(), history=None)
+    run = explore(Semantics(model), _within(_COMPARED, settings), lambda _: False)
+    types = [v.type if v.owner.key is None else Map(v.owner.key, v.type) for v in model.variables]
+
+    def distance(other: State) -> tuple[bool, int, bool]:
+        apart = sum(map(_distance, types, state, other))
+        budgets = state[len(types) :] != other[len(types) :]
+        return any(state[each] != other[each] for each in instance.fixed), apart, budgets
+
+    return min(run.graph.states, key=distance, default=None)
+
+
+def _distance(type_: Type, one: Any, other: Any) -> int:
+    """In how many entries and elements two values differ."""
+    if one == other:
+        return 0
+    if isinstance(type_, Map):
+        return sum(_distance(type_.value, a, b) for a, b in zip(one, other, strict=True))
+    if isinstance(type_, Set | Bag):
+        counts = Counter(one)
+        counts.subtract(other)
+        return sum(map(abs, counts.values()))
+    return 1

@@ -1,0 +1,273 @@
+"""Carries out a proof: joins the solver's answers with searches of finite instances.
+
+The written lines are proved in their order. Then comes the absence of runtime errors, which may
+assume all of them, and last the self-check.
+
+When a line fails, the solver says that goals and lemmas allow a state from which a step breaks one
+of them. Whether the protocol ever gets there is for the search to say, in the same finite
+instance. It also says whether the goals are false, there or in larger instances, which no choice
+of lemmas would mend.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Iterator
+from ctypes import ArgumentError
+
+from attrs import Factory, evolve
+
+from modelcheck.driver.proof_search import nearest, reached, with_searches
+from modelcheck.driver.rank import by_rank
+from modelcheck.driver.self_check import self_check
+from modelcheck.driver.solver_trace import replayed
+from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lemmas import judge_pdr, suggest_lemma
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Argument, Goal, Instances, Proof
+from modelcheck.model.stopping import OutOfTime
+from modelcheck.results.proof import Concluded, Counterexample, Interrupted, Proved, Reach, Standing
+from modelcheck.results.trace import Trace
+from modelcheck.solver import engine
+from modelcheck.solver.certificate import Certificate
+from modelcheck.solver.counterexample import SMALL, Example, scopes
+from modelcheck.solver.queries import TIME_UP, Settings
+
+
+def prove(
+    proof: Proof,
+    instances: Instances,
+    settings: Settings,
+    told: Callable[[str], None] | None = None,
+    early: Callable[[Proved], None] | None = None,
+) -> Proved:
+    """The result of a proof, or what is known of it by the deadline of the settings.
+
+    told   called with what is being done, in a few words
+    early  called with the counterexamples to induction, if there are any, before larger instances
+           are searched and lemmas are looked for
+
+    Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
+    and OSError where a certificate is wanted and cannot be written.
+    """
+    certificate = None
+    if settings.certificate is not None:
+        certificate = Certificate(settings.certificate / proof.name, proof.name)
+    run = _Run(proof, instances, settings, certificate, told or (lambda _: None))
+    try:
+        with settings.stopping():
+            run.carry_out(early)
+    except OutOfTime:
+        return run.result(TIME_UP)
+    except (KeyboardInterrupt, ArgumentError) as error:
+        if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a call of Z3
+            raise
+        raise Interrupted(run.result("it was interrupted")) from None
+    finally:
+        if certificate is not None:
+            certificate.close()
+    return run.result(TIME_UP if settings.late else None)
+
+
+@frozen
+class _NotInductive:
+    """A line with a counterexample to induction, about which more may be found out later.
+
+    number  its position among all lines
+    known   the invariants that it could assume
+    """
+
+    number: int
+    example: Example
+    known: tuple[Invariant, ...]
+
+
+@define(eq=False)
+class _Run:
+    """The work on one proof. Its result may be asked for at any time.
+
+    lines  the latest result of each written line, then that of the absence of runtime errors
+    alive  the sizes of an instance in which the axioms hold and a step can be taken
+    known  the declared invariants that are proved so far
+    found  the lemmas that lines `by pdr` have found and proved
+    """
+
+    proof: Proof
+    instances: Instances
+    settings: Settings
+    certificate: Certificate | None
+    told: Callable[[str], None]
+    started: float = Factory(time.monotonic)
+    lines: list[Concluded] = Factory(list)
+    alive: dict[str, int] | None = None
+    known: tuple[Invariant, ...] = ()
+    found: tuple[Invariant, ...] = ()
+    not_inductive: list[_NotInductive] = Factory(list)
+
+    def __attrs_post_init__(self) -> None:
+        arguments = (*self.proof.arguments, self.proof.runtime_errors)
+        self.lines = [Concluded(each, Standing.UNKNOWN, ()) for each in arguments]
+
+    def result(self, stopped: str | None = None) -> Proved:
+        """What is known now. `stopped` says why the work ended early, if it did."""
+        *written, errors = self.lines
+        if errors.standing is not Standing.PROVED:
+            written = [
+                evolve(each, standing=Standing.CONDITIONAL)
+                if each.standing is Standing.PROVED
+                else each
+                for each in written
+            ]
+        alive = None if self.alive is None else self.proof.shown(self.alive)
+        seconds = time.monotonic() - self.started
+        return Proved(self.proof, tuple(written), errors, alive, seconds, stopped)
+
+    def carry_out(self, early: Callable[[Proved], None] | None) -> None:
+        """Do all the work; see `prove`."""
+        proof, settings = self.proof, self.settings
+        self.alive = engine.alive(proof, self.instances, settings, self.certificate)
+        for number, argument in enumerate(proof.arguments):
+            if not settings.late:
+                self._prove_line(number, argument)
+        if not settings.late:
+            self._prove_no_runtime_errors()
+        if settings.late:
+            return
+        if self.result().standing is Standing.PROVED and settings.self_check:
+            assert self.alive is not None
+            self_check(proof, self.alive, self.instances, settings, self.told)
+        if self.not_inductive and settings.suggest:
+            if early is not None:
+                early(self.result())
+            for line in self.not_inductive:
+                # A later line may lack only what the first was to prove: it gets no suggestion.
+                for each in self._advice(line, suggest=line is self.not_inductive[0]):
+                    self.lines[line.number] = each
+
+    # --- lines ---
+
+    def _prove_line(self, number: int, argument: Argument) -> None:
+        judged = self._judge(argument, self.known, self.instances)
+        for each in self._conclusions(judged):
+            if argument.rankings and each.standing is Standing.PROVED:  # only its lemmas are
+                how = self.instances, self.settings, self.certificate, self.told
+                each = by_rank(self.proof, each, self.known, *how)
+            self.lines[number] = each
+        if self.lines[number].standing is Standing.NOT_INDUCTIVE and judged.example:
+            self.not_inductive.append(_NotInductive(number, judged.example, self.known))
+        if judged.proved:
+            self.known = _with(self.known, (*argument.goals, *argument.lemmas))
+            self.found = _with(self.found, [judged.lemma] if judged.lemma else [])
+
+    def _judge(
+        self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
+    ) -> engine.Judged:
+        judge = judge_pdr if argument.method == "pdr" else engine.judge
+        how = self.settings, self.certificate, self.told
+        return judge(self.proof, argument, known, instances, *how)
+
+    def _prove_no_runtime_errors(self) -> None:
+        *written, _ = self.lines
+        how = self.instances, self.settings, self.certificate
+        initial = engine.judge_initial_values(self.proof, *how)
+        judged = self._judge_steps() if initial.proved else evolve(initial, queries=())
+        judged = evolve(judged, queries=(*initial.queries, *judged.queries))
+        lacks_a_line = any(each.standing is not Standing.PROVED for each in written)
+        for each in self._conclusions(judged, search_larger=not lacks_a_line):
+            if lacks_a_line and each.standing in (Standing.NOT_INDUCTIVE, Standing.UNKNOWN):
+                # The line that failed may be just what is missing here. Only a real run is news.
+                each = Concluded(each.argument, Standing.UNKNOWN, ())
+            self.lines[-1] = each
+        if self.lines[-1].standing is not Standing.NOT_INDUCTIVE or judged.example is None:
+            return
+        if any(each.method == "pdr" for each in self.proof.arguments):
+            by_pdr = evolve(self.proof.runtime_errors, method="pdr", k=1)
+            again = self._judge(by_pdr, self.known, self.instances)
+            if again.proved:
+                queries = (*initial.queries, *again.queries)
+                self.lines[-1] = Concluded(by_pdr, Standing.PROVED, queries, None, again.found)
+                return
+        self.not_inductive.append(_NotInductive(len(written), judged.example, self.known))
+
+    def _judge_steps(self) -> engine.Judged:
+        """The solver's answers about runtime errors in `init` and in steps."""
+        argument = self.proof.runtime_errors
+        if self.found:
+            # The file does not declare these lemmas, so its instances give no counterexamples.
+            judged = self._judge(argument, (*self.known, *self.found), lambda sizes: None)
+            if judged.proved:
+                return judged
+        return self._judge(argument, self.known, self.instances)
+
+    # --- what the solver's answers mean ---
+
+    def _conclusions(
+        self, judged: engine.Judged, *, search_larger: bool = True
+    ) -> Iterator[Concluded]:
+        """Results for one line. Each is true, and says more than the one before."""
+        proof, example = self.proof, judged.example
+        result = Concluded(judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found)
+        if judged.proved:
+            yield evolve(result, standing=Standing.PROVED)
+        elif judged.rejected is not None:
+            yield evolve(result, standing=Standing.VIOLATED, rejected=judged.rejected)
+        elif example is None:
+            yield (result := evolve(result, reason=judged.unknown))
+            if search_larger:
+                among = scopes(proof, self.instances, also=judged.broken_in)
+                yield from self._in_larger(result, among)
+        else:
+            met = replayed(proof, example)
+            yield (result := _with_counterexample(result, met))
+            own = (dict(example.sizes), example.proof)
+            small = [each for each in scopes(proof, self.instances, SMALL) if each[0] != own[0]]
+            small = sorted([*small, own], key=lambda each: sum(each[0].values()))
+            for result in with_searches(proof, result, small, self.settings, self.told):  # noqa: B020
+                yield result
+            if result.standing is Standing.NOT_INDUCTIVE:
+                yield _with_counterexample(result, _classified(met, example.proof, self.settings))
+
+    def _in_larger(
+        self, each: Concluded, among: Iterable[tuple[dict[str, int], Proof]]
+    ) -> Iterator[Concluded]:
+        for each in with_searches(self.proof, each, among, self.settings, self.told):  # noqa: B020
+            yield each
+        yield evolve(each, searched_larger=not self.settings.late)
+
+    def _advice(self, line: _NotInductive, *, suggest: bool) -> Iterator[Concluded]:
+        """More and more about a counterexample to induction. No lemma mends a broken protocol."""
+        proof, settings, example = self.proof, self.settings, line.example
+        larger = {name: size + 1 for name, size in example.sizes}
+        each = self.lines[line.number]
+        for each in self._in_larger(each, scopes(proof, self.instances, also=[larger])):  # noqa: B020
+            yield each
+        if each.standing is Standing.VIOLATED or settings.late or not suggest:
+            return
+        met = each.counterexample
+        assert met is not None
+        how = self.instances, settings, self.told
+        suggestion = suggest_lemma(proof, each.argument, line.known, example, *how)
+        if suggestion is not None:
+            yield evolve(each, counterexample=evolve(met, suggestion=suggestion))
+        elif met.reach is Reach.NOT_IN_SCOPE and not settings.late:
+            state = nearest(example.proof, example.states[0], settings)
+            yield evolve(each, counterexample=evolve(met, nearest=state))
+
+
+def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invariant, ...]:
+    new = (each for each in proved if isinstance(each, Invariant) and each not in known)
+    return (*known, *new)
+
+
+def _with_counterexample(each: Concluded, met: Counterexample) -> Concluded:
+    standing = Standing.VIOLATED if met.reach is Reach.REACHABLE else Standing.NOT_INDUCTIVE
+    return evolve(each, standing=standing, counterexample=met)
+
+
+def _classified(met: Counterexample, instance: Proof, settings: Settings) -> Counterexample:
+    """The counterexample, with whether its first state is reachable and by which run."""
+    reach, way = reached(instance, met.trace.states[0], settings)
+    if way is None:
+        return evolve(met, reach=reach)
+    witness = Trace((*way.states, *met.trace.states[1:]), (*way.steps, *met.trace.steps))
+    return evolve(met, reach=reach, witness=witness)

@@ -1,0 +1,174 @@
+"""Joins the solver, the referee and the search for a line `by rank`.
+
+Where a condition is not proved, the search says whether the property is false in a small instance.
+If not, the solver gives a state that fails the condition. The referee confirms that, and looks for
+a reachable state that fails it too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+
+from attrs import evolve
+
+from modelcheck.driver.proof_search import (
+    as_counterexample,
+    first_finding,
+    search_instance,
+    searchable_liveness,
+)
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Instances, Proof
+from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.reference.rank import Breach, Judge
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
+from modelcheck.reference.shortest import shortest_path, trace_of
+from modelcheck.reference.targets import Target, Targets
+from modelcheck.results.proof import Concluded, Counterexample, Reach, Standing
+from modelcheck.results.trace import Step, Trace
+from modelcheck.solver.certificate import Certificate
+from modelcheck.solver.counterexample import scopes
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.instances import searchable
+from modelcheck.solver.queries import Settings
+from modelcheck.solver.rank.prover import STUCK, Example, Prover, query
+
+_BY_REFEREE = 3_000
+"""So many states are searched sooner than they are compiled."""
+
+
+def by_rank(
+    proof: Proof,
+    lemmas: Concluded,
+    known: Sequence[Invariant],
+    instances: Instances,
+    settings: Settings,
+    certificate: Certificate | None,
+    told: Callable[[str], None],
+) -> Concluded:
+    """What comes of the rankings of an argument whose lemmas are proved.
+
+    Raises AssertionError if the referee does not confirm what the solver shows.
+    """
+    each, assumed = lemmas, tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
+    for ranking in lemmas.argument.rankings:
+        prover = Prover(proof, ranking, assumed, instances, settings, told)
+        try:
+            unmet: Condition | str | None = prover.unmet()
+        except Unsupported as unsupported:
+            unmet = f"the encoding has no formula for {unsupported.what}"
+        for asked, answer in prover.proved():
+            each = evolve(each, queries=(*each.queries, query(asked, answer)))
+            if certificate is not None:
+                certificate.add(asked, "unsat")
+        if unmet is not None:
+            told(f"{ranking.name}: searching small instances")
+            violated = _violated(proof, ranking, scopes(proof, instances), settings)
+            if violated is None and isinstance(unmet, Condition):
+                # The solver's counterexample may need an instance that is not among the small ones.
+                violated = _violated(proof, ranking, _instance_of(prover.example(unmet)), settings)
+            if violated is not None:
+                return evolve(each, standing=Standing.VIOLATED, counterexample=violated)
+            return _explained(each, prover, unmet)
+    return each
+
+
+def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
+    if example is None:
+        return []
+    return [(dict(example.sizes), searchable(example.proof, example.state) or example.proof)]
+
+
+# --- a condition that fails --------------------------------------------------------------
+
+
+def _explained(each: Concluded, prover: Prover, unmet: Condition | str) -> Concluded:
+    if isinstance(unmet, str):
+        return evolve(each, standing=Standing.UNKNOWN, reason=unmet)
+    (asked, answer), example = prover.answers[unmet], prover.example(unmet)
+    queried = evolve(each, queries=(*each.queries, query(asked, answer, refuted=bool(example))))
+    if example is None:
+        reason = f"the solver does not know {asked.about}"
+        if answer.status == "sat":
+            reason = f"no finite instance confirms the solver's answer on {asked.about}"
+        return evolve(queried, standing=Standing.UNKNOWN, reason=reason)
+    breach, met = _confirmed(prover.proof, example, unmet, prover.reliable, prover.settings)
+    if unmet == STUCK and breach.helpers:
+        # A fair step does lower the rank: what is wrong is that one cannot rely on it.
+        fair = breach.helpers[0]
+        why = prover.unreliable[fair]
+        doubted = f"the proof cannot count on `{fair}`: {why}"
+        return _explained(each, prover, doubted if isinstance(why, str) else why)
+    return evolve(queried, standing=Standing.NOT_INDUCTIVE, counterexample=met)
+
+
+def _confirmed(
+    proof: Proof, example: Example, condition: Condition, reliable: Reliable, settings: Settings
+) -> tuple[Breach, Counterexample]:
+    """The example as the referee sees it; or a reachable one, if the instance has such."""
+    instance = searchable(example.proof, example.state) or example.proof
+    model, ranking = evolve(instance.model, properties=()), example.ranking
+    semantics = Semantics(model)
+    judge, state = Judge(semantics, ranking, reliable), example.state
+    breach = judge.breach(condition, state)
+    lines = (line for each in example.assumed for line in each.parts)
+    assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
+    assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
+    run = explore(semantics, Limits(states=_BY_REFEREE, seconds=settings.left()), lambda _: False)
+    is_exhaustive = run.complete and not instance.capacities
+    reach, way = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN, None
+    initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
+    for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
+        if (initial and depth > 0) or settings.late:
+            reach = Reach.UNKNOWN
+            break
+        if (nearest := judge.breach(condition, reached)) is not None:
+            targets = Targets(depth, [Target(number)])
+            way = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
+            reach, breach, state = Reach.REACHABLE, nearest, reached
+            break
+    trace = _ended(Trace((state,), ()), breach)
+    return breach, Counterexample(
+        proof.shown(example.sizes),
+        instance.model,
+        trace,
+        ranking.name,
+        ranking.line,
+        False,
+        reach,
+        way and _ended(way, breach),
+        unmet=breach.unmet,
+    )
+
+
+def _ended(trace: Trace, breach: Breach) -> Trace:
+    step = breach.step
+    if step is None or step.after is None:
+        return trace
+    last = Step(step.action, step.arguments, step.process, step.result)
+    return Trace((*trace.states, step.after), (*trace.steps, last))
+
+
+# --- a property that is false ------------------------------------------------------------
+
+
+def _violated(
+    proof: Proof,
+    ranking: Ranking,
+    among: Iterable[tuple[dict[str, int], Proof]],
+    settings: Settings,
+) -> Counterexample | None:
+    """A run that blocks or livelocks in one of the instances, up to the first that is too large."""
+    for sizes, instance in among:
+        if settings.late or not searchable_liveness(instance, ranking.name):
+            break
+        outcome = search_instance(instance, [ranking.name], settings)
+        if outcome is None:
+            break
+        if (found := first_finding(outcome, [ranking.name])) is not None:
+            return as_counterexample(proof.shown(sizes), outcome.check.model, found)
+        if not outcome.complete:
+            break
+    return None

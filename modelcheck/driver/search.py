@@ -1,0 +1,175 @@
+"""Runs the native engine, and completes its findings with the interpreter.
+
+Invariants, step properties, `reachable`, deadlock and the four errors come from
+the native search, `always possible`, `refines` and liveness from native passes
+over the states that it has found.
+"""
+
+from __future__ import annotations
+
+import gc
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.histories.numbering import with_new_history
+from modelcheck.interpreter.choices import choices
+from modelcheck.interpreter.frame import Frame
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refinement
+from modelcheck.model.values import Binding, State
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.cluster.exchange import NoCluster
+from modelcheck.native.engine import Answer, NotCompiled, OrderMatters, Run
+from modelcheck.native.graph.properties import GraphChecker, GraphFinding
+from modelcheck.native.layout import Unsupported
+from modelcheck.native.lower.claims import Names
+from modelcheck.native.search.checkpoint import NoCheckpoint
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.symmetry import symmetry_of
+from modelcheck.reference.refinement import map_state, mapped_misfit
+from modelcheck.reference.replay import with_own_histories
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.conclude import broken_off, conclude
+from modelcheck.results.outcome import Found, Outcome, Stats
+from modelcheck.results.progress import Progress, Snapshot
+from modelcheck.results.reasons import NotAStep, NoTimeForTrace, NotInitial
+
+_MANY_BYTES = 1 << 25
+
+
+@contextmanager
+def refusing_uncompiled() -> Iterator[None]:
+    """A model that has no machine code is refused. Raises Refused, MemoryError."""
+    try:
+        yield
+    except OutOfMemory as error:  # where no limit of the search applies: in a trace
+        raise MemoryError(str(error)) from None
+    except Unsupported as unsupported:
+        span = unsupported.span
+        diagnostic = Diagnostic(
+            "not-native",
+            f"the native engine cannot take {unsupported.what}",
+            None if span is None else Label(span),
+            help=("`modelcheck check --engine referee` searches it, slowly",),
+        )
+        raise Refused([diagnostic]) from None
+
+
+@refusing_uncompiled()
+def native(
+    check: Check,
+    limits: Limits,
+    settings: SearchSettings,
+    progress: Progress | None = None,
+) -> Outcome:
+    """The outcome of a search in machine code. Raises Refused."""
+    began = time.monotonic()
+    try:
+        return _freed(_search(check, limits, settings, progress))
+    except (OrderMatters, Unsupported):  # perhaps only the renaming cannot be compiled
+        if not (settings.symmetry and symmetry_of(check.model)):
+            raise
+    gc.collect()
+    plain = evolve(settings, symmetry=False, spent=settings.spent + time.monotonic() - began)
+    return _freed(_search(check, limits, plain, progress))
+
+
+def _freed(outcome: Outcome) -> Outcome:
+    """Reference cycles hold the states, and the next check needs their memory."""
+    if outcome.stats.measured is not None and outcome.stats.measured.bytes > _MANY_BYTES:
+        gc.collect()
+    return outcome
+
+
+def _search(
+    check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
+) -> Outcome:
+    if check.model.history is None or not (settings.checkpoint or settings.cluster):
+        return _run(check, limits, settings, progress)
+    # Histories get the numbers that other processes have for them.
+    outcome = _run(evolve(check, model=with_new_history(check.model)), limits, settings, progress)
+    return with_own_histories(evolve(outcome, check=check))
+
+
+def _run(
+    check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
+) -> Outcome:
+    try:
+        with closing(Run(check, limits, settings, progress)) as run:
+            return _outcome(run)
+    except NotCompiled as stopped:
+        return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
+    except NoCheckpoint as error:
+        help = ("try again, name another folder with `--checkpoint`, or leave it out",)
+        raise Refused([Diagnostic("no-checkpoint", str(error), help=help)]) from None
+    except NoCluster as error:
+        raise Refused([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
+
+
+def _outcome(run: Run) -> Outcome:
+    answers = run.found()
+    judge = GraphChecker(run, _choices) if None in answers else None
+    found = tuple(_all_found(run, answers, judge))
+    explored = run.explored
+    return conclude(
+        run.check,
+        found,
+        run.stats if judge is None else _with_judging(run.stats, judge.seconds),
+        complete=explored.complete,
+        limits=explored.limits or run.trace_cut,
+        outside=explored.counts.outside,
+    )
+
+
+def _with_judging(stats: Stats, seconds: float) -> Stats:
+    assert stats.measured is not None
+    return evolve(stats, measured=evolve(stats.measured, judging=seconds))
+
+
+def _all_found(run: Run, answers: Sequence[Answer], judge: GraphChecker | None) -> Iterator[Found]:
+    """For every property, for deadlock, and for the errors."""
+    for each, answer in zip(run.model.properties, answers, strict=True):
+        if answer is not None:
+            yield answer
+        else:
+            assert judge is not None
+            late = judge.found[each.name]
+            yield _told(run, each, late) if isinstance(each, Refinement) else late.found
+    yield run.deadlock()
+    for kind in ERROR_KINDS:
+        yield run.error(kind) if judge is None else judge.error(kind)
+
+
+def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
+    """The choices of an obligation's binders."""
+    nowhere = Frame((), {})
+    types = {b.name: b.type for b in each.binders}
+    types |= {name: term.type for b in each.binders for name, term in b.lets}
+    for _ in choices(each.binders, Semantics(model).meanings.of)(nowhere):
+        names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}
+        yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
+
+
+def _told(run: Run, each: Refinement, late: GraphFinding) -> Found:
+    """With the trace's states as mapped, and what is wrong with the last of them."""
+    found, name = late.found, each.abstract.name
+    if found.trace is None:
+        return found
+    states = found.trace.states
+
+    def map_states() -> tuple[State, ...]:
+        semantics = Semantics(run.model)
+        return tuple(map_state(semantics, each, state) for state in states)
+
+    if (mapped := run.in_time(map_states)) is None:
+        return evolve(found, trace=None, reason=NoTimeForTrace())
+    found = evolve(found, trace=evolve(found.trace, mapped=mapped))
+    if late.last is None:
+        return found
+    if late.last == "state":
+        return evolve(found, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
+    return evolve(found, reason=NotAStep(name))

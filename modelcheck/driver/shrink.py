@@ -1,0 +1,141 @@
+"""Looks for a smaller instance of a check that a limit has left unfinished.
+
+The candidates form a row, each with one size lower than the next. Bisection finds the largest that
+finishes in a few searches, which matters: each is compiled anew.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from math import inf
+from time import monotonic
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Refused
+from modelcheck.driver.grow import lack_of_room
+from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.model import Check, ExpectCount, ExpectProperty
+from modelcheck.results.expectations import is_listed, matters
+from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, Smaller
+
+_MOST_TRIES = 5
+_LEAST_SECONDS, _SHARE_OF_TIME, _MOST_SECONDS = 10, 0.25, 60
+"""For all tries together."""
+_MOST_STORED = 2_000_000
+"""For each try, where no clock may decide."""
+
+
+def is_too_large(outcome: Outcome) -> bool:
+    """Whether states, seconds or memory left the check undecided, and nothing else did."""
+    if outcome.verdict != "unfinished" or outcome.as_expected is not None:
+        return False
+    reasons = outcome.stop_reasons
+    if reasons & {StopReason.INTERRUPTED, StopReason.DEPTH}:
+        return False
+    return bool(reasons & {StopReason.STATES, StopReason.SECONDS, StopReason.MEMORY})
+
+
+def shrink(
+    first: Outcome, limits: Limits, search: Callable[[dict[str, int], Limits], Proposal]
+) -> Smaller:
+    """From an outcome that was too large for the limits.
+
+    search  from the sizes that differ, within these limits. It may raise Refused
+    """
+    plain, row = first.check.sizes(), list(candidates(first.check.sizes(ranges=True)))
+    limits, found = _allowance(first, limits), Smaller()
+    end = None if limits.seconds is None else monotonic() + limits.seconds
+    while row and found.tried < _MOST_TRIES:
+        if end is not None:
+            if (left := end - monotonic()) < 0.1:
+                break
+            limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
+        middle = len(row) // 2
+        sizes, larger, smaller = row[middle], row[:middle], row[middle + 1 :]
+        found, row = evolve(found, tried=found.tried + 1), larger
+        try:
+            tried = search(sizes, limits)
+        except Refused:
+            tried = None
+        if tried is None or (not tried.outcome.as_expected and lack_of_room(tried.outcome)):
+            if found.fits is None and sizes.keys() - plain:  # a type may need its whole range
+                row = list(candidates(plain)) or row
+        elif INTERRUPTION in tried.outcome.limits:
+            break
+        elif tried.outcome.as_expected is None:
+            row = smaller
+        elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
+            found = evolve(found, fits=tried)
+        elif found.failed is None and _shows_a_flaw(tried.outcome):
+            found = evolve(found, failed=tried)
+    return found
+
+
+def _allowance(first: Outcome, limits: Limits) -> Limits:
+    """The limits of each try, with the seconds for all together.
+
+    Where only `states` limits the work, no clock does: the output is then the same every time.
+    """
+    stats = first.stats
+    by_states = Stop(StopReason.STATES, limits.states) in first.limits
+    if limits.seconds is None and limits.states and by_states:
+        stored = stats.measured.stored if stats.measured else stats.distinct
+        most = stats.distinct * _MOST_STORED // max(1, stored)
+        return evolve(limits, states=min(limits.states, most))
+    seconds = min(max(_LEAST_SECONDS, _SHARE_OF_TIME * stats.seconds), _MOST_SECONDS)
+    return evolve(limits, seconds=min(seconds, inf if limits.seconds is None else limits.seconds))
+
+
+def candidates(given: Mapping[str, int]) -> Iterator[dict[str, int]]:
+    """Ever smaller instances, as the sizes that differ. The highest size falls first.
+
+    Of equal ones a sort falls last. Nothing falls below two, since one member meets no other; but
+    a fault may happen just once.
+    """
+    sizes = dict(given)
+
+    def spare(name: str) -> int:
+        return sizes[name] - (2 if name[0].isupper() else 1)
+
+    while high := [name for name in sizes if spare(name) > 0]:
+        name = max(high, key=lambda each: (spare(each), each.isupper() or each.islower()))
+        sizes[name] -= max(1, sizes[name] // 6)
+        yield {name: n for name, n in sizes.items() if n != given[name]}
+
+
+def at_any_size(check: Check) -> Check:
+    """The check without the numbers of states and steps that it expects."""
+    kept = (
+        evolve(each, steps=None) if isinstance(each, ExpectProperty) else each
+        for each in check.expectations
+        if not isinstance(each, ExpectCount)
+    )
+    return evolve(check, expectations=tuple(kept))
+
+
+def _shows_a_flaw(outcome: Outcome) -> bool:
+    """Whether a violation is a surprise. A goal that is out of reach is none."""
+    check = outcome.check
+    unmet = {each.name for each, _ in outcome.unmet if isinstance(each, ExpectProperty)}
+    return any(
+        found.verdict in VIOLATED
+        and found.kind not in ("reachable", "always possible")
+        and matters(check, found.name)
+        and (found.name in unmet or not is_listed(check, found.name))
+        for found in outcome.found
+    )
+
+
+def _lacks_something(small: Outcome, first: Outcome) -> bool:
+    """Whether an action or a line of a property came up in the first search, and does not here."""
+    if not small.complete:  # it has found the failure that it looked for
+        return False
+    enabled = dict(small.stats.enabled)
+    if any(count and not enabled.get(name) for name, count in first.stats.enabled):
+        return True
+    return any(
+        there.triggered and not here.triggered
+        for found in first.found
+        for there, here in zip(found.said, small[found.name].said, strict=False)
+    )

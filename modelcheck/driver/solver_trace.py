@@ -1,0 +1,146 @@
+"""Replays a counterexample of the solver in the reference engine.
+
+The two must agree on every step and on what the last one breaks. Otherwise we have a bug.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import pairwise
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.failure import Failure
+from modelcheck.model.model import Invariant, Property, StepProperty
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
+from modelcheck.model.terms import Term
+from modelcheck.model.values import State
+from modelcheck.reference.safety import step_frame
+from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.proof import Counterexample, Reach
+from modelcheck.results.trace import Step, Trace
+from modelcheck.solver.counterexample import Example
+
+
+class Disagreement(Exception):
+    """The solver and an explicit engine contradict each other: a bug of ours."""
+
+
+def replayed(proof: Proof, example: Example) -> Counterexample:
+    """The example as a counterexample with a trace. Raises Disagreement."""
+    semantics = Semantics(example.proof.model)
+    pairs = pairwise(example.states)
+    steps = tuple(_step(_some_instance(semantics, before, after)) for before, after in pairs)
+    start = Counterexample(
+        proof.shown(dict(example.sizes)),
+        example.proof.model,
+        Trace(example.states, steps),
+        example.name,
+        example.line,
+        example.initial,
+        Reach.REACHABLE if example.initial else Reach.UNKNOWN,
+    )
+    is_error = example.name == NO_RUNTIME_ERRORS.name
+    if is_error and example.action is None:
+        return _with_failing_init(start, semantics)
+    if example.initial and not _is_initial(semantics, example.states[0]):
+        raise Disagreement("a state is initial for the solver only")
+    if is_error:
+        return _with_failing_step(start, semantics, example)
+    return _with_violation(start, semantics, example)
+
+
+def _with_violation(
+    start: Counterexample, semantics: Semantics, example: Example
+) -> Counterexample:
+    trace, last = start.trace, None
+    if example.action is not None:
+        last = _instance(semantics, example)
+        assert last.after is not None
+        trace = Trace((*trace.states, last.after), (*trace.steps, _step(last)))
+    each = semantics.model.property(example.name)
+    if _holds(semantics, each, trace.states, last, example.line):
+        raise Disagreement(f"`{example.name}` is broken for the solver only")
+    return evolve(start, trace=trace)
+
+
+def _with_failing_init(start: Counterexample, semantics: Semantics) -> Counterexample:
+    for state, failure in semantics.initial_states():
+        if failure is not None and not failure.exceeds_inferred_bound:
+            return _with_failure(start, Trace((state,), ()), failure)
+    raise Disagreement("`init` has a runtime error for the solver only")
+
+
+def _with_failing_step(
+    start: Counterexample, semantics: Semantics, example: Example
+) -> Counterexample:
+    for each in semantics.successors(example.states[-1]):
+        failure = each.failure
+        if each.action.name != example.action or failure is None or failure.exceeds_inferred_bound:
+            continue
+        trace = start.trace
+        if each.enabled:  # otherwise the error is in a guard, and there is no step to show
+            trace = Trace(trace.states, (*trace.steps, _step(each)))
+        call = each.action.call(each.arguments)
+        return evolve(_with_failure(start, trace, failure), action=call)
+    raise Disagreement(f"`{example.action}` has a runtime error for the solver only")
+
+
+def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Counterexample:
+    kind, steps = failure.kind, len(trace.steps)
+    found = Found(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
+    return evolve(start, trace=trace, found=found)
+
+
+def _is_initial(semantics: Semantics, state: State) -> bool:
+    return any(s == state and failure is None for s, failure in semantics.initial_states())
+
+
+def _step(instance: Instance) -> Step:
+    return Step(instance.action, instance.arguments, instance.process, instance.result)
+
+
+def _some_instance(semantics: Semantics, before: State, after: State) -> Instance:
+    for each in semantics.successors(before):
+        if each.after == after:
+            return each
+    raise Disagreement("a step is possible for the solver only")
+
+
+def _instance(semantics: Semantics, example: Example) -> Instance:
+    for each in semantics.successors(example.states[-1]):
+        if each.action.name == example.action and each.arguments == example.arguments:
+            if each.after == example.after:
+                return each
+            raise Disagreement(f"`{example.action}` leads elsewhere for the solver")
+    raise Disagreement(f"`{example.action}` is possible for the solver only")
+
+
+def _holds(
+    semantics: Semantics,
+    each: Property,
+    states: Sequence[State],
+    last: Instance | None,
+    line: int,
+) -> bool:
+    """Whether the lines up to this one hold, in the last state or of the last step."""
+    if isinstance(each, Invariant):
+        return _true(semantics, each.parts[: line + 1], Frame(states[-1], {}))
+    assert isinstance(each, StepProperty) and last is not None and last.after is not None
+    edge: Any = last  # it has the arguments and the result that a frame asks for
+    events = (None,) if each.events is None else each.events
+    return all(
+        _true(semantics, each.parts[: line + 1], step_frame(states[-2], edge, last.after, event))
+        for event in events
+        if event is None or event.action == last.action.name
+    )
+
+
+def _true(semantics: Semantics, parts: Sequence[Term], frame: Frame) -> bool:
+    try:
+        return all(semantics.meanings.of(part)(frame) for part in parts)
+    except Failed:
+        return False

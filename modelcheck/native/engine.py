@@ -1,0 +1,552 @@
+"""A check in, findings out: the native engine as a whole.
+
+Invariants, step properties, `reachable`, deadlock and the four errors are judged
+while the search runs. Properties of the whole graph are left open here, with the
+graph for whoever decides them.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import ExitStack, closing
+from copy import copy
+from typing import TypeAlias, TypeVar
+
+from modelcheck.analysis.members import Member
+from modelcheck.analysis.possible_errors import errors_that_hide_each_other
+from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Limits, Stop, StopReason
+from modelcheck.model.model import (
+    ERROR_KINDS,
+    Check,
+    Claim,
+    ErrorKind,
+    Invariant,
+    Linearizable,
+    Property,
+    Reachable,
+    SequentiallyConsistent,
+    StepProperty,
+)
+from modelcheck.model.stopping import (
+    TRACE_GRACE_SECONDS,
+    StopCondition,
+    TimeLimit,
+    stopping_when,
+)
+from modelcheck.model.terms import Term
+from modelcheck.model.values import State
+from modelcheck.native import record
+from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.native.histories import histories_of
+from modelcheck.native.ir import MASK, WORD
+from modelcheck.native.lower.events import Events
+from modelcheck.native.record import joined
+from modelcheck.native.search.breadth_first import (
+    NEVER,
+    Explored,
+    Search,
+    explore,
+    memory_allowed,
+)
+from modelcheck.native.search.checkpoint import Checkpoint
+from modelcheck.native.search.marks import Goal, StatesLost
+from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
+from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.store import Store
+from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
+from modelcheck.native.settings import SearchSettings
+from modelcheck.native.shape import Shape
+from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
+from modelcheck.results.conclude import why_open
+from modelcheck.results.expectations import all_decided, foresees, matters
+from modelcheck.results.outcome import KINDS, Coverage, Found, FoundKind, Measured, Stats, Verdict
+from modelcheck.results.progress import NOTHING, Progress, Reports, Watch
+from modelcheck.results.reasons import (
+    IN_CONSTRAINT,
+    IN_INIT,
+    IN_STOPS,
+    Evaluated,
+    NoTimeForTrace,
+    NoTrace,
+    Reason,
+    TraceLost,
+    TraceTooLong,
+    Undecided,
+    Where,
+    in_property,
+)
+from modelcheck.results.trace import Trace
+
+T = TypeVar("T")
+
+_MANY_STEPS = 4_000_000
+
+MOST_STEPS = 200_000
+"""Of a trace: nobody reads a longer one, and it would take minutes to put together."""
+
+
+class TooLong(Exception):
+    """A trace has more steps than anybody reads; None if it is not known how many."""
+
+    def __init__(self, steps: int | None) -> None:
+        super().__init__(steps)
+        self.steps = steps
+
+
+class NotCompiled(Exception):
+    """A limit ended the compiler, or the listing of initial values, so nothing was searched.
+
+    `limit` says which.
+    """
+
+    def __init__(self, limit: Stop) -> None:
+        super().__init__(limit)
+        self.limit = limit
+
+
+class OrderMatters(Exception):
+    """The result depends on the order of members, so it takes a search without symmetry.
+
+    That is so for some errors, and if a limit on states is reached among the initial ones.
+    """
+
+
+Answer: TypeAlias = "Found | None"
+"""What was found of a property; None if it is one of the whole graph."""
+
+
+class Run:
+    """A search of a check's model that has ended.
+
+    time_limit  covers the search, and the traces that are asked for after it
+    trace_cut   what left no time for some trace, as `Outcome.limits` has it; else empty
+
+    Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
+    """
+
+    def __init__(
+        self,
+        check: Check,
+        limits: Limits,
+        settings: SearchSettings | None = None,
+        progress: Progress | None = None,
+    ) -> None:
+        self.settings = settings or SearchSettings()
+        self.check, self.model, self.limits = check, check.model, limits
+        self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
+        memory = memory_allowed(limits)
+        symmetry = symmetry_of(self.model) if self.settings.symmetry else NO_SYMMETRY
+        keep_going, until = self.settings.keep_going, self.settings.until
+        self.watch = Watch(check, progress, keep_going=keep_going, until=until)
+        reports, self._so_far = Reports(self.watch.progress), NOTHING
+        self.time_limit = TimeLimit(
+            limits.seconds, lambda: reports.ask(lambda: self._so_far), self.settings.spent
+        )
+        self.trace_cut: tuple[Stop, ...] = ()
+        try:
+            with Budget(limits.seconds, memory).applied(), stopping_when(self.time_limit.is_over):
+                self.prepared = prepare(self.model, self.settings.tuning, symmetry)
+        except OutOfTime:
+            raise NotCompiled(self.time_limit.reason) from None
+        except OutOfMemory:
+            raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
+        self.events: Events = self.prepared.lowered.events
+        self._stepper: Stepper | None = None
+        with ExitStack() as self._opened:
+            self.explored = self._explore()
+            self._so_far = self.explored.snapshot
+            self._tracing = StopCondition(self.time_limit.is_over, TRACE_GRACE_SECONDS)
+            if self.model.history is not None:
+                histories_of(self.model.history).raise_if_broken()
+            self.why_open = why_open(self.explored.complete, self.explored.limits)
+            if symmetry and self.explored.initial and self.explored.initial.c.limited:
+                raise OrderMatters
+            kinds = enumerate(ERROR_KINDS, self.events.initial)
+            self.check_order(
+                [kind for event, kind in kinds if self._was_hit(event) or self.is_seen(kind)]
+            )
+            if self.explored.elsewhere is not None:
+                self._opened = self._opened.pop_all()
+
+    def _explore(self) -> Explored:
+        prepared, settings, checkpoint = self.prepared, self.settings, None
+        try:
+            with stopping_when(self.time_limit.is_over):
+                initial = combinations(prepared.lowered, prepared.program.native)
+        except OutOfTime:
+            raise NotCompiled(self.time_limit.reason) from None
+        if settings.checkpoint is not None:
+            folder = settings.checkpoint / f"{self.model.name}-{prepared.digest}"
+            histories = histories_of(self.model.history) if self.model.history else None
+            checkpoint = self._opened.enter_context(closing(Checkpoint(folder, histories)))
+        how = (
+            *(self.limits, self._decided, settings.threads, self.watch.progress),
+            *(self._beside, self.time_limit.spent, checkpoint),
+        )
+        if settings.cluster is None:
+            search = Search(prepared.program, *how)
+        else:
+            from modelcheck.native.cluster.driver import ClusterSearch
+
+            search = ClusterSearch(prepared, settings.cluster, settings.hand_over, *how)
+        self._opened.callback(search.close)
+        return search.run(initial)
+
+    def close(self) -> None:
+        """Let the cluster go, if one still holds states. No trace can be had after that."""
+        self._opened.close()
+
+    def pinning(
+        self, members: Collection[Member], seconds: float | None, progress: Progress
+    ) -> Run:
+        """Another search of all states, in which these keep their names."""
+        program, other = self.prepared.program, copy(self)
+        other.explored = explore(
+            program,
+            combinations(self.prepared.lowered, program.native),
+            Limits(seconds=seconds, memory=max(1, self.store.budget - self.store.bytes)),
+            decided=lambda _: False,
+            threads=self.settings.threads,
+            progress=progress,
+            pinned=members,
+        )
+        return other
+
+    def check_order(self, kinds: Collection[ErrorKind]) -> None:
+        """Raises OrderMatters if a renamed state may have another error than one of these."""
+        if kinds and self.shape.symmetry.in_history:  # operations take effect caller by caller
+            raise OrderMatters
+        if kinds and self.shape.symmetry and errors_that_hide_each_other(self.model) & set(kinds):
+            raise OrderMatters
+
+    # --- counts ---
+
+    @property
+    def stats(self) -> Stats:
+        """The counts; of a run that was cut inside a level there are at least so many."""
+        counts = self.explored.counts
+        names = [action.name for action in self.model.actions]
+        enabled = tuple(zip(names, counts.enabled, strict=False))
+        return Stats(
+            counts.distinct,
+            counts.generated,
+            counts.depth,
+            enabled,
+            self.explored.seconds,
+            self._measured(),
+            counts.enabled[len(names) :][: self.model.limit_counts],
+        )
+
+    def _measured(self) -> Measured:
+        layout, explored = self.prepared.lowered.layout, self.explored
+        return Measured(
+            self.settings.threads,
+            self.prepared.seconds,
+            layout.bits,
+            layout.words,
+            explored.bytes,
+            explored.load,
+            explored.counts.stored,
+            estimate=explored.estimate,
+            machines=explored.machines,
+        )
+
+    # --- while it runs ---
+
+    def _beside(self) -> int:
+        """Bytes that are not in the store."""
+        history = self.model.history
+        return 0 if history is None else histories_of(history).tracker.bytes
+
+    def _decided(self, first_hit: Sequence[int]) -> bool:
+        return self.watch.is_over(lambda name: self._steps(name, first_hit))
+
+    def is_seen(self, name: str) -> bool:
+        """Whether something was seen that decides a property, `deadlock` or an error."""
+        return self._steps(name, self.explored.first_hit) is not None
+
+    def _steps(self, name: str, first_hit: Sequence[int]) -> int | None:
+        """How far away something is that decides a property, `deadlock` or an error."""
+        events = self.events
+        if name == "deadlock":
+            return _at(first_hit[events.deadlock], 0)
+        if name in ERROR_KINDS:
+            kind = ERROR_KINDS.index(name)
+            found = [
+                _at(first_hit[events.judging + kind], 1),
+                _at(first_hit[events.expanding + kind], 0),
+                _at(first_hit[events.stepping + kind], 1),
+            ]
+            return min((steps for steps in found if steps is not None), default=None)
+        return _at(first_hit[self._numbers[name]], 1)
+
+    # --- findings ---
+
+    def found(self) -> tuple[Answer, ...]:
+        """For every property, in the order of the file."""
+        return tuple(self._of_property(i, each) for i, each in enumerate(self.model.properties))
+
+    def _of_property(self, number: int, each: Property) -> Answer:
+        match each:
+            case Invariant() | StepProperty() | Linearizable() | SequentiallyConsistent():
+                return self._of_safety(number, each)
+            case Reachable():
+                return self._of_reachable(number, each)
+            case _:
+                return None
+
+    def _of_safety(self, number: int, each: Invariant | StepProperty | Claim) -> Found:
+        kind = KINDS[type(each)]
+        said = self.what_was_said(number)
+        steps = self._steps(each.name, self.explored.first_hit)
+        if steps is None:
+            reason = self._why_undecided(number)
+            verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
+            return Found(each.name, kind, verdict, reason=reason, said=said)
+        if self._is_foreseen(each.name, steps):
+            return Found(each.name, kind, Verdict.FAILS, steps, said=said)
+        if isinstance(each, StepProperty):
+            way = self.way_or_reason(Goal(steps, stepping=number))
+        else:
+            way = self.way_or_reason(Goal(steps, judging=number))
+        if isinstance(way, NoTrace):
+            return Found(each.name, kind, Verdict.FAILS, steps, reason=way, said=said)
+        parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
+        part = self._broken_line(number, parts, way)
+        return Found(each.name, kind, Verdict.FAILS, steps, way.trace, part, said=said)
+
+    def _broken_line(self, number: int, parts: Sequence[Term], way: ShortestPath) -> Term | None:
+        """The first line that is false; None if there is only one."""
+        if len(parts) < 2:
+            return None
+        if way.end is None:
+            if self.in_time(lambda: self.stepper.judge(way.last)) is None:
+                return None
+            line = self.stepper.hits[number]
+        else:
+            line = way.end.lines.get(number, 0)
+        return parts[line - 1] if 0 < line <= len(parts) else None
+
+    def _of_reachable(self, number: int, each: Reachable) -> Found:
+        steps = self._steps(each.name, self.explored.first_hit)
+        if steps is not None and self.settings.surprises:
+            return Found(each.name, "reachable", Verdict.HOLDS, steps)
+        if steps is not None:
+            way = self.way_or_reason(Goal(steps, judging=number))
+            if isinstance(way, NoTrace):
+                return Found(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
+            return Found(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
+        reason = self._why_undecided(number)
+        verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
+        return Found(each.name, "reachable", verdict, reason=reason)
+
+    def _is_foreseen(self, name: str, steps: int) -> bool:
+        """Whether the trace of a violation is left out, since it is no surprise."""
+        if not self.settings.surprises:
+            return False
+        if name in ERROR_KINDS and not matters(self.check, name):
+            # If the check does not come out, this may be why.
+            return all_decided(self.check, self.is_seen)
+        return foresees(self.check, name, steps)
+
+    def _why_undecided(self, number: int) -> Reason | None:
+        return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
+
+    def what_was_said(self, number: int) -> tuple[Coverage, ...]:
+        """What came up of the lines of a property."""
+        return self.events.what_was_said(number, self._was_hit)
+
+    def _was_hit(self, event: int) -> bool:
+        return self.explored.first_hit[event] != NEVER
+
+    def deadlock(self) -> Found:
+        """What was found of deadlock."""
+        steps = self._steps("deadlock", self.explored.first_hit)
+        if steps is None:
+            return self._absent("deadlock")
+        if self._is_foreseen("deadlock", steps):
+            return Found("deadlock", "deadlock", Verdict.FAILS, steps)
+        way = self.way_or_reason(Goal(steps, expanding=self.events.deadlock))
+        if isinstance(way, NoTrace):
+            return Found("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
+        return Found("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
+
+    def error(self, kind: ErrorKind) -> Found:
+        """What was found of one of the four errors, while the search ran."""
+        number = ERROR_KINDS.index(kind)
+        if self._was_hit(self.events.initial + number):
+            if (first := self.in_time(lambda: self._no_initial(kind))) is None:
+                return Found(kind, kind, Verdict.FAILS, 0, reason=NoTimeForTrace())
+            state, failure = first
+            trace = Trace((state,), ())
+            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
+        steps = self._steps(kind, self.explored.first_hit)
+        if steps is None:
+            return self._absent(kind)
+        way = self.way_or_reason(self.error_goal(kind, steps))
+        if isinstance(way, NoTrace):
+            return Found(kind, kind, Verdict.FAILS, steps, reason=way)
+        if (explained := self.in_time(lambda: self._explain(kind, way, steps))) is None:
+            return Found(kind, kind, Verdict.FAILS, steps, reason=NoTimeForTrace())
+        failure, where = explained
+        return Found(kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where)
+
+    def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
+        """The places where the error occurs that are so far away."""
+        events, number = self.events, ERROR_KINDS.index(kind)
+        expanding = events.expanding + number
+        # States so far away count only if they were expanded.
+        expanded = _at(self.explored.first_hit[expanding], 0) == steps
+        return Goal(
+            steps,
+            events.judging + number,
+            expanding if expanded else None,
+            events.stepping + number,
+        )
+
+    def _absent(self, kind: FoundKind) -> Found:
+        verdict = Verdict.HOLDS if self.why_open is None else Verdict.UNDECIDED
+        return Found(kind, kind, verdict, reason=self.why_open)
+
+    # --- states ---
+
+    @property
+    def store(self) -> Store:
+        """What the search has stored; there is nothing if it was refused its memory."""
+        store = self.explored.store
+        assert store is not None
+        return store
+
+    @property
+    def shape(self) -> Shape:
+        """What the code of the search was made for."""
+        return self.prepared.program.shape
+
+    def codes(self, depth: int) -> Iterator[int]:
+        """The stored states of a level, as bits, in the order of the arena."""
+        for first, stop in self.explored.levels.ranges(depth):
+            for index in range(first, stop):
+                yield joined(self.store.state(index))
+
+    def unpack(self, code: int) -> State:
+        """The state that has these bits."""
+        return self.prepared.lowered.layout.unpack(code)
+
+    def index(self, code: int) -> int:
+        """Where the representative of a reachable state lies; the table must know."""
+        words = self.prepared.lowered.layout.words
+        index = self.store.find([code >> (WORD * i) & MASK for i in range(words)])
+        assert index is not None
+        return index
+
+    # --- ways ---
+
+    @property
+    def has_many_steps(self) -> bool:
+        """Whether code that steps the stored states again is worth being optimised."""
+        counts, stored = self.explored.counts, self.explored.levels.states
+        return counts.generated * stored > _MANY_STEPS * (counts.distinct + counts.outside)
+
+    @property
+    def stepper(self) -> Stepper:
+        """Detailed code, compiled when it is first asked for."""
+        if self._stepper is None:
+            optimised = self.has_many_steps and not self.time_limit.is_over()
+            level = FOR_LONG_SEARCHES if optimised else AT_ONCE
+            with Budget().applied():  # memory is not limited here, and time is by `in_time`
+                self._stepper = Stepper(self.model, level, self.shape)
+        return self._stepper
+
+    def in_time(self, work: Callable[[], T]) -> T | None:
+        """The result of some work for a trace; None if the time limit has ended it.
+
+        After the limit, all such work together gets `TRACE_GRACE_SECONDS` more.
+        """
+        try:
+            with self._tracing.applied():
+                return work()
+        except OutOfTime:
+            self.trace_cut = (self.time_limit.reason,)
+            return None
+
+    def way(self, goal: Goal) -> ShortestPath:
+        """The one trace to a goal. Raises StatesLost, OutOfTime."""
+        if self.explored.cancelled and goal.steps >= len(self.explored.levels):
+            raise OutOfTime
+        return Backtracker(self.stepper, self.explored, least=self.settings.least).way(goal)
+
+    def way_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
+        """The same, or why there is none."""
+        if goal.steps > MOST_STEPS:
+            return TraceTooLong(goal.steps)
+        try:
+            return self.in_time(lambda: self.way(goal)) or NoTimeForTrace()
+        except StatesLost:
+            return TraceLost()
+
+    def _explain(
+        self, kind: ErrorKind, way: ShortestPath, steps: int
+    ) -> tuple[Failure, Where | None]:
+        """The failure at the end of a way, and where it is if the trace does not show it."""
+        if way.end is not None:
+            return self.explain_step(kind, way)
+        for seen, where in self.failures_at(way.last, expanded=True):
+            if seen.failure is not None and seen.failure.kind == kind:
+                return seen.failure, where
+        raise AssertionError("the last state has the failure that was seen there")
+
+    def explain_step(self, kind: ErrorKind, way: ShortestPath) -> tuple[Failure, Where | None]:
+        """The failure of the step that a way ends with, or of a property of it, and where it is."""
+        assert way.end is not None
+        if way.end.failure is not None:
+            return way.end.failure, None
+        before = way.trace.states[-2]
+        events = self.stepper.steps(before)
+        step = way.trace.steps[-1]
+        for number, seen in enumerate(events):
+            same = self.model.actions[seen.number] is step.action
+            if seen.what == record.TAKEN and same and seen.arguments == step.arguments:
+                for each in step_failures(events, number):
+                    if each.failure is not None and each.failure.kind == kind:
+                        assert each.property is not None
+                        return each.failure, in_property(self.model.properties[each.property].name)
+        raise AssertionError("the last step has the failure that was seen there")
+
+    def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
+        """The failures that a state itself has, in the order in which they are met."""
+        for seen in self.stepper.judge(state):
+            if seen.what == record.CONSTRAINT:
+                yield seen, IN_CONSTRAINT
+            else:
+                yield seen, in_property(self.model.properties[seen.number].name)
+        if expanded and self.stepper.inside(state):
+            for seen in self.stepper.steps(state):
+                if seen.what == record.GUARD:
+                    action = self.model.actions[seen.number]
+                    yield seen, Where(Evaluated.GUARD, action.call(seen.arguments))
+                elif seen.what == record.STOPS:
+                    yield seen, IN_STOPS
+
+    def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
+        """The first combination of which `init` does not say whether it is initial."""
+        lowered = self.prepared.lowered
+        first = combinations(lowered, self.prepared.program.native)
+        for values in itertools.product(*(choice.values for choice in first.choices)):
+            code = first.base
+            for choice, value in zip(first.choices, values, strict=True):
+                mask = ((1 << choice.width) - 1) << choice.offset
+                code = code & ~mask | value << choice.offset
+            _, seen = self.stepper.accept(code)
+            for each in seen:
+                if each.failure is not None and each.failure.kind == kind:
+                    return self.unpack(self.stepper.code), each.failure
+        raise AssertionError("some combination has the failure that was seen")
+
+
+def _at(expansion: int, later: int) -> int | None:
+    """Steps to what an expansion saw in its own states (0 later) or beyond them (1 later)."""
+    if expansion == NEVER:
+        return None
+    return max(0, expansion + later)

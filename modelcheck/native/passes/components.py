@@ -1,0 +1,182 @@
+"""Fair components of the states that a search has stored: the native walk, and its memory."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable
+
+from attrs import field
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.native.budget import OutOfMemory, OutOfTime
+from modelcheck.native.jit import Native
+from modelcheck.native.kernel.abi import C, Status
+from modelcheck.native.lower.claims import key_words
+from modelcheck.native.lower.program import Program
+from modelcheck.native.memory import Region
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.passes import Bitmap, Pass
+from modelcheck.native.search.prepare import shape_of
+from modelcheck.native.search.store import Store
+from modelcheck.native.threads import ThreadPool, stoppable
+
+_FIRST_INSTANCES = 64
+_MOST_UNVISITED = 1 << 27
+MOST_STATES = 1 << 30
+
+_LAST_LABEL = (1 << 32) - 1
+"""Labels of components count down from here; the numbers of states count up from 1."""
+
+
+@frozen(eq=False)
+class Components:
+    """What a walk has found.
+
+    fair     the states of fair components
+    """
+
+    fair: Bitmap
+    _marks: Region = field(repr=False)
+
+    def same(self, index: int) -> Callable[[int], bool]:
+        """Which states are in the component of a state that is in a fair one.
+
+        Until the next walk.
+        """
+        fair, label = self.fair, self._label(index)
+        return lambda other: self._label(other) == label and fair[other]
+
+    def _label(self, index: int) -> int:
+        return ctypes.c_uint32.from_address(self._marks.address + 4 * index).value
+
+    def close(self) -> None:
+        """Give the memory back."""
+        self.fair.close()
+
+
+def stepping_place(program: Program) -> Pass:
+    """The kernel's `Components`, with what it needs to step a state."""
+    place = Pass(shape_of(program), "Components")
+    place.c.allocate("takers", C.TOGETHER)
+    place.c.allocate("names", C.TOGETHER * program.symmetry.members // 8 + 1)
+    return place
+
+
+class ComponentFinder:
+    """Walks through a store; one walk at a time. Raises OutOfMemory.
+
+    native, program  code with `@components`, and the model that it is of
+
+    Memory: for each index 4 bytes, and while it walks up to 12, of which the path of the walk
+    takes what it needs; with symmetry 4 more and one for each member. Time: a state is stepped
+    once, and once more if its component has others.
+    """
+
+    def __init__(self, native: Native, program: Program, store: Store) -> None:
+        self.native, self.program, self.store = native, program, store
+        self.size = store.c.next
+        if self.size > MOST_STATES:
+            raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
+        self._key_words = key_words(program.model)
+        self._taken, self._regions = 0, list[Region]()
+        self._marks = self._region(4 * self.size)
+        self._path = self._region(8 * self.size)
+        self._unvisited = self._region(4 * self.size)
+        self.c = c = stepping_place(program).c
+        c.store, c.marks = store.c.address, self._marks.address
+        c.frames, c.stack = self._path.address, self._path.address + self._path.size
+        c.unvisited, c.unvisited_capacity = self._unvisited.address, min(self.size, _MOST_UNVISITED)
+        if members := program.symmetry.members:
+            c.tree = self._region(4 * self.size).address
+            c.in_tree = self._region(self.size // 8 + 8).address
+            c.to_root = self._region(members * self.size).address
+            c.allocate("loop_table", members**2 * (members + 1) // 8 + 1)
+            c.allocate("loops", members**2)
+        self._make_instances(_FIRST_INSTANCES)
+
+    def _region(self, size: int) -> Region:
+        self.store.reserve(size)
+        self._taken += size
+        self._regions.append(Region.of(size, reserved=True))
+        return self._regions[-1]
+
+    def close(self) -> None:
+        """Give the memory back."""
+        for region in self._regions:
+            region.close()
+        self.store.reserve(-self._taken)
+
+    def _make_instances(self, room: int) -> None:
+        """Empty sets and an empty table of so many instances."""
+        c = self.c
+        c.instance_capacity, c.instances, c.crowded, c.at = room, 0, False, 0
+        c.allocate("table", 2 * room * (2 + self._key_words))
+        for each in ("strong", "enabled", "always", "sometimes", "taken"):
+            c.allocate(each, room // 64)
+
+    # --- walking ---
+
+    def components(
+        self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None, deadline: Deadline
+    ) -> Components:
+        """The fair components among the allowed states, from the roots.
+
+        must  if given, a component must have one of these states
+
+        Raises OutOfTime, OutOfMemory. An interruption stops the walk and goes on.
+        """
+        c, store = self.c, self.store
+        fair = Bitmap(store, self.size)
+        ctypes.memset(self._marks.address, 0, self._marks.size)
+        c.label = _LAST_LABEL
+        c.fair = fair.address
+        c.must = 0 if must is None else must.address
+        c.words = fair.words
+        c.depth = c.stacked = c.unvisited_count = 0  # the walk before may have been stopped
+        c.phase = C.VISIT
+        before: Bitmap | None = None
+        while True:
+            left = Bitmap(store, self.size)
+            c.allowed, c.roots = allowed.address, roots.address
+            c.left = left.address
+            c.root_word, c.order = 0, 1
+            if c.label < 2 * MOST_STATES:
+                raise OutOfMemory("there are too many components")
+            self._walk(deadline)
+            if not left:
+                for each in (left, before):
+                    if each is not None:
+                        each.close()
+                return Components(fair, self._marks)
+            self.native.function("forget", 1)(c.address)
+            if before is not None:
+                before.close()
+            allowed = roots = before = left
+
+    def _walk(self, deadline: Deadline) -> None:
+        """Until it is done."""
+        c = self.c
+        self.store.c.stop = 0
+        deadline.total = self.store.inserted
+        function, address = stoppable(self.native.function("components", 1)), c.address
+
+        def stop() -> None:
+            self.store.c.stop = 1
+
+        def tick() -> None:
+            deadline.done = c.order
+            if deadline.is_over():
+                stop()
+                pool.cancellation.cancel()
+
+        pool = ThreadPool(1, stop, tick)
+        try:
+            while True:
+                status = pool.run([lambda: function(address)])[0]
+                if status is Status.DONE:
+                    return
+                if status is Status.STOPPED:
+                    raise OutOfTime
+                self._make_instances(2 * c.instance_capacity)
+        finally:
+            pool.close()

@@ -1,0 +1,155 @@
+"""Passes over the states that a search has stored, by one thread or several."""
+
+from __future__ import annotations
+
+import ctypes
+import itertools
+import threading
+from collections.abc import Callable, Iterable, Sequence
+
+from modelcheck.native.budget import OutOfTime
+from modelcheck.native.jit import Native
+from modelcheck.native.kernel.abi import C, Status, struct
+from modelcheck.native.memory import Region
+from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.search.levels import Range
+from modelcheck.native.search.store import Store
+from modelcheck.native.shape import Shape
+from modelcheck.native.threads import ThreadPool, stoppable
+
+CHUNK = 1 << 14
+_FEW = 1 << 12
+_WORD_BYTES = 8
+
+
+class Pass:
+    """The kernel's `Pass` or `Components`: what one thread needs to step states."""
+
+    def __init__(self, shape: Shape, kind: str = "Pass") -> None:
+        self.c = struct(kind)
+        self.c.allocate("out", C.TOGETHER * shape.words + 1)
+        self.c.allocate("buffer", shape.words + 1)
+        self.hits, self.counts = shape.allocate_reports(self.c)
+
+
+class Passes:
+    """Calls of kernel functions for all states of some ranges, until a deadline.
+
+    An interruption stops the threads and goes on.
+    """
+
+    def __init__(self, store: Store, places: Sequence[Pass], deadline: Deadline) -> None:
+        self.store, self.places, self.deadline = store, places, deadline
+        self.pool = ThreadPool(len(places), self._stop, self._tick)
+        store.c.stop = 0
+        for place in places:
+            place.c.store = store.c.address
+
+    def close(self) -> None:
+        self.pool.close()
+
+    def go(
+        self,
+        native: Native,
+        name: str,
+        ranges: Iterable[Range],
+        *,
+        down: bool = False,
+        alone: bool = False,
+    ) -> None:
+        """Call the function for all of the ranges, `down` from the last state on.
+
+        alone  use one thread only, that of the first place
+
+        Raises OutOfTime.
+        """
+        self.deadline.check()
+        function = stoppable(native.function(name, 3))
+        chunks = list(_chunks(ranges))
+        if down:
+            chunks.reverse()
+        self.store.c.stop = 0
+        for place in self.places:
+            place.c.down = down
+        self.deadline.total = sum(stop - first for first, stop in chunks)
+        self.deadline.done = 0
+        if alone or self.deadline.total <= _FEW:
+            places = self.places[:1]
+        else:
+            places = self.places
+        numbers, lock = itertools.count(), threading.Lock()
+
+        def take() -> int:
+            with lock:
+                return next(numbers)
+
+        def work(place: Pass) -> Callable[[], int]:
+            def run() -> int:
+                while (number := take()) < len(chunks):
+                    first, stop = chunks[number]
+                    if function(place.c.address, first, stop):
+                        return Status.STOPPED
+                    self.deadline.done += stop - first
+                return Status.DONE
+
+            return run
+
+        statuses = self.pool.run([work(place) for place in places])
+        if Status.STOPPED in statuses:
+            raise OutOfTime
+        self.deadline.check()
+
+    def _tick(self) -> None:
+        if self.deadline.is_over():
+            self._stop()
+            self.pool.cancellation.cancel()
+
+    def _stop(self) -> None:
+        self.store.c.stop = 1
+
+
+def _chunks(ranges: Iterable[Range]) -> Iterable[Range]:
+    for first, stop in ranges:
+        for begin in range(first, stop, CHUNK):
+            yield begin, min(stop, begin + CHUNK)
+
+
+class Bitmap:
+    """A bit for each index below `size`, all clear. Raises OutOfMemory; the store counts it."""
+
+    def __init__(self, store: Store, size: int) -> None:
+        self.words = -(-size // 64)
+        bytes_ = _WORD_BYTES * (self.words + 1)
+        store.reserve(bytes_)
+        self._store, self._bytes = store, bytes_
+        self._region = Region.of(bytes_)
+        self.address = self._region.address
+
+    def close(self) -> None:
+        """Give the memory back."""
+        self._region.close()
+        self._store.reserve(-self._bytes)
+
+    def __getitem__(self, index: int) -> bool:
+        return bool(
+            ctypes.c_uint8.from_address(self.address + (index >> 3)).value >> (index & 7) & 1
+        )
+
+    @property
+    def bits(self) -> int:
+        """All of them: bit i is that of index i."""
+        return int.from_bytes(ctypes.string_at(self.address, 8 * self.words), "little")
+
+    @bits.setter
+    def bits(self, bits: int) -> None:
+        ctypes.memmove(self.address, bits.to_bytes(8 * self.words, "little"), 8 * self.words)
+
+    def __bool__(self) -> bool:
+        """Whether any bit is set."""
+        return any(ctypes.string_at(self.address, 8 * self.words).lstrip(b"\0")[:1])
+
+    def count(self, first: int, stop: int) -> int:
+        """How many bits from `first` to below `stop` are set."""
+        begin, end = first >> 3, -(-stop // 8)
+        bits = int.from_bytes(ctypes.string_at(self.address + begin, end - begin), "little")
+        return (bits >> (first & 7) & ((1 << (stop - first)) - 1)).bit_count()

@@ -1,0 +1,155 @@
+"""`always possible P`: from every state that was found, a path of actions can lead to P."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Sequence
+from contextlib import ExitStack, closing, suppress
+
+from attrs import evolve, field
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import AlwaysPossible, ErrorKind, Invariant, Model
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.jit import Native
+from modelcheck.native.kernel.abi import C, struct
+from modelcheck.native.link import with_kernel
+from modelcheck.native.lower.claims import without_faults
+from modelcheck.native.lower.program import Program, lower
+from modelcheck.native.memory import Region
+from modelcheck.native.passes.passes import Bitmap, Pass, Passes
+from modelcheck.native.passes.predicates import Predicates, Truths
+from modelcheck.native.search.breadth_first import Explored
+from modelcheck.native.search.marks import Goal, Test
+from modelcheck.native.search.prepare import shape_of
+from modelcheck.native.shape import Shape
+
+SWEEPS = 4
+"""How many sweeps come before the depth-first search: they use all threads and no memory."""
+
+
+@frozen(eq=False)
+class PossibilityResult:
+    """What is known of the properties, by their positions.
+
+    failures  where each fails, None if it holds; those without a value somewhere are missing
+    """
+
+    failures: dict[int, Goal | None]
+    _keeps: object = field(default=None, repr=False)
+
+
+def as_invariant(each: AlwaysPossible) -> Invariant:
+    """Broken where P is false, without value where P has none."""
+    return Invariant(each.name, each.parts)
+
+
+class PossibilityChecker:
+    """Code for some properties of a model, and where it works. Raises Unsupported.
+
+    Costs a bit for every state and property, a judging of every state, and for each property
+    a `spread_back`, which takes time in proportion to the states and steps.
+    """
+
+    def __init__(
+        self,
+        model: Model,
+        properties: Sequence[AlwaysPossible],
+        shape: Shape,
+        threads: int,
+        level: int,
+    ) -> None:
+        self.count = len(properties)
+        judged = tuple(as_invariant(each) for each in properties)
+        program = lower(evolve(without_faults(model), properties=judged, stops=None), level)
+        self.native = with_kernel("possible", program.module, shape, level)
+        self.places = places_of(program, threads)
+        self._predicates = Predicates(self.native, program, self.places)
+
+    @property
+    def may_meet(self) -> frozenset[ErrorKind]:
+        """The errors that evaluating the properties can come upon."""
+        return self._predicates.program.may_meet
+
+    def truths(self, explored: Explored, passes: Passes) -> Truths:
+        """The properties in every state. Raises OutOfTime, OutOfMemory. The search is complete."""
+        return self._predicates.judge(explored, passes)
+
+    def judge(self, explored: Explored, truths: Truths, passes: Passes) -> PossibilityResult:
+        """Raises OutOfTime, Stopped."""
+        if len(truths.unclear) < self.count:
+            make_indexed(passes)
+        found: dict[int, Goal | None] = {}
+        for number in range(self.count):
+            if number not in truths.unclear:
+                spread_back(self.native, truths.maps[number], passes)
+                found[number] = self._goal(explored, truths.maps[number])
+        return PossibilityResult(found, (self.native, truths.maps))
+
+    def _goal(self, explored: Explored, bits: Bitmap) -> Goal | None:
+        """The nearest states from which it is not possible."""
+        levels = explored.levels
+        for depth in range(len(levels)):
+            if any(bits.count(first, stop) < stop - first for first, stop in levels.ranges(depth)):
+                return Goal(depth, state=Test(self.native.function("is_clear", 3), bits.address))
+        return None
+
+
+def places_of(program: Program, threads: int) -> list[Pass]:
+    """A place for each thread to run the code in."""
+    return [Pass(shape_of(program)) for _ in range(threads)]
+
+
+def make_indexed(passes: Passes) -> None:
+    """Have the table know the states' indices. Raises Stopped."""
+    store = passes.store
+    if not (store.indexed and store.sound):
+        store.index(passes.pool)
+
+
+def spread_back(native: Native, bits: Bitmap, passes: Passes) -> None:
+    """Add to `bits` every state with a path to one of its states. Raises OutOfTime.
+
+    Steps each state at most `SWEEPS + 1` times. If `SWEEPS` sweeps do not settle all states, it
+    takes 20 bytes for each stored state. Only if that memory is not there does it go on sweeping,
+    which may take a sweep for each state.
+    """
+    assert passes.store.indexed and passes.store.sound
+    for place in passes.places:
+        place.c.reaches = bits.address
+    for done in itertools.count(1):
+        # Paths may lead up and down the store, so sweeps go both ways in turn.
+        if not _sweep(native, passes, down=done % 2 == 1):
+            return
+        if done == SWEEPS:
+            with suppress(OutOfMemory):
+                _search_forward(native, passes)
+                return
+
+
+def _sweep(native: Native, passes: Passes, *, down: bool) -> bool:
+    """Add the states that have a successor in the set; whether there were any."""
+    for place in passes.places:
+        place.c.changed = 0
+    passes.go(native, "spread_back", passes.store.used(), down=down)
+    return any(place.c.changed for place in passes.places)
+
+
+def _search_forward(native: Native, passes: Passes) -> None:
+    """Complete the set by a depth-first search. Raises OutOfTime, OutOfMemory."""
+    store, place = passes.store, passes.places[0]
+    if store.c.next + C.OPEN >= 1 << 32:
+        raise OutOfMemory("the search numbers states with 32 bits")
+    search = struct("Search", size=store.c.next)
+    array_bytes = 4 * (store.c.next + 1)
+    with ExitStack() as memory:
+        for array in ("marks", "above", "below", "open", "starts"):
+            store.reserve(array_bytes)
+            memory.callback(store.reserve, -array_bytes)
+            region = memory.enter_context(closing(Region.of(array_bytes, reserved=True)))
+            setattr(search, array, region.address)
+        place.c.search = search.address
+        try:
+            passes.go(native, "search_forward", store.used(), alone=True)
+        finally:
+            place.c.search = 0

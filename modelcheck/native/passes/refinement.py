@@ -1,0 +1,192 @@
+"""`refines`: whether every step, seen through a mapping, is one of an abstract model."""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Sequence
+from functools import reduce
+from operator import or_
+from typing import NamedTuple
+
+from attrs import field
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import ERROR_KINDS, ErrorKind, Model, Refinement
+from modelcheck.native.kernel.abi import Struct, struct
+from modelcheck.native.link import with_kernel
+from modelcheck.native.lower.mapping import abstract_of, lower_mapped
+from modelcheck.native.lower.program import lower
+from modelcheck.native.memory import state_words
+from modelcheck.native.passes.passes import Passes
+from modelcheck.native.passes.possible import places_of
+from modelcheck.native.record import joined
+from modelcheck.native.search.breadth_first import Explored
+from modelcheck.native.search.initial import Combinations
+from modelcheck.native.search.levels import Range
+from modelcheck.native.search.marks import Goal, Test
+from modelcheck.native.search.prepare import combinations, shape_of
+from modelcheck.native.search.store import Store
+from modelcheck.native.shape import Shape
+from modelcheck.native.threads import stoppable
+
+_CACHE_WORDS = 1 << 16
+_BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
+
+
+@frozen(eq=False)
+class RefinementResult:
+    """What is known of a refinement.
+
+    goal     where the nearest state or step is that the abstract model does not allow
+    initial  the index of the first initial state that it does not allow; then there is no goal
+    unclear  some state has no mapped one
+    errors   how far away each kind of error in the mapping is
+    """
+
+    goal: Goal | None
+    initial: int | None
+    unclear: bool
+    errors: dict[ErrorKind, int]
+    _keeps: object = field(default=None, repr=False)
+
+
+class Seen(NamedTuple):
+    """In some states: see `Pass` in `passes.h`."""
+
+    failed: int
+    misfit: bool
+    no_step: bool
+
+
+class RefinementChecker:
+    """Code of a model and of the abstract one, and where it works. Raises Unsupported.
+
+    Costs one more pass over the states: each is mapped, and stepped as long as nothing wrong
+    was found; the successors of a mapped state are enumerated about once.
+    """
+
+    def __init__(
+        self, model: Model, each: Refinement, shape: Shape, threads: int, level: int
+    ) -> None:
+        program, layout = lower_mapped(model, each, level)
+        self.name, self.words, self.may_meet = each.name, layout.words, program.may_meet
+        self.native = with_kernel(
+            "refinement", program.module, shape, level, ABSTRACT_WORDS=self.words
+        )
+        abstract = lower(abstract_of(each), level)
+        assert abstract.layout == layout
+        self.abstract = with_kernel("abstract", abstract.module, shape_of(abstract), level)
+        self._polls = program.module.polls or abstract.module.polls
+        self.first = _First(combinations(abstract, self.abstract))
+        self.places = places_of(program, threads)
+        self._contexts = [_abstract_context(shape_of(abstract)) for _ in self.places]
+        for place, context in zip(self.places, self._contexts, strict=True):
+            place.c.allocate("mapped", self.words + 1)
+            place.c.allocate("after", self.words + 1)
+            place.c.leads = self.abstract.address("leads")
+            place.c.abstract = context.address
+
+    def judge(self, explored: Explored, passes: Passes) -> RefinementResult:
+        """Level by level. Raises OutOfTime."""
+        levels, store = explored.levels, explored.store
+        assert store is not None
+        errors: dict[ErrorKind, int] = {}
+        nearest: int | None = None
+        initial: int | None = None
+        elsewhere = explored.elsewhere
+        finished = len(levels) if elsewhere is None else elsewhere.finished
+        for depth in range(finished):
+            steps = nearest is None and depth < finished - (0 if explored.complete else 1)
+            if elsewhere is not None and depth >= elsewhere.first:
+                seen = list(elsewhere.refine(self.name, depth, steps, passes.deadline.is_over))
+            else:
+                seen = [self.level(levels.ranges(depth), steps, passes)]
+            if depth == 0:
+                initial = self._not_initial(store, levels.ranges(0), passes)
+            for number, kind in enumerate(ERROR_KINDS):
+                if any(each.failed >> number & 1 for each in seen):
+                    errors.setdefault(kind, depth)
+            if initial is not None:
+                nearest = 0
+            elif (nearest is None or nearest > depth) and any(each.misfit for each in seen):
+                nearest = depth
+            elif nearest is None and any(each.no_step for each in seen):
+                nearest = depth + 1
+        goal = None if nearest is None else self.goal(nearest)
+        return RefinementResult(goal, initial, bool(errors), errors, self)
+
+    def level(self, ranges: Sequence[Range], steps: bool, passes: Passes) -> Seen:
+        """Map some states, and with `steps` their steps too. Raises OutOfTime."""
+        places = [place.c for place in self.places]
+        for c in places:
+            c.steps, c.failed, c.misfit, c.no_step = steps, 0, False, False
+        passes.go(self.native, "refine", ranges)
+        failed = reduce(or_, (c.failed for c in places))
+        return Seen(failed, any(c.misfit for c in places), any(c.no_step for c in places))
+
+    def goal(self, steps: int) -> Goal:
+        """The states and steps so far away that the abstract model does not allow."""
+        data = self.places[0].c.address
+        state, step = (
+            Test(self.native.function(name, 3), data, self.name)
+            for name in ("is_misfit", "is_no_step")
+        )
+        return Goal(steps, state=state, step=step)
+
+    def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
+        """The first initial state that is none there, or does not fit the types there."""
+        place, known = self.places[0], dict[int, bool]()
+        map_state, accepts = (
+            stoppable(self.native.function("map_state", 2), polls=self._polls),
+            stoppable(self.abstract.function("accepts", 2), polls=self._polls),
+        )
+        mapped = (ctypes.c_uint64 * self.words).from_address(place.c.mapped)
+        abstract = place.c.abstract
+        for first, stop in ranges:
+            for index in range(first, stop):
+                if (index - first) % _BETWEEN_LOOKS_AT_THE_CLOCK == 0:
+                    passes.deadline.check()
+                code = joined(store.state(index))
+                state = state_words(code, len(store.state(index)))
+                answer = map_state(place.c.address, ctypes.addressof(state))
+                if answer == 1:
+                    return index
+                if answer:
+                    continue
+                seen = joined(mapped[:])
+                if seen not in known:
+                    known[seen] = self.first.may_be(seen) and bool(
+                        accepts(abstract, place.c.mapped)
+                    )
+                if not known[seen]:
+                    return index
+        return None
+
+
+class _First:
+    """The combinations of an abstract model's first values, asked one by one and never listed."""
+
+    def __init__(self, first: Combinations) -> None:
+        self._fixed, self._base = -1, first.base
+        self._choices = [
+            (choice.offset, (1 << choice.width) - 1, frozenset(choice.values))
+            for choice in first.choices
+        ]
+        for offset, mask, _ in self._choices:
+            self._fixed &= ~(mask << offset)
+        self._base &= self._fixed
+
+    def may_be(self, code: int) -> bool:
+        """Whether a state is one of them."""
+        return code & self._fixed == self._base and all(
+            code >> offset & mask in values for offset, mask, values in self._choices
+        )
+
+
+def _abstract_context(shape: Shape) -> Struct:
+    entry = 1 + 2 * shape.words
+    context = struct("Abstract", entries=max(16, _CACHE_WORDS // entry))
+    context.allocate("cache", context.entries * entry)
+    context.allocate("out", shape.words + 1)
+    shape.allocate_reports(context)
+    return context

@@ -1,0 +1,61 @@
+"""The referee: a check in, an outcome out, by the slow and obvious way."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, TimeLimit, stopping_when
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
+from modelcheck.reference.verdicts import Case, find_in_time
+from modelcheck.results.conclude import broken_off, conclude, why_open
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.progress import NOTHING, Progress, Reports, Snapshot, Watch
+
+__all__ = ["Limits", "Progress", "check"]
+
+
+def check(
+    check: Check,
+    limits: Limits | None = None,
+    keep_going: bool = False,
+    progress: Progress | None = None,
+    until: Sequence[str] = (),
+    spent: float = 0.0,
+) -> Outcome:
+    """What a search of the check's model finds.
+
+    keep_going  search everything, even when all that the check lists is decided
+    progress    called now and then with the counts so far; it may end the search
+    until       if given, search until each of these properties or errors was seen violated
+    spent       seconds of the limit that are already used
+    """
+    watch = Watch(check, progress, keep_going=keep_going, until=until)
+    limits, reports, so_far = limits or Limits(), Reports(watch.progress), NOTHING
+    time_limit = TimeLimit(limits.seconds, lambda: reports.ask(lambda: so_far), spent)
+    try:
+        with stopping_when(time_limit.is_over):
+            semantics = Semantics(check.model)
+            run = explore(
+                semantics,
+                limits,
+                lambda run: watch.is_over(run.safety.steps),
+                watch.progress,
+                time_limit.spent,
+            )
+    except OutOfTime:  # while constants and initial values were evaluated
+        return broken_off(check, NOTHING, time_limit.reason)
+    stats = run.stats
+    so_far = Snapshot(stats.distinct, stats.generated, stats.depth, 0, 0, 0, stats.seconds)
+    with stopping_when(time_limit.is_over, TRACE_GRACE_SECONDS):
+        found, cut = find_in_time(Case(run, why_open(run.complete, run.limits)), time_limit)
+    return conclude(
+        check,
+        found,
+        run.stats,
+        complete=run.complete,
+        limits=run.limits or cut,
+        outside=run.outside,
+    )

@@ -1,0 +1,46 @@
+"""Whether one given lasso violates a liveness property. Fairness is a separate question."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from modelcheck.interpreter.choices import choices
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.model import Liveness, Obligation
+from modelcheck.model.values import Value
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.trace import Trace
+
+
+def lasso_violates(semantics: Semantics, trace: Trace, liveness: Liveness) -> bool:
+    """Whether the run that repeats the trace's loop for ever violates a line of the property.
+
+    A line that is undefined in a state of the trace does not count as violated.
+    Cost: each line is evaluated in each state, for each choice of its `forall` variables.
+    """
+    for obligation in liveness.obligations:
+        frame = Frame((), {})
+        for _ in choices(obligation.binders, semantics.meanings.of)(frame):
+            with suppress(Failed):
+                if _violates(semantics, trace, obligation, frame.names):
+                    return True
+    return False
+
+
+def _violates(
+    semantics: Semantics, trace: Trace, obligation: Obligation, names: dict[str, Value]
+) -> bool:
+    assert trace.loop is not None, "a lasso has a loop"
+    goal = [semantics.evaluate(obligation.goal, state, names) for state in trace.states]
+    if obligation.kind == "eventually always":
+        return not all(goal[trace.loop :])
+    if obligation.kind == "always eventually":
+        return not any(goal[trace.loop :])
+    if obligation.premise is None:
+        return not any(goal)
+    # From inside the loop, the run also comes back to the loop's earlier states.
+    return any(
+        semantics.evaluate(obligation.premise, state, names)
+        and not any(goal[min(number, trace.loop) :])
+        for number, state in enumerate(trace.states)
+    )

@@ -1,0 +1,148 @@
+"""The conditions of a rank, judged in one state of a finite instance. See `model.rank`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TypeAlias
+
+from modelcheck.interpreter.choices import choices
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import Action
+from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.terms import Not, Term
+from modelcheck.model.values import State, Value
+from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.results.rank import Unmet
+
+Helper: TypeAlias = tuple[str, tuple[Value, ...]]
+"""A fairness instance: the action that stands for it, and the arguments after `per`."""
+
+
+@frozen
+class Breach:
+    """How a condition fails in a state.
+
+    step     with which, if it is about steps
+    helpers  the fair actions that help there, reliable or not
+    """
+
+    unmet: Unmet
+    step: Instance | None
+    helpers: tuple[str, ...]
+
+
+class Judge:
+    """Of a ranking, given which fair actions are reliable.
+
+    names  the choice of what its line binds that is being judged
+    """
+
+    def __init__(self, semantics: Semantics, ranking: Ranking, reliable: Reliable) -> None:
+        self.semantics, self.ranking, self.reliable = semantics, ranking, reliable
+        self.names: dict[str, Value] = {}
+        self.choices = choices(ranking.obligation.binders, semantics.meanings.of)
+        # The meanings of terms are kept by identity.
+        self.owed, self.reached, self.changes = ranking.owed, ranking.reached, ranking.changes
+        self.demands, self.false = ranking.demands, Not(ranking.obligation.goal)
+
+    def breach(self, condition: Condition, state: State) -> Breach | None:
+        """None if the condition is met in the state. Whether that is initial is not asked."""
+        for _ in self.choices(frame := Frame(state, {})):
+            self.names = dict(frame.names)
+            if (found := self._for_choice(condition, state)) is not None:
+                return found
+        return None
+
+    def _for_choice(self, condition: Condition, state: State) -> Breach | None:
+        if condition.kind in ("undefined", "negative", "uncovered"):
+            demand = self.demands[condition.demand]
+            if self._holds(demand.given, state) and not self._holds(demand.wanted, state):
+                return self._breach(condition, state, None, demand.about)
+        elif not self._holds(self.owed, state):
+            pass
+        elif condition.kind != "stuck":
+            return next(self._failing_steps(condition, state), None)
+        elif self._holds(self.false, state) and not self._is_due(len(self.changes), state):
+            return self._breach(condition, state, None, None)
+        return None
+
+    def _failing_steps(self, condition: Condition, state: State) -> Iterator[Breach]:
+        ranking, level = self.ranking, condition.level
+        for step in self.semantics.successors(state):
+            after = step.after
+            if step.action.name != condition.action or after is None:
+                continue
+            if not self._holds(self.owed, after):
+                if condition.kind == "dropped" and not self._holds(self.reached, after):
+                    lasting = ranking.lasting or ranking.obligation.premise
+                    yield self._breach(condition, state, step, lasting or ranking.obligation.goal)
+                continue
+            part, falls = self._first_change(state, after)
+            if condition.kind == "raised" and part < len(ranking.parts) and not falls:
+                if not self._is_due(part, state):
+                    yield self._breach(condition, state, step, ranking.parts[part])
+            elif condition.kind == "disabled" and part >= level:
+                for helper, taken in self._helping(state, level).items():
+                    if helper[0] == condition.fair and helper not in self._helping(after, level):
+                        yield self._breach(condition, state, step, None, taken)
+
+    def _first_change(self, state: State, after: State) -> tuple[int, bool]:
+        """How many parts stay as they are, and whether the next one falls."""
+        for part, terms in enumerate(self.changes):
+            no_rise, no_fall = (self._holds(each, state, after) for each in terms)
+            if not (no_rise and no_fall):
+                return part, no_rise
+        return len(self.changes), False
+
+    def _helping(self, state: State, level: int) -> dict[Helper, Instance]:
+        """The fairness instances that help, each with one of its steps."""
+        steps: dict[Helper, list[Instance]] = {}
+        for step in self.semantics.progress_steps(state):
+            fairness = step.action.fairness
+            if fairness is not None:
+                arguments = tuple(step.arguments[i] for i in fairness.per)
+                steps.setdefault((step.action.fair_with[0], arguments), []).append(step)
+        return {
+            helper: taken[0]
+            for helper, taken in steps.items()
+            if all(self._helps(state, step, level) for step in taken)
+        }
+
+    def _helps(self, state: State, step: Instance, level: int) -> bool:
+        assert step.after is not None
+        part, falls = self._first_change(state, step.after)
+        return self._holds(self.reached, step.after) or (falls and part < level)
+
+    def _is_due(self, most: int, state: State) -> bool:
+        """Whether some level up to this one is due."""
+        reliable = (each for each in self.reliable if each[1] <= most)
+        return any(name == fair for fair, j in reliable for name, _ in self._helping(state, j))
+
+    def _breach(
+        self,
+        condition: Condition,
+        state: State,
+        step: Instance | None,
+        about: Term | None,
+        helper: Instance | None = None,
+    ) -> Breach:
+        ranking = self.ranking
+        states = [state] if step is None or step.after is None else [state, step.after]
+        ranks = tuple(tuple(self._value(part, each) for part in ranking.parts) for each in states)
+        binding = tuple((b.name, b.type, self.names[b.name]) for b in ranking.obligation.binders)
+        helped: tuple[Action, tuple[Value, ...]] | None = None
+        if helper is not None:
+            helped = helper.action, helper.arguments
+        helpers = tuple(name for name, _ in self._helping(state, len(ranking.parts)))
+        return Breach(Unmet(condition, ranking, binding, about, ranks, helped), step, helpers)
+
+    def _holds(self, term: Term, state: State, after: State | None = None) -> bool:
+        return bool(self._value(term, state, after))
+
+    def _value(self, term: Term, state: State, after: State | None = None) -> Value | None:
+        try:
+            value: Value = self.semantics.meanings.of(term)(Frame(state, dict(self.names), after))
+        except Failed:
+            return None
+        return value

@@ -1,0 +1,256 @@
+"""Breadth first, level by level, over the semantics.
+
+A level is all states of one depth. It is expanded as a whole: states are judged
+when they are discovered, steps while their level is expanded. Between levels
+the search asks whether it may end.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+from attrs import Factory
+
+from modelcheck.interpreter.frame import Failed
+from modelcheck.lazy_attrs import define
+from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Limits, Stop, StopReason
+from modelcheck.model.stopping import OutOfTime, TimeLimit, stopping_when
+from modelcheck.model.values import State
+from modelcheck.reference.safety import Safety
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.graph import Edge, Graph
+from modelcheck.results.outcome import Stats
+from modelcheck.results.progress import Progress, Reports, Snapshot
+
+
+@define(eq=False)
+class Exploration:
+    """What a search has seen.
+
+    depth       how many levels have states within the constraint
+    outside     how many of the graph's states violate it
+    unchecked   how many were found, but a limit came before they were checked: 0 or 1. Such a
+                state is not `inside`, and counts nowhere
+    no_initial  states of which `init` does not say whether they are initial, and why
+    complete    every state was expanded
+    limits      the limits that stopped it, as clauses
+    """
+
+    semantics: Semantics
+    graph: Graph
+    safety: Safety
+    generated: int = 0
+    depth: int = 0
+    outside: int = 0
+    unchecked: int = 0
+    no_initial: list[tuple[State, Failure]] = Factory(list)
+    enabled: list[int] = Factory(list)
+    at_limits: list[int] = Factory(list)
+    complete: bool = False
+    limits: tuple[Stop, ...] = ()
+    started: float = Factory(time.monotonic)
+
+    @property
+    def distinct(self) -> int:
+        return len(self.graph.states) - self.outside - self.unchecked
+
+    @property
+    def stats(self) -> Stats:
+        """The counts so far."""
+        names = (action.name for action in self.semantics.model.actions)
+        return Stats(
+            self.distinct,
+            self.generated,
+            self.depth,
+            tuple(zip(names, self.enabled, strict=True)),
+            time.monotonic() - self.started,
+            at_limits=tuple(self.at_limits),
+        )
+
+
+def explore(
+    semantics: Semantics,
+    limits: Limits,
+    decided: Callable[[Exploration], bool],
+    progress: Progress | None = None,
+    spent: float = 0.0,
+) -> Exploration:
+    """The states reachable within the limits, judged; up to the level in which `decided` says so.
+
+    decided  asked after every level: whether all that was asked for is known
+    spent    seconds of the limit that are already used
+
+    A limit may end it in the middle of a state. That state has only some of its edges, and is not
+    checked for deadlock; the exploration is then not `complete`.
+    """
+    safety = Safety(semantics)
+    found = Exploration(semantics, Graph(), safety, enabled=[0] * len(semantics.model.actions))
+    found.at_limits = [0] * semantics.model.limit_counts
+    search = _Search(found, limits, decided, progress, spent)
+    try:
+        with stopping_when(search.time_limit.is_over):
+            search.run()
+    except OutOfTime:
+        found.limits += (search.time_limit.reason,)
+    return found
+
+
+class _Search:
+    def __init__(
+        self,
+        found: Exploration,
+        limits: Limits,
+        decided: Callable[[Exploration], bool],
+        progress: Progress | None,
+        spent: float,
+    ) -> None:
+        self.found = found
+        self.limits = limits
+        self.decided = decided
+        reports = Reports(progress)
+        self.time_limit = TimeLimit(limits.seconds, lambda: reports.tell(self._snapshot), spent)
+        self.level = range(0)
+        self.expanded = 0
+        self.numbers: dict[State, int] = {}
+        model = found.semantics.model
+        self.positions = {action.name: i for i, action in enumerate(model.actions)}
+
+    def run(self) -> None:
+        """Level by level, until everything is known or a limit is met."""
+        if not self._begin():
+            return
+        depth, level = 0, range(len(self.found.graph.states))
+        while True:
+            self.level = level
+            if not any(self.found.graph.inside[number] for number in level):
+                self.found.complete = True
+                return
+            if self.decided(self.found):
+                return
+            self._stop_between_levels(depth)
+            if self.found.limits or not self._expand_level(level, depth):
+                return
+            depth, level = depth + 1, range(level.stop, len(self.found.graph.states))
+
+    def _begin(self) -> bool:
+        """Whether there was room and time for all initial states: there may be too many."""
+        semantics, most = self.found.semantics, self.limits.states
+        for state in semantics.combinations():
+            if self._must_end():
+                return False
+            try:
+                if not semantics.is_initial(state):
+                    continue
+            except Failed as failed:
+                self.found.no_initial.append((state, failed.failure))
+                continue
+            if most is not None and self.found.distinct >= most:
+                self.found.limits += (Stop(StopReason.STATES, most),)
+                return False
+            self._discover(state, 0)
+            self._end_if_unchecked()
+            self.found.generated += 1
+        return True
+
+    def _stop_between_levels(self, depth: int) -> None:
+        states, steps = self.limits.states, self.limits.depth
+        if states is not None and self.found.distinct >= states:
+            self.found.limits += (Stop(StopReason.STATES, states),)
+        if steps is not None and depth >= steps:
+            self.found.limits += (Stop(StopReason.DEPTH, steps),)
+
+    def _expand_level(self, level: range, depth: int) -> bool:
+        """Whether there was time to expand the whole level."""
+        for number in level:
+            self.expanded = number - level.start
+            if self._must_end():
+                return False
+            if self.found.graph.inside[number]:
+                self._expand(number, depth)
+        return True
+
+    def _must_end(self) -> bool:
+        """Whether time is up, or whoever waits has had enough."""
+        if self.time_limit.is_over():
+            self.found.limits += (self.time_limit.reason,)
+            return True
+        return False
+
+    def _snapshot(self) -> Snapshot:
+        found = self.found
+        return Snapshot(
+            found.distinct,
+            found.generated,
+            found.depth,
+            len(self.level),
+            self.expanded,
+            0,
+            time.monotonic() - found.started,
+        )
+
+    def _expand(self, number: int, depth: int) -> None:
+        """All steps from a state."""
+        found, graph = self.found, self.found.graph
+        state, edges = graph.states[number], graph.edges[number]
+        if found.at_limits and (reached := found.semantics.limits_at(state)):
+            found.at_limits[0] += 1
+            for limit in reached:
+                found.at_limits[1 + found.semantics.model.limits.index(limit)] += 1
+        rests = True
+        for instance in found.semantics.successors(state):
+            rests = rests and not found.semantics.prevents_deadlock(state, instance)
+            action = self.positions[instance.action.name]
+            if instance.enabled:
+                found.generated += 1
+                found.enabled[action] += 1
+            if instance.after is None:
+                found.safety.see_failure(graph, number, instance, action)
+                continue
+            target = self._discover(instance.after, depth + 1)
+            fault = int(instance.action.fault)
+            edge = Edge(
+                action,
+                instance.arguments,
+                fault,
+                instance.process,
+                target,
+                instance.result,
+                instance.collective,
+            )
+            edges.append(edge)
+            self._end_if_unchecked()  # only now: the trace of a violation there needs the edge
+            found.safety.see_step(graph, number, instance.action.name, edge)
+        if rests:
+            found.safety.see_rest(graph, number)
+
+    def _end_if_unchecked(self) -> None:
+        if self.found.unchecked:
+            raise OutOfTime
+
+    def _discover(self, state: State, depth: int) -> int:
+        """The state's number; it is judged if it is new."""
+        known = self.numbers.get(state)
+        if known is not None:
+            return known
+        graph = self.found.graph
+        number = self.numbers[state] = graph.add(state, depth)
+        try:
+            self._check(number)
+        except OutOfTime:
+            graph.inside[number] = False
+            self.found.unchecked = 1
+            return number
+        if graph.inside[number]:
+            self.found.depth = depth + 1
+        else:
+            self.found.outside += 1
+        return number
+
+    def _check(self, number: int) -> None:
+        """Evaluate the constraint and the properties of states in a new state."""
+        graph, safety = self.found.graph, self.found.safety
+        if not safety.see_constraint(graph, number):
+            graph.inside[number] = False
+        safety.see_state(graph, number)

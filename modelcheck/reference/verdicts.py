@@ -1,0 +1,194 @@
+"""From what a search has seen to one finding for each property and error."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+from typing import assert_never
+
+from modelcheck.interpreter.frame import Frame
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.limits import Stop
+from modelcheck.model.model import (
+    ERROR_KINDS,
+    AlwaysPossible,
+    Claim,
+    ErrorKind,
+    Invariant,
+    Linearizable,
+    Liveness,
+    Property,
+    Reachable,
+    Refinement,
+    SequentiallyConsistent,
+    StepProperty,
+)
+from modelcheck.model.stopping import OutOfTime, TimeLimit
+from modelcheck.reference.liveness import judge_liveness
+from modelcheck.reference.possible import judge_always_possible
+from modelcheck.reference.refinement import judge_refinement
+from modelcheck.reference.safety import first_violated, step_frame
+from modelcheck.reference.search import Exploration
+from modelcheck.reference.shortest import Path, shortest_path, trace_of
+from modelcheck.reference.vacuity import what_was_said
+from modelcheck.results.conclude import why_open
+from modelcheck.results.outcome import KINDS, Coverage, Found, FoundKind, Verdict
+from modelcheck.results.reasons import IN_INIT, NoTimeForTrace, Reason, Undecided
+from modelcheck.results.trace import Trace
+
+
+@frozen(eq=False)
+class Case:
+    """A search that has ended.
+
+    why_open  why what was not found is not known to be absent; None if everything was searched
+    """
+
+    run: Exploration
+    why_open: Reason | None
+
+    def trace(self, path: Path) -> Trace:
+        return trace_of(self.run.graph, path, self.run.semantics.model.actions)
+
+
+def find_all(case: Case) -> tuple[Found, ...]:
+    """A finding for every property, for deadlock, and for the runtime errors. Raises OutOfTime."""
+    return tuple(find(case) for _, _, find in _finders(case))
+
+
+def _finders(case: Case) -> Iterator[tuple[str, FoundKind, Callable[[Case], Found]]]:
+    for each in case.run.semantics.model.properties:
+        yield each.name, KINDS[type(each)], partial(_of_property, each=each)
+    yield "deadlock", "deadlock", _of_deadlock
+    # Errors last: checking the properties may have come upon some too.
+    for kind in ERROR_KINDS:
+        yield kind, kind, partial(_of_error, kind=kind)
+
+
+def find_in_time(case: Case, time_limit: TimeLimit) -> tuple[tuple[Found, ...], tuple[Stop, ...]]:
+    """As `find_all`, but where `poll` raises, the finding is undecided or lacks its trace.
+
+    The second result is then the reason of the time limit, as `Outcome.limits` has it.
+    """
+    found: list[Found] = []
+    cut: tuple[Stop, ...] = ()
+    for name, kind, find in _finders(case):
+        try:
+            found.append(find(case))
+        except OutOfTime:
+            cut = (time_limit.reason,)
+            # What was not evaluated may hide a runtime error, so nothing more is known to hold.
+            case = Case(case.run, case.why_open or why_open(False, cut))
+            found.append(_without_time(case, name, kind))
+    return tuple(found), cut
+
+
+def _without_time(case: Case, name: str, kind: FoundKind) -> Found:
+    """What the search itself has seen, without a trace."""
+    steps = None
+    if kind not in ("always possible", "liveness", "refines"):
+        steps = case.run.safety.steps(name)
+    if steps is None:
+        return Found(name, kind, Verdict.UNDECIDED, reason=case.why_open)
+    verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
+    return Found(name, kind, verdict, steps, reason=NoTimeForTrace())
+
+
+def _of_property(case: Case, each: Property) -> Found:
+    match each:
+        case Invariant():
+            return _of_safety(case, each, "invariant")
+        case StepProperty():
+            return _of_safety(case, each, "step")
+        case Reachable():
+            return _of_reachable(case, each)
+        case AlwaysPossible():
+            return judge_always_possible(case.run, each, case.why_open)
+        case Liveness():
+            return judge_liveness(case.run, each, case.why_open)
+        case Refinement():
+            return judge_refinement(case.run, each, case.why_open)
+        case Linearizable():
+            return _of_claim(case, each, "linearizable")
+        case SequentiallyConsistent():
+            return _of_claim(case, each, "sequentially consistent")
+        case _:
+            assert_never(each)
+
+
+def _of_safety(case: Case, each: Invariant | StepProperty, kind: FoundKind) -> Found:
+    targets = case.run.safety.violated[each.name]
+    said = what_was_said(case.run, each)
+    if not targets:
+        reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
+        verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
+        return Found(each.name, kind, verdict, reason=reason, said=said)
+    path = shortest_path(case.run.graph, targets)
+    part = first_violated(each.parts, case.run.semantics, _frame_at_end(case, each, path))
+    return Found(each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, said=said)
+
+
+def _of_claim(case: Case, each: Claim, kind: FoundKind) -> Found:
+    targets, semantics = case.run.safety.violated[each.name], case.run.semantics
+    assert semantics.tracker is not None, "a model with a claim has a history"
+    claims = semantics.tracker.claims
+    returned = any(claims[number].name == each.name for number in semantics.statements.returned)
+    said = (Coverage(chosen=True, triggered=returned, needed=True),)
+    if not targets:
+        verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
+        return Found(each.name, kind, verdict, reason=case.why_open, said=said)
+    trace = case.trace(shortest_path(case.run.graph, targets))
+    return Found(each.name, kind, Verdict.FAILS, targets.steps, trace, said=said)
+
+
+def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:
+    graph, actions = case.run.graph, case.run.semantics.model.actions
+    if isinstance(each, Invariant):
+        return Frame(graph.states[path.states[-1]], {})
+    edge, name = path.edges[-1], actions[path.edges[-1].action].name
+    event = next((e for e in each.events or () if e.action == name), None)
+    return step_frame(graph.states[path.states[-2]], edge, graph.states[edge.target], event)
+
+
+def _of_reachable(case: Case, each: Reachable) -> Found:
+    targets = case.run.safety.witnessed[each.name]
+    if targets:
+        trace = case.trace(shortest_path(case.run.graph, targets))
+        return Found(each.name, "reachable", Verdict.HOLDS, targets.steps, trace)
+    reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
+    verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
+    return Found(each.name, "reachable", verdict, reason=reason)
+
+
+def _of_deadlock(case: Case) -> Found:
+    targets = case.run.safety.deadlocks
+    if not targets:
+        return _absent(case, "deadlock")
+    trace = case.trace(shortest_path(case.run.graph, targets))
+    return Found("deadlock", "deadlock", Verdict.FAILS, targets.steps, trace)
+
+
+def _of_error(case: Case, kind: ErrorKind) -> Found:
+    for state, raised in case.run.no_initial:
+        failure = case.run.safety.errors.as_reported(raised)
+        if failure.kind == kind:
+            trace = Trace((state,), ())
+            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
+    targets = case.run.safety.errors.kinds[kind]
+    if not targets:
+        return _absent(case, kind)
+    path = shortest_path(case.run.graph, targets)
+    return Found(
+        kind,
+        kind,
+        Verdict.FAILS,
+        targets.steps,
+        case.trace(path),
+        failure=path.target.failure,
+        reason=path.target.reason,
+    )
+
+
+def _absent(case: Case, kind: FoundKind) -> Found:
+    verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
+    return Found(kind, kind, verdict, reason=case.why_open)

@@ -1,0 +1,90 @@
+"""The picture of a finding: its run, and the part of the file that the run breaks."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+
+from attrs import evolve
+
+from modelcheck.diagnose.blame import quoted
+from modelcheck.model.model import Model
+from modelcheck.report import words
+from modelcheck.report.fair_loop import fair_loop
+from modelcheck.report.reasons import reason_text
+from modelcheck.report.snippet import Mark
+from modelcheck.report.trace import timeline
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.data import Column, Finding, Operation, Picture, SourceLine
+from modelcheck.report.violation import abstract_of, explained, timeline_of
+from modelcheck.results.outcome import VIOLATED, Found
+from modelcheck.source import Source
+from modelcheck.text import prose, visible
+
+_AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
+"""A comment, and the end of a `use`."""
+
+
+def picture_of_finding(
+    model: Model, found: Found, *, full: bool = False, only: Collection[str] = ()
+) -> Picture:
+    """Of a finding that has a trace. The options are those of `picture_of`."""
+    assert found.trace is not None
+    abstract = abstract_of(model, found.name)
+    picture = picture_of(model, found.trace, abstract=abstract, full=full, only=only)
+    operations = tuple(_operations(model, found))
+    known = {lane.name for lane in picture.lanes}
+    stateless = () if only else dict.fromkeys(o.lane for o in operations if o.lane not in known)
+    lanes = (*(Column(name, "owner") for name in stateless), *picture.lanes)
+    return evolve(picture, lanes=lanes, operations=operations, finding=_finding(model, found))
+
+
+def _operations(model: Model, found: Found) -> Iterator[Operation]:
+    line = timeline_of(model, found)
+    for each in () if line is None else timeline.record(line):
+        text = f"{each['operation']}({', '.join(each['arguments'].values())})"
+        yield Operation(
+            each["caller"], text, each["call"], each["return"], each["answer"], each["placed"]
+        )
+
+
+def _finding(model: Model, found: Found) -> Finding:
+    doc = prose(next((each.doc for each in model.properties if each.name == found.name), None))
+    if found.verdict not in VIOLATED:
+        return Finding(words.finding(found), False, doc)
+    told = explained(model, found)
+    lines, inner = _lines(told.marks)
+    reasons = found.failure.reason if found.failure else None, reason_text(found.reason)
+    notes = [*filter(None, reasons), *inner, *told.notes]
+    kept = tuple(visible(note) for note in notes)
+    return Finding(words.finding(found), True, doc, lines, kept, tuple(fair_loop(found, most=24)))
+
+
+def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:
+    """The marked lines, calls before what they call; a mark inside another one becomes a note."""
+    by_line: dict[tuple[Source, int], list[Mark]] = {}
+    for mark in sorted(marks, key=lambda each: each.primary):
+        source, first = mark.span.source, mark.span.line
+        while source.line(first).lstrip().startswith(("and ", "or ", "implies ")):
+            first -= 1
+        for number in range(first, mark.span.line):
+            by_line.setdefault((source, number), [])
+        for number in range(mark.span.line, source.position(mark.span.end - 1)[0] + 1):
+            by_line.setdefault((source, number), []).append(mark)
+    lines, notes = [], []
+    for (source, number), here in by_line.items():
+        code, start = source.line(number), source.line_start(number)
+        at = indent = len(code) - len(code.lstrip())
+        pieces: list[tuple[str, str | None]] = []
+        for mark in sorted(here, key=lambda each: each.span.start):
+            begin, end = max(indent, mark.span.start - start), mark.span.end - start
+            value = mark.text if mark.span.line == number else ""
+            if begin >= at:
+                pieces += [(code[at:begin], None), (code[begin:end], value)]
+                at = end
+            elif value:
+                notes.append(f"{quoted(mark.span)}: {value}")
+        pieces.append((_AFTER_THE_TERM.sub("", code[at:]), None))
+        shown = tuple((visible(text), value) for text, value in pieces if text)
+        lines.append(SourceLine(source.path, number, shown))
+    return tuple(lines), notes

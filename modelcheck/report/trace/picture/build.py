@@ -1,0 +1,140 @@
+"""From a trace to the data of its picture. No model says anything about its picture."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+
+from attrs import evolve
+
+from modelcheck.diagnose.proof_variables import with_proof_variables
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.model.model import Model
+from modelcheck.model.terms import Read, Term
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type, Union
+from modelcheck.model.values import State, show
+from modelcheck.model.visit import walk
+from modelcheck.report.trace.cells import Lane, chosen, lanes, step_name
+from modelcheck.report.trace.picture.data import Column, Picture, Row
+from modelcheck.report.trace.picture.hazards import readings_of, with_lateness, zombies_of
+from modelcheck.report.trace.picture.messages import messages_of
+from modelcheck.report.trace.picture.run import Run
+from modelcheck.results.trace import Trace
+from modelcheck.text import visible
+
+MOST_STEPS = 1000
+
+
+def picture_of(
+    model: Model,
+    trace: Trace,
+    *,
+    abstract: Model | None = None,
+    full: bool = False,
+    only: Collection[str] = (),
+    most: int = MOST_STEPS,
+) -> Picture:
+    """What a run of the model shows, without a finding. Cost: at worst the square of `most`.
+
+    abstract  for a refinement, the model whose states `trace.mapped` holds
+    full      whole states in every row instead of what has changed
+    only      the lanes and variables to be shown, see `chosen`; all if there are none
+    most      of a run with more steps the middle is left out, and only changes are told
+    """
+    model, trace = with_proof_variables(model, trace)
+    shown = [(lane, trace.states) for lane in chosen(lanes(model), only)]
+    columns = [Column(o.head, "channel" if o.channel else "owner", o.unnamed) for o, _ in shown]
+    if trace.mapped and abstract is not None:
+        for lane in chosen(lanes(abstract, f"{abstract.name}:"), only):
+            shown.append((lane, trace.mapped))
+            columns.append(Column(lane.head, "abstract", lane.unnamed))
+    last = len(trace.steps)
+    gap = range(most // 2, last - most // 2 + 1) if last > most else range(0)
+    numbers = [*range(gap.start), *range(gap.stop, last + 1)]
+    rows = [_row(trace, shown, n, whole=full or n in (0, gap.stop)) for n in numbers]
+    initial = {
+        lane.head: ", ".join(lane.cell(None, states[0])) if full else lane.at_first(states)
+        for lane, states in shown
+    }
+    for text, term in model.shown:
+        name = visible(text if text not in initial else f"({text})")
+        columns.append(Column(name, "term"))
+        _add_term(rows, model, trace, name, term, full)
+        initial[name] = rows[0].named[name]
+    picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, _fields(model, rows))
+    return picture if gap else _with_causes(picture, Run(model, trace))
+
+
+def _row(
+    trace: Trace, shown: Sequence[tuple[Lane, Sequence[State]]], number: int, *, whole: bool
+) -> Row:
+    row = Row(number, "init", {}, {})
+    if number:
+        step = trace.steps[number - 1]
+        row = evolve(row, text=step_name(step), fault=step.action.fault)
+        if number == len(trace.states):
+            return evolve(row, taken=False)
+        if (counter := step.action.counter) is not None:
+            row = evolve(row, budget=f"{trace.states[number][counter]}/{step.action.at_most}")
+    for lane, states in shown:
+        before, after = None if whole else states[number - 1], states[number]
+        if cell := lane.cell(before, after, fault=row.fault):
+            row.cells[lane.head] = cell
+            row.named[lane.head] = lane.line(before, after, fault=row.fault)
+    return evolve(row, down=tuple(o.head for o, states in shown if not o.is_up(states[number])))
+
+
+def _add_term(
+    rows: Sequence[Row], model: Model, trace: Trace, name: str, term: Term, full: bool
+) -> None:
+    meaning, before = Meanings().of(term), None
+    read = {each.variable for each in walk(term) if isinstance(each, Read)}
+    is_known = read.issubset(model.visible_variables)
+    for row in (each for each in rows if each.taken):
+        value = "(no value)"
+        if is_known:
+            with suppress(Failed):
+                value = visible(show(term.type, meaning(Frame(trace.states[row.number], {}))))
+        if full or value != before:
+            row.cells[name], row.named[name] = (value,), value
+        before = value
+
+
+def _with_causes(picture: Picture, run: Run) -> Picture:
+    messages = with_lateness(run, messages_of(run))
+    rows = list(picture.rows)
+    for number, epochs in enumerate(run.epochs):
+        rows[number] = evolve(rows[number], epochs=epochs)
+    for number, act in run.acts.items():
+        reads = readings_of(run, number, messages)
+        rows[number] = evolve(rows[number], actor=act.actor, reads=reads)
+    zombies = zombies_of(run, messages)
+    return evolve(picture, rows=tuple(rows), epoch=run.epoch, messages=messages, zombies=zombies)
+
+
+def _fields(model: Model, rows: Sequence[Row]) -> tuple[str, ...]:
+    """The forms with several fields that occur in the rows."""
+    texts = (text for row in rows for text in (row.text, *row.named.values()))
+    occur = {name for text in texts for name in re.findall(r"\b(\w+)\(", text)}
+    types = [each.type for each in model.variables]
+    types += [binder.type for action in model.actions for binder in action.binders]
+    forms = (form for type_ in types for union in _unions(type_) for form in union.forms)
+    return tuple(
+        f"{form.name}({', '.join(field.name for field in form.fields)})"
+        for form in {form.name: form for form in forms}.values()
+        if form.name in occur and len(form.fields) > 1
+    )
+
+
+def _unions(type_: Type) -> Iterator[Union]:
+    match type_:
+        case Union(_, forms):
+            yield type_
+            for inner in dict.fromkeys(field.type for form in forms for field in form.fields):
+                yield from _unions(inner)
+        case Set(inner) | Bag(inner) | Seq(inner) | Option(inner) | Map(_, inner):
+            yield from _unions(inner)
+        case _:
+            pass

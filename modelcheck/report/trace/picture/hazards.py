@@ -1,0 +1,136 @@
+"""What a picture shows in red: late messages, zombies, and outdated reads.
+
+Red says "look here". A correct protocol has all three, and survives them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from attrs import evolve
+
+from modelcheck.report.trace.cells import Slot
+from modelcheck.report.trace.picture.data import Message, Reading, Zombie
+from modelcheck.report.trace.picture.messages import Content
+from modelcheck.report.trace.picture.run import Run
+
+
+def with_lateness(run: Run, ways: Sequence[tuple[Message, Content]]) -> tuple[Message, ...]:
+    """The messages; of those that arrive late and have an effect it is said why."""
+    arriving = [way for way, _ in ways if way.arrives]
+    return tuple(
+        evolve(way, late=next(_why_late(run, way, content.epoch, arriving), None))
+        if way.arrives and way.fate == "received"
+        else way
+        for way, content in ways
+    )
+
+
+def _why_late(run: Run, way: Message, epoch: int, arriving: Sequence[Message]) -> Iterator[str]:
+    assert way.ended is not None
+    epochs = run.epochs[way.ended - 1]
+    if way.sender not in run.lanes or way.receiver not in run.lanes:
+        # The channel's lane stands for many, each in an epoch of its own: only the receiver counts.
+        if 0 < epoch < (own := epochs.get(way.receiver or "", 0)):
+            yield f"its {run.epoch} is {epoch}, that of {way.receiver} is {own}"
+        return
+    newest = max(epochs.values(), default=0)
+    if 0 < epoch < newest:
+        yield f"its {run.epoch} is {epoch}, the newest is {newest}"
+    if struck := _struck(run, way.sender, way.sent, way.ended):
+        yield f"a fault struck {way.sender} in step {struck}"
+    for other in arriving:
+        same = (other.sender, other.receiver) == (way.sender, way.receiver)
+        if same and way.sent < other.sent and (other.ended or 0) < way.ended:
+            yield f"the message of step {other.sent} overtook it"
+    for number in range(way.sent + 1, way.ended):
+        if run.acts[number].actor == way.sender and way.receiver in run.acts[number].changed:
+            yield f"{way.sender} changed {way.receiver} in between, in step {number}"
+
+
+def _struck(run: Run, lane: str | None, after: int, before: int) -> int | None:
+    """The first fault in between that strikes the lane, and not only a channel."""
+    acts = ((number, run.acts[number]) for number in range(after + 1, before))
+    return next((n for n, act in acts if act.fault and act.actor == lane and act.changed), None)
+
+
+def zombies_of(run: Run, messages: Sequence[Message]) -> tuple[Zombie, ...]:
+    """The members that have an effect outside their group when their time is over."""
+    effects = [(m.ended or 0, m.sender, m.receiver) for m in messages if m.late]
+    real = {lane.head for lane in run.owners if not all(s.variable.ghost for s in lane.slots)}
+    effects += [(n, a.actor, to) for n, a in run.acts.items() for to in a.changed if not a.fault]
+    until: dict[tuple[str, int], int] = {}
+    for number, lane, target in sorted(effects, key=lambda effect: effect[0]):
+        outside = lane in run.groups and run.groups.get(target or "") != run.groups[lane]
+        if (
+            lane
+            and outside
+            and target in real
+            and (since := _evicted(run, lane, number) or _superseded(run, lane, number))
+        ):
+            until[lane, since] = number
+    return tuple(Zombie(lane, since, last) for (lane, since), last in until.items())
+
+
+def _evicted(run: Run, lane: str, number: int) -> int | None:
+    """The fault that evicted a member, which has neither crashed nor asked that owner since."""
+    dealt: set[str] = set()
+    for earlier in range(number, 0, -1):
+        act = run.acts[earlier]
+        if lane in act.evicted:
+            return earlier if dealt.isdisjoint(act.changed) else None
+        if act.actor == lane:
+            if act.fault and lane in act.changed:
+                break
+            dealt |= {*act.others(lane)} if lane in act.changed else set()
+    return None
+
+
+def _superseded(run: Run, lane: str, number: int) -> int | None:
+    """Since when a member that is up has kept an old epoch; from the fault on that led to it."""
+    own = run.epochs[number - 1].get(lane)
+    if (
+        own is None
+        or run.epochs[number].get(lane, own) > own
+        or not run.lanes[lane].is_up(run.states[number])
+    ):
+        return None
+    peers = [each for each, group in run.groups.items() if group == run.groups[lane]]
+    held = [n for n in range(number) if run.epochs[n].get(lane) == own]
+    newer = next((n for n in held if any(run.epochs[n].get(p, 0) > own for p in peers)), None)
+    return newer and (_struck(run, lane, held[0], newer) or newer)
+
+
+def readings_of(run: Run, number: int, messages: Sequence[Message]) -> tuple[Reading, ...]:
+    """What the updates of a step read of owners that it does not change."""
+    act, state = run.acts[number], run.states[number]
+    return tuple(
+        Reading(
+            lane,
+            ", ".join(slot.named(state) for slot in slots),
+            *_outdated(run, number, lane, slots, messages),
+        )
+        for lane, slots in act.used.items()
+        if lane != act.actor and lane not in act.changed
+    )
+
+
+def _outdated(
+    run: Run, number: int, lane: str, slots: Sequence[Slot], messages: Sequence[Message]
+) -> tuple[int, int] | tuple[()]:
+    """When what was read changes, and when the reader next has an effect there, if later."""
+    reader, changed = run.acts[number].actor, None
+    ends = reader, lane, "received"
+    back = {
+        m.ended for m in messages if (m.sender, m.receiver, m.fate) == ends and m.sent >= number
+    }
+    for later in range(number + 1, len(run.states)):
+        act = run.acts[later]
+        own = act.actor == reader and not act.fault
+        if own and set(slots) <= set(act.used.get(lane, ())):
+            break  # it is read anew
+        if later in back or (own and lane in act.changed):
+            return (changed, later) if changed else ()
+        if any(s.value(run.states[later]) != s.value(run.states[number]) for s in slots):
+            changed = changed or later
+    return ()

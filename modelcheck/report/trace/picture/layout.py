@@ -1,0 +1,131 @@
+"""Where the rows and lanes of a picture lie, and which text stands there. Units are pixels.
+
+All text is monospaced, so nothing has to be measured.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import groupby
+from typing import TypeAlias
+
+from modelcheck.report.trace.picture.data import Column, Picture, Row
+from modelcheck.text import clipped, plural, wrap_values
+
+LETTER, LINE, PAD = 7.25, 15, 16
+LABELS = PAD + 36
+"""Where the names of the steps begin."""
+
+_MOST_LINES = 8  # of one text in a cell
+_FOLD_FROM, _QUIET, _CONTEXT = 40, 6, 2  # steps of a run, of a fold, and kept around an event
+
+Line: TypeAlias = tuple[str, str]
+"""A text and its classes."""
+
+
+class Layout:
+    """A picture whose values are wrapped at so many letters.
+
+    rows   those that are shown; `folds` has a line for each stretch of the others, with its y
+    x, y   by lane and by step; all steps of a fold have its y
+    right  of the last lane's text; `bottom` of the last row
+    """
+
+    def __init__(self, picture: Picture, letters: int, *, fold: bool) -> None:
+        self.picture, self._letters = picture, letters
+        self.lanes = picture.involved()
+        hidden = _quiet(picture) if fold else set()
+        self.rows = [row for row in picture.rows if row.number not in hidden]
+        self.labels = {row.number: self._wrapped(row.label, 28) for row in self.rows}
+        self.cells = {row.number: self._cells(row) for row in self.rows}
+        self.y: dict[int, float] = {}
+        self.folds: list[tuple[float, str]] = []
+        self.bottom = self._place_rows()
+        self.x: dict[str, float] = {}
+        self.right = self._place_lanes()
+
+    def head(self, lane: Column) -> tuple[str, str]:
+        """Its name, and those of the values below it."""
+        return clipped(lane.name, 40), clipped(", ".join(lane.variables), 40)
+
+    def _place_rows(self) -> float:
+        pitch = 32 if len(self.rows) <= 15 else 28
+        texts = {row.number: row.text.partition("(")[0] for row in self.picture.rows}
+        y, before = 16.0, -1
+        for row in self.rows:
+            if missing := range(before + 1, row.number):
+                actions = ", ".join(dict.fromkeys(texts[n] for n in missing if n in texts))
+                said = f"... {plural(len(missing), 'step')}: {actions or 'left out'}"
+                self.folds.append((y, clipped(said, 60)))
+                self.y |= dict.fromkeys(missing, y)
+                y += pitch
+            self.y[row.number], before = y, row.number
+            lines = map(len, self.cells[row.number].values())
+            y += max(pitch, LINE * max([len(self.labels[row.number]), *lines]) + 13)
+        return y - 14
+
+    def _place_lanes(self) -> float:
+        x = LABELS + LETTER * max(len(t) for each in self.labels.values() for t in each) + 30
+        for lane in self.lanes:
+            texts = [text for row in self.cells.values() for text, _ in row.get(lane.name, ())]
+            self.x[lane.name] = x
+            x += 36 + LETTER * max([*map(len, texts), *(len(t) - 2 for t in self.head(lane))])
+        return x - 22
+
+    def _cells(self, row: Row) -> dict[str, list[Line]]:
+        cells: dict[str, list[Line]] = {lane.name: [] for lane in self.lanes}
+        for lane, text, classes in self._texts(row):
+            if lane in cells and text:
+                cells[lane] += [(line, classes) for line in self._wrapped(text, self._letters)]
+        return cells
+
+    def _texts(self, row: Row) -> Iterator[tuple[str | None, str, str]]:
+        """What stands beside the lanes in a row: lane, text, classes."""
+        picture, number = self.picture, row.number
+        for each in picture.operations:
+            if number == each.ended:
+                answer = f"{each.text}: {each.answer or 'done'}"
+                yield each.lane, answer, "head" if each.placed else "head bad"
+            elif number == each.called:
+                yield each.lane, each.text, "head"
+        sent = [m for m in picture.messages if m.sent == number and number]
+        travels = sent or any(m.ended == number for m in picture.messages)
+        for lane in self.lanes:
+            text = ", ".join(row.cells.get(lane.name, ()))
+            if number == 0:
+                yield (
+                    lane.name,
+                    picture.initial.get(lane.name, "") if picture.last else text,
+                    "soft",
+                )
+            elif lane.kind != "channel" or not travels:
+                yield lane.name, text, ""
+        for read in row.reads:
+            yield read.lane, read.text, "bad" if read.outdated else "soft"
+        yield from ((z.lane, "zombie", "head bad") for z in picture.zombies if z.since == number)
+        late = {m.text for m in sent if m.late}
+        said: dict[tuple[str | None, str], dict[str, None]] = {}
+        for m in sent:
+            classes = "bad" if m.text in late else "fault" if row.fault else "soft"
+            said.setdefault((m.sender, classes), {})[m.text] = None
+        yield from ((lane, "»" + ", »".join(texts), c) for (lane, c), texts in said.items())
+
+    def _wrapped(self, text: str, letters: int) -> list[str]:
+        text = clipped(text, _MOST_LINES * letters)
+        longest = min(32, max(map(len, text.split()), default=0) + 1)  # a word stays whole
+        return [line.rstrip() for line in wrap_values(text, max(letters, longest), " ")]
+
+
+def _quiet(picture: Picture) -> set[int]:
+    """Of a long run the stretches without a fault, an operation, a loop or anything red."""
+    if picture.last <= _FOLD_FROM:
+        return set()
+    events = {_CONTEXT, picture.last - 2 * _CONTEXT, picture.last, picture.loop or 0}
+    events |= {row.number for row in picture.rows if row.fault}
+    events |= {number for steps, _ in picture.remarks() for number in steps}
+    events |= {read.outdated or 0 for row in picture.rows for read in row.reads}
+    events |= {number or 0 for each in picture.operations for number in (each.called, each.ended)}
+    kept = {event + near for event in events for near in range(-_CONTEXT, _CONTEXT + 1)}
+    stretches = groupby((row.number for row in picture.rows), kept.__contains__)
+    quiet = [list(numbers) for is_kept, numbers in stretches if not is_kept]
+    return {number for numbers in quiet if len(numbers) >= _QUIET for number in numbers}

@@ -1,0 +1,77 @@
+"""A picture as a Mermaid sequence diagram, which GitHub shows in pull requests.
+
+Mermaid has neither slanted nor coloured arrows: a message stands at the step that receives it, and
+that it is late is said in words.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from modelcheck.report.trace.picture.data import Picture, Row
+from modelcheck.text import clipped, plural
+
+LONGEST = 50_000
+"""GitHub shows no diagram with more characters."""
+
+_MOST_STEPS, _MOST_LANES, _MOST_IN_A_STEP = 40, 30, 5
+
+
+def mermaid(picture: Picture) -> str:
+    """The diagram as a block of Markdown; of a long run the middle is left out."""
+    texts = ("\n".join(_lines(picture, kept)) for kept in range(_MOST_STEPS // 2, 0, -1))
+    return next(text for text in texts if len(text) <= LONGEST)
+
+
+def _lines(picture: Picture, kept: int) -> Iterator[str]:
+    """With so many steps at either end."""
+    rows = [row for row in picture.rows[1:] if not kept < row.number <= picture.last - kept]
+    names = [lane.name for lane in picture.involved()][:_MOST_LANES] or ["state"]
+    lanes = {name: f"p{i}" for i, name in enumerate(names)}
+    everybody = f"p0,p{len(names) - 1}"
+    yield from ("```mermaid", "sequenceDiagram")
+    yield from (f"  participant {short} as {_words(name)}" for name, short in lanes.items())
+    before, finding = 0, picture.finding
+    for row in rows:
+        if picture.loops and before <= (picture.loop or 0) < row.number:
+            yield f"  loop from step {(picture.loop or 0) + 1}, for ever"
+        if row.number > before + 1:
+            yield f"  Note over {everybody}: {plural(row.number - before - 1, 'step')} left out"
+        lines, before = list(_step(picture, row, lanes, everybody)), row.number
+        breaks = row.number == picture.last and finding and finding.violated and not picture.loops
+        if breaks or any(m.late and m.ended == row.number for m in picture.messages):
+            lines = ["rect rgba(220, 40, 60, 0.15)", *(f"  {line}" for line in lines), "end"]
+        yield from (f"  {line}" for line in lines)
+    if picture.loops:
+        yield "  end"
+    if finding is not None:
+        values = [f"{text}: {v}" for line in finding.lines for text, v in line.pieces if v]
+        said = [
+            finding.title,
+            *(values + [n.replace("`", "") for n in finding.notes])[:_MOST_IN_A_STEP],
+        ]
+        yield f"  Note over {everybody}: {'<br>'.join(map(_words, said))}"
+    yield "```"
+
+
+def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> Iterator[str]:
+    ending = [m for m in picture.messages if m.ended == row.number and m.arrives]
+    for each in ending[:_MOST_IN_A_STEP]:
+        if each.sender in lanes and each.receiver in lanes:
+            arrow = "-x" if each.fate == "ignored" else "->>"
+            late = f", LATE: sent in step {each.sent}" if each.late else ""
+            yield f"{lanes[each.sender]}{arrow}{lanes[each.receiver]}: {_words(each.text)}{late}"
+    was_down = next((each.down for each in picture.rows if each.number == row.number - 1), row.down)
+    yield from (f"{p}-x{p}: down" for o, p in lanes.items() if o in row.down and o not in was_down)
+    said = [f"{row.number} {row.label}{' (fault)' * row.fault}"]
+    said += [f"{each.lane} is a zombie" for each in picture.zombies if each.since == row.number]
+    said += [f"{o.text}: {o.answer or 'done'}" for o in picture.operations if o.ended == row.number]
+    said += [f"{lane}: {text}" for lane, text in row.named.items() if lane in lanes]
+    text = "<br>".join(map(_words, said[:_MOST_IN_A_STEP]))
+    yield f"Note over {lanes.get(row.actor or '', everybody)}: {text}"
+
+
+def _words(text: str) -> str:
+    """With Mermaid's escape for whatever might mean something to it."""
+    return re.sub(r"[^\w ()\[\]{},.=:/+…-]", lambda sign: f"#{ord(sign[0])};", clipped(text, 90))

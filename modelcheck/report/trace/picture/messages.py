@@ -1,0 +1,160 @@
+"""The messages of a run: who sends each, who gets it, and when."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from attrs import evolve
+
+from modelcheck.diagnose.reads import Heard, Mailbox
+from modelcheck.lazy_attrs import define
+from modelcheck.model.types import Bag, Bool, Map, Option, Seq, Set, Type, Union
+from modelcheck.model.values import State, Value, show, values_of
+from modelcheck.report.trace.picture.data import Fate, Message
+from modelcheck.report.trace.picture.epochs import epoch_in
+from modelcheck.report.trace.picture.run import Act, Run
+from modelcheck.text import visible
+
+
+class Content(NamedTuple):
+    """A message as it lies in a channel.
+
+    members  the lanes that it or its mailbox names; `bare` if it is nothing but such a name
+    """
+
+    box: Mailbox
+    value: Value
+    text: str
+    members: tuple[str, ...]
+    epoch: int
+    bare: bool = False
+
+    def is_in(self, heard: list[Heard]) -> bool:
+        """Who picks some messages of a mailbox does not hear the others."""
+        here = {value for box, value in heard if box == self.box}
+        return self.value in here or here == {None}
+
+
+@define(eq=False)
+class _Flight:
+    """A message in its channel, and who has received it so far."""
+
+    sent: int
+    receivers: set[str]
+
+
+def messages_of(run: Run) -> list[tuple[Message, Content]]:
+    """Every way of every message, in the order of sending."""
+    ways = sorted(_ways(run), key=lambda way: way[0].sent)
+    # If one message of a variable names a third party, somebody sends them all in its name.
+    on_behalf = {
+        content.box.variable
+        for way, content in ways
+        if way.fate == "received"
+        and content.bare
+        and content.members[0] not in (way.sender, way.receiver)
+        and content.members[0] not in run.acts[way.ended or 0].written
+    }
+    return [(_addressed(run, way, c, c.box.variable in on_behalf), c) for way, c in ways]
+
+
+def _ways(run: Run) -> Iterator[tuple[Message, Content]]:
+    """From the actor of the step that sends to that of the step that takes or hears."""
+    flying: dict[Content, list[_Flight]] = {}
+
+    def sent(content: Content, flight: _Flight) -> Message:
+        return Message(
+            content.text, run.acts[flight.sent].actor if flight.sent else None, flight.sent
+        )
+
+    for number, state in enumerate(run.states):
+        now = Counter(_contents(run, state))
+        sends = not now.keys() <= flying.keys()
+        for content, flights in flying.items():
+            act, gone = run.acts[number], max(0, len(flights) - now[content])
+            for flight in flights[: gone or 1]:
+                if fate := _fate(act, content, flight, gone > 0, sends):
+                    flight.receivers.add(act.actor)
+                    way = evolve(sent(content, flight), receiver=act.actor, ended=number, fate=fate)
+                    yield way, content
+            del flights[:gone]
+        flying = {content: flying.get(content, []) for content in now}
+        for content, flights in flying.items():
+            flights += [_Flight(number, set()) for _ in range(now[content] - len(flights))]
+    for content, flights in flying.items():
+        yield from ((sent(content, each), content) for each in flights if not each.receivers)
+
+
+def _fate(act: Act, content: Content, flight: _Flight, gone: bool, sends: bool) -> Fate | None:
+    """What a step does with a message that was there before it; None if nothing worth telling."""
+    seen = act.observed
+    chosen = content.is_in(seen.chosen)
+    heard = chosen or content.is_in(seen.chosen + seen.guards.heard)
+    if act.fault and not (heard and (act.changed or sends)):
+        return "lost" if gone else None
+    if not gone:
+        return "received" if chosen or (heard and act.actor not in flight.receivers) else None
+    if heard or content.is_in(seen.updates.heard):
+        return "received"
+    return None if flight.receivers else "cleared"
+
+
+def _addressed(run: Run, way: Message, content: Content, on_behalf: bool) -> Message:
+    """With the ends that are meant: nobody writes to itself."""
+    named = content.members
+    sender, receiver = named[0] if on_behalf and named else way.sender, way.receiver
+    if way.fate != "received" or way.ended is None:
+        return evolve(way, sender=sender, receiver=next((n for n in named if n != sender), None))
+    act = run.acts[way.ended]
+    if sender == receiver and way.sent and not content.bare:
+        # Only an owner outside the groups: a member that sends to all members does get its own.
+        senders, changed, touched = (
+            [
+                lane
+                for lane in lanes
+                if lane != sender and (lane not in run.groups or sender not in run.groups)
+            ]
+            for lanes in (run.acts[way.sent].others(sender), act.changed, act.others(sender))
+        )
+        if len(changed) == 1:
+            receiver = changed[0]
+        elif len(senders) == 1 and sender in named:
+            sender = senders[0]
+        elif len(touched) == 1:
+            receiver = touched[0]
+    before, after = (Counter(_contents(run, s)) for s in run.states[way.ended - 1 : way.ended + 1])
+    has_effect = any(lane != sender or lane == receiver for lane in act.written) or after - before
+    fate: Fate = "received" if has_effect else "ignored"
+    return evolve(way, sender=sender, receiver=receiver, fate=fate)
+
+
+def _contents(run: Run, state: State) -> Iterator[Content]:
+    for each in run.model.variables:
+        if each.owner.kind == "channel" and not each.ghost:
+            yield from _inside(run, Mailbox(each.position), each.type, state[each.position], ())
+
+
+def _inside(
+    run: Run, box: Mailbox, type_: Type, value: Value, members: tuple[str, ...]
+) -> Iterator[Content]:
+    """The elements of a collection, what an option holds, a flag that is set; also within maps."""
+    name = run.model.variables[box.variable].name
+    match type_, value:
+        case Map(key, inner), tuple():
+            for at, part in zip(values_of(key), value, strict=True):
+                below = Mailbox(box.variable, (*box.keys, at))
+                yield from _inside(run, below, inner, part, (*members, *run.members(key, at)))
+        case Set(of) | Bag(of) | Seq(of) | Option(of), tuple():
+            for each in value:
+                text = visible(show(of, each))
+                record = isinstance(of, Union) and not of.is_enum
+                text = text if record else f"{name} {text}"
+                named = tuple(dict.fromkeys((*members, *run.members(of, each))))
+                bare = len(named) == 1 and not members and not record
+                yield Content(box, each, text, named, epoch_in(run.epoch, of, each), bare)
+        case Bool(), True:
+            yield Content(box, value, name, members, 0)
+        case _:
+            pass

@@ -1,0 +1,205 @@
+"""A trace as text: a column for each lane, a row for each step, changed cells only.
+
+         step                      store     n1              network
+                                   value     role
+      0  init                      0         Leading(1, 0)
+      1  send(n1)                            Waiting(1, 0)   + Write(n1, 1, 1)
+      2! crash(n1)                           down
+      3  accept(Write(n1, 1, 1)) < 1 ======o                 - Write(n1, 1, 1)
+
+`!` marks a fault. A message is an arrow in the row that receives it, doubled if it is late. A table
+that is wider than the terminal wraps its cells; where that does not do, the steps are a list.
+Nothing is cut off.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from itertools import accumulate, zip_longest
+
+from modelcheck.model.model import Model
+from modelcheck.report.trace.cells import Cell
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.data import Column, Message, Picture, Row
+from modelcheck.results.trace import Trace
+from modelcheck.text import WIDTH, plural, wrap, wrap_values
+
+LONGEST_TRACE = 200
+_NARROWEST = 14  # columns to which a lane may be squeezed
+_TALLEST = 1.5  # times the lines of the list, beyond which a squeezed table is not worth it
+_MOST_REMARKS = 6
+
+
+def table(
+    model: Model,
+    trace: Trace,
+    *,
+    abstract: Model | None = None,
+    full: bool = False,
+    width: int = WIDTH,
+    start: str = "init",
+    only: Collection[str] = (),
+    fairness: Sequence[str] = (),
+) -> str:
+    """The trace as text, without a line end at its end.
+
+    start     what the first row is called; if that is no initial state, every lane is shown
+    fairness  how its loop is fair, in clauses
+    The other options are those of `picture_of`.
+    """
+    picture = picture_of(model, trace, abstract=abstract, full=full, only=only, most=LONGEST_TRACE)
+    lanes = list(picture.lanes) if only or start != "init" else busy_lanes(picture)
+    needed = 0, picture.loop, picture.last
+    rows = [row for row in picture.rows if row.cells or not only or row.number in needed]
+    margin = len(str(picture.last)) + 3
+    labels = [row.label if row.number else start for row in rows]
+    arrows = [[m for m in picture.messages if m.arrives and m.ended == r.number] for r in rows]
+    listed = [
+        _listed(*each, lanes, width - margin) for each in zip(rows, labels, arrows, strict=True)
+    ]
+    head, *blocks = _tabled(rows, labels, arrows, lanes, width - margin, listed) or [[], *listed]
+    lines = [" " * margin + line for line in head]
+    gaps = left_out(picture)
+    for row, (first, *more) in zip(rows, blocks, strict=True):
+        if row.number in gaps:
+            lines.append(" " * margin + gaps[row.number])
+        lines.append(f"{row.number:>{margin - 2}}{'!' if row.fault else ' '} {first}")
+        lines += [" " * margin + line for line in more]
+    for note in footnotes(picture, lanes, fairness):
+        lines += [" " * margin + line for line in wrap(note, width - margin, "  ")]
+    return "\n".join(line.rstrip() for line in lines)
+
+
+def busy_lanes(picture: Picture) -> list[Column]:
+    """Those that change, send or receive; all if there is none."""
+    busy = {name for row in picture.rows[1:] for name in row.cells}
+    busy |= {end for m in picture.messages if m.arrives for end in (m.sender, m.receiver) if end}
+    return [
+        e for e in picture.lanes if e.name in busy or e.kind in ("term", "abstract") or not busy
+    ]
+
+
+def heading(lane: Column) -> Cell:
+    """Its name, and the names of the values that stand below it without one."""
+    return (lane.name, *(f"{name}," for name in lane.variables[:-1]), *lane.variables[-1:])
+
+
+def left_out(picture: Picture) -> dict[int, str]:
+    """What is said before a row that follows missing steps, by its number."""
+    pairs = zip(picture.rows, picture.rows[1:], strict=False)
+    return {
+        b.number: f"... {plural(missing, 'step')} left out; --format json has all of them"
+        for a, b in pairs
+        if (missing := b.number - a.number - 1)
+    }
+
+
+def footnotes(picture: Picture, lanes: Sequence[Column], fairness: Sequence[str]) -> Iterator[str]:
+    """What stands below a table of these lanes."""
+    if picture.loops:
+        yield f"loop back to {f'step {picture.loop}' if picture.loop else 'the initial state'}"
+    elif picture.loop is not None:
+        yield "from here on the goal is never reached"
+    yield from fairness
+    remarks = [text for _, text in picture.remarks()]
+    yield from remarks[:_MOST_REMARKS]
+    if len(remarks) > _MOST_REMARKS:
+        yield f"and {len(remarks) - _MOST_REMARKS} more of these; --html shows them"
+    if idle := picture.unchanged(lane for lane in picture.lanes if lane not in lanes):
+        yield idle
+    if picture.fields:
+        yield f"fields: {', '.join(picture.fields)}"
+
+
+# --- as a list -----------------------------------------------------------------------
+
+
+def _listed(
+    row: Row, label: str, arrows: Sequence[Message], lanes: Sequence[Column], room: int
+) -> list[str]:
+    """The step, and below it what it changes; lanes share a line where they fit."""
+    ways = (f"{m.sender} {2 * _stroke(m)}{_tip(m, '>')} {m.receiver}" for m in arrows)
+    lines = wrap(f"{label}  {', '.join(dict.fromkeys(ways))}".rstrip(), room, "    ")
+    alike: dict[str, list[str]] = {}
+    for lane in lanes:
+        if lane.name in row.named:
+            alike.setdefault(row.named[lane.name], []).append(lane.name)
+    below: list[str] = []
+    for text in (f"{', '.join(who)}: {what}" for what, who in alike.items()):
+        if below and not below[-1].startswith(" ") and len(f"  {below[-1]};  {text}") <= room:
+            below[-1] += f";  {text}"
+        else:
+            below += wrap_values(text, room - 2, "  ")
+    return lines + [f"  {line}" for line in below]
+
+
+# --- as a table ----------------------------------------------------------------------
+
+
+def _tabled(
+    rows: Sequence[Row],
+    labels: Sequence[str],
+    arrows: Sequence[Sequence[Message]],
+    lanes: Sequence[Column],
+    room: int,
+    listed: Sequence[Sequence[str]],
+) -> list[list[str]] | None:
+    """The lines of the head and of each row; None if the list is the better choice."""
+    names = [lane.name for lane in lanes]
+    arrows = [[m for m in each if m.sender in names and m.receiver in names] for each in arrows]
+    gap = 3 if any(arrows) else 2
+    cells = [[("step",), *map(heading, lanes)]]
+    cells += [
+        [(text,), *(row.cells.get(n, ()) for n in names)]
+        for row, text in zip(rows, labels, strict=True)
+    ]
+    natural = _widths(cells)
+    squeezed = (most for most in range(room, _NARROWEST - 1, -1))
+    room -= gap * len(lanes)
+    most = next((m for m in squeezed if sum(min(m, each) for each in natural) <= room), None)
+    if most is None:
+        return None
+    cells = [[_wrapped(cell, most) for cell in row] for row in cells]
+    widths = [width + gap for width in _widths(cells)]
+    blocks = [
+        ["".join(map(str.ljust, line, widths)) for line in zip_longest(*row, fillvalue="")]
+        for row in cells
+    ]
+    if most < max(natural) and sum(map(len, blocks[1:])) > _TALLEST * sum(map(len, listed)):
+        return None
+    before = {name: start - 2 for name, start in zip(names, accumulate(widths), strict=False)}
+    for block, here in zip(blocks[1:], arrows, strict=True):
+        block[0] = _with_arrows(block[0], here, before)
+    return blocks
+
+
+def _widths(cells: Sequence[Sequence[Cell]]) -> list[int]:
+    return [
+        max(len(line) for cell in column for line in cell) for column in zip(*cells, strict=True)
+    ]
+
+
+def _wrapped(cell: Cell, width: int) -> Cell:
+    return tuple(part.rstrip() for line in cell for part in wrap_values(line, width, "  "))
+
+
+def _with_arrows(line: str, arrows: Sequence[Message], before: dict[str, int]) -> str:
+    """Each from an `o` before the sender's cell to a tip before the receiver's, behind the text."""
+    drawn, ends = list(line), dict[int, str]()
+    blanks = [blank.start() for blank in re.finditer(r"(?<= ) (?= )", line)]
+    for message in sorted(arrows, key=lambda each: bool(each.late)):
+        begin, end = before[message.sender or ""], before[message.receiver or ""]
+        for at in blanks:
+            if min(begin, end) < at < max(begin, end):
+                drawn[at] = _stroke(message)
+        ends |= {begin: "o", end: _tip(message, ">" if begin < end else "<")}
+    return "".join(ends.get(at, character) for at, character in enumerate(drawn))
+
+
+def _stroke(message: Message) -> str:
+    return "=" if message.late else "-"
+
+
+def _tip(message: Message, otherwise: str) -> str:
+    return "|" if message.fate == "ignored" else otherwise

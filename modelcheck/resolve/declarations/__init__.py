@@ -1,0 +1,1 @@
+"""Elaboration of a protocol's declarations: state, actions, properties and modules."""

@@ -1,0 +1,165 @@
+"""Markers: the statements of a protocol that tell of the calls and returns of operations."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TypeAlias
+
+from attrs import Factory, evolve
+
+from modelcheck.diagnostics import Collector, Label, hint, listing, near
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
+from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type
+from modelcheck.parse import tree
+from modelcheck.resolve.expressions.constructors import number_of
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import Module, ObjectEntity
+from modelcheck.resolve.symbols.scope import Scope
+from modelcheck.resolve.symbols.types import describe
+from modelcheck.resolve.symbols.variables import all_of_one_type, ambiguous_member
+
+Signature: TypeAlias = tuple[tuple[Type, ...], Type | None]
+"""The types of an operation's parameters and of its result, None if it returns nothing."""
+
+
+@frozen(eq=False)
+class Markers:
+    """Elaborates markers.
+
+    objects     the names that `call` may use
+    operations  the signatures of the operations of an object
+    """
+
+    terms: Elaborator
+    collector: Collector
+    objects: dict[str, tree.Claim] = Factory(dict)
+    operations: Callable[[tree.Claim, Module], dict[str, Signature]] = lambda *_: {}
+    reads_result: bool = False
+
+    def marker(
+        self, statement: tree.CallMarker | tree.ReturnMarker | tree.Abandon, scope: Scope, at: Scope
+    ) -> stmt.CallOperation | stmt.ReturnOperation | stmt.AbandonOperation:
+        """The marker as a statement.
+
+        at  where what is returned is elaborated
+        """
+        span = statement.span
+        match statement:
+            case tree.CallMarker():
+                return self._call(statement, scope)
+            case tree.ReturnMarker(value, caller):
+                who = self._caller(caller, scope)
+                result = None if value is None else self._result(value, at)
+                return stmt.ReturnOperation(result, who, not self.reads_result, span=span)
+            case tree.Abandon(caller):
+                return stmt.AbandonOperation(self._caller(caller, scope), span=span)
+
+    def _call(self, call: tree.CallMarker, scope: Scope) -> stmt.CallOperation:
+        name = call.object.name
+        types: tuple[Type, ...] = ()
+        if name not in self.objects:
+            close = near(name, self.objects)
+            self.collector.error(
+                "unknown-object",
+                f"no object is called `{name}`",
+                call.object.span,
+                help=(
+                    f"did you mean {listing(close or self.objects, 'or')}?"
+                    if self.objects
+                    else f"declare what its operations must look like: "
+                    f"`linearizable {name}: Register(...)`",
+                ),
+            )
+        else:
+            self._judge_operation(call, scope.module)
+            signatures = self.operations(self.objects[name], scope.module)
+            types, _ = signatures.get(call.operation.name, ((), None))
+        if len(types) == len(call.arguments):
+            arguments = tuple(
+                self.terms.wanted(argument, scope, type_)
+                for argument, type_ in zip(call.arguments, types, strict=True)
+            )
+        else:
+            arguments = tuple(self.terms.term(argument, scope) for argument in call.arguments)
+        caller = self._caller(call.caller, scope)
+        return stmt.CallOperation(name, call.operation.name, arguments, caller, span=call.span)
+
+    def _caller(self, written: tree.Term, scope: Scope) -> core.Term:
+        """Who calls. A number of no named type is a member of the only group over a range."""
+        who = self.terms.term(written, scope)
+        # The type is part of who a caller is, and these have other types for the same value.
+        if isinstance(who.type, Option):
+            self.collector.error(
+                "option-unopened",
+                f"{describe(who.type)} where a caller is wanted",
+                written.span,
+                help=("match it first: `is some(x)` binds `x` to its value",),
+            )
+        elif isinstance(who.type, Set | Bag | Seq | Map):
+            self.collector.error(
+                "type-mismatch",
+                f"{describe(who.type)} where a caller is wanted",
+                written.span,
+                help=("a caller is a member of a sort, a number, a bool or a value of a union",),
+            )
+        if not is_number(who.type) or who.type.declared is not None:
+            return who
+        owners = [o for o in scope.module.owners if o.key is not None and is_number(o.key)]
+        if not all_of_one_type(owners):
+            ambiguous_member(self.collector, "`by`", owners, written.span)
+        key = owners[0].key if owners else who.type
+        declared = key.declared if key is not None and is_number(key) else None
+        return evolve(who, type=evolve(who.type, declared=declared))
+
+    def _result(self, value: tree.Term, scope: Scope) -> core.Term:
+        """What a step returns: a value that some operation of the objects may return."""
+        types: list[Type] = []
+        for claim in self.objects.values():
+            signatures = self.operations(claim, scope.module)
+            if not signatures:  # the object is not known: anything may be meant
+                return self.terms.term(value, scope)
+            found = [type_ for _, type_ in signatures.values() if type_ is not None]
+            types += [each for each in found if each not in types]
+        if len(types) == 1:
+            return self.terms.wanted(value, scope, types[0])
+        result = self.terms.term(value, scope)
+        # Which operation returns is known when it does; a T may be meant for a T?.
+        items = [each.item for each in types if isinstance(each, Option)]
+        if types and not any(agree(result.type, each) for each in (*types, *items)):
+            self.collector.error(
+                "type-mismatch",
+                f"{describe(result.type)} where the result of an operation is wanted",
+                value.span,
+                notes=("operations return " + " or ".join(map(describe, types)),),
+            )
+        return result
+
+    def _judge_operation(self, call: tree.CallMarker, module: Module) -> None:
+        """Whether the object has the operation, with so many parameters."""
+        entity = module.find_upper(self.objects[call.object.name].object.name)
+        if not isinstance(entity, ObjectEntity):
+            return
+        operations = {each.name.name: each for each in entity.declaration.operations}
+        name = call.operation.name
+        declared = operations.get(name)
+        if declared is None:
+            self.collector.error(
+                "unknown-operation",
+                f"`{entity.name}` has no operation `{name}`",
+                call.operation.span,
+                labels=(Label(entity.span, "declared here"),),
+                help=(hint(name, operations),),
+            )
+        elif len(declared.parameters) != len(call.arguments):
+            self.collector.error(
+                "operation-arguments",
+                f"`{name}` takes {number_of(len(declared.parameters), 'argument')}, "
+                f"not {len(call.arguments)}",
+                call.span,
+                labels=(Label(declared.name.span, "declared here"),),
+                help=("give one argument for each parameter of the operation",),
+            )

@@ -1,0 +1,140 @@
+"""Parts: templates with state and actions, used under a name.
+
+Of `use Network(...) as votes` the group is called `votes`, and everything else `votes.send`. The
+variables of an `each` group join those that the members have already.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Collector
+from modelcheck.lazy_attrs import frozen
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.properties import bind_parameters, open_parameters
+from modelcheck.resolve.expressions.context import CLOSED
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.names import (
+    Declarer,
+    GroupEntity,
+    Module,
+    TemplateEntity,
+    declare_single_forms,
+)
+
+
+@frozen(eq=False)
+class Part:
+    """A use of a template that has more than properties."""
+
+    use: tree.Use
+    template: TemplateEntity
+
+    @property
+    def name(self) -> tree.Identifier:
+        return self.use.alias or self.use.template
+
+    @property
+    def members(self) -> tuple[tree.AnyDeclaration, ...]:
+        return self.template.declaration.members
+
+    @property
+    def groups(self) -> list[tree.Group]:
+        return [g for each in self.members if isinstance(each, tree.State) for g in each.groups]
+
+    def outside(self, name: tree.Identifier) -> tree.Identifier:
+        """What the protocol calls something of the part."""
+        return evolve(name, name=f"{self.name.name}.{name.name}")
+
+    def declarations(self) -> Iterator[tree.AnyDeclaration]:
+        """What it adds to the protocol, under the names that it has there."""
+        for each in (*self.members, *self.template.declaration.properties):
+            if isinstance(each, tree.Step) and each.events:
+                events = (evolve(e, action=self.outside(e.action)) for e in each.events)
+                each = evolve(each, events=tuple(events))
+            if isinstance(each, tree.Action | tree.Property):
+                yield evolve(each, name=self.outside(each.name))
+            elif isinstance(each, tree.FairGroup):
+                yield evolve(each, actions=tuple(map(self.outside, each.actions)))
+            elif isinstance(each, tree.State):
+                groups = (g if g.kind == "each" else evolve(g, name=self.name) for g in each.groups)
+                yield evolve(each, groups=tuple(groups))
+
+    def instance(self, user: Module, terms: Elaborator, *, alone: bool = False) -> Module:
+        """The names that its declarations see; its `let`s and effects become known to the user.
+
+        alone  its parameters stand for anything
+        """
+        library, head = self.template.module, self.template.declaration.parameters
+        made = Module(library.source, None, library)
+        made.owners, made.variables, made.initial = user.owners, user.variables, user.initial
+        for each in self.members:
+            Declarer(made, terms.collector).declare(each)
+        self._judge_group(made, terms.collector)
+        for name, entity in made.lower.items():
+            if isinstance(entity, GroupEntity):
+                made.lower[name] = evolve(entity, name=self.name.name)
+            else:
+                user.lower[f"{self.name.name}.{name}"] = entity
+        if alone:
+            open_parameters(head, made, terms)
+        else:
+            what, given, at = self.template.name, self.use.bindings, self.use.template.span
+            bind_parameters(what, head, given, made, user, at, terms, terms.collector, CLOSED)
+        declare_single_forms(made)
+        rules = (rule.partition(".") for rule in terms.without.get(user, ()))
+        terms.without[made] = tuple(rule for part, _, rule in rules if part == self.name.name)
+        return made
+
+    def _judge_group(self, module: Module, collector: Collector) -> None:
+        """All that goes by the part's name must differ."""
+        own = [each for each in self.groups if each.kind != "each"]
+        for group in own[1:]:
+            collector.error(
+                "second-block",
+                "a second group in a part, beside those of `each`",
+                group.name.span,
+                help=("keep its variables in one group, which gets the name after `as`",),
+            )
+        for name in (variable.name for group in own for variable in group.variables):
+            if (other := module.lower.get(name.name)) and not isinstance(other, GroupEntity):
+                Declarer(module, collector).twice(
+                    "duplicate-name", "name", name.name, other.span, name.span
+                )
+        if own[1:]:
+            collector.refuse_if_any()
+
+
+def part_of(declared: tree.AnyDeclaration, module: Module) -> Part | None:
+    """None unless the declaration uses a part."""
+    if isinstance(declared, tree.Use):
+        template = module.find_upper(declared.template.name)
+        if isinstance(template, TemplateEntity) and template.declaration.members:
+            return Part(declared, template)
+    return None
+
+
+def parts_of(module: Module) -> list[Part]:
+    """Those that a file uses."""
+    declarations = module.file.declarations if module.file else ()
+    return [part for each in declarations if (part := part_of(each, module))]
+
+
+def declare_parts(module: Module, collector: Collector) -> None:
+    """Make the parts and their actions known. Imports must be in place."""
+    for part in parts_of(module):
+        name, own = part.name, [each for each in part.groups if each.kind != "each"]
+        if name.name[0].isupper():
+            collector.error(
+                "unnamed-part",
+                f"the part `{part.template.name}` needs a lower-case name",
+                name.span,
+                help=(f"end the line with `as {part.template.name.lower()}`",),
+            )
+        group = own[0] if own else tree.Group("single", name, (), span=name.span)
+        Declarer(module, collector).lower(GroupEntity(name.name, group, name.span))
+        module.actions |= {
+            e.name.name: e for e in part.declarations() if isinstance(e, tree.Action)
+        }

@@ -1,0 +1,52 @@
+"""Ghosts that only proofs have. A check drops their updates, and the lemmas that read them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from modelcheck.diagnostics import Collector
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Invariant, Refinement
+from modelcheck.model.visit import children, walk
+from modelcheck.parse import tree
+from modelcheck.resolve.symbols.names import Module
+
+
+def is_for_proofs(part: object) -> bool:
+    """Whether it is a lemma that reads such a ghost."""
+    return isinstance(part, Invariant) and part.lemma and any(_reads(walk(part)))
+
+
+def _reads(nodes: Iterable[object]) -> Iterator[core.Read]:
+    return (each for each in nodes if isinstance(each, core.Read) and each.variable.for_proofs)
+
+
+def judge_proof_ghosts(parts: Sequence[object], module: Module, collector: Collector) -> None:
+    """Refuse whatever would let a check depend on one."""
+    lemmas = [each.name for each in parts if isinstance(each, Invariant) and is_for_proofs(each)]
+    spans = [each.span for each in _reads(_in_checks(parts))]
+    for each in tree.nodes((module.file,)):
+        if isinstance(each, tree.ExpectProperty) and each.name in lemmas:
+            spans.append(each.span)
+        elif isinstance(each, tree.Variable) and each.modifier == "proof" and each.choice:
+            spans.append(each.choice.span)
+    for span in spans:
+        collector.error(
+            "proof-ghost",
+            "a check would depend on a variable that only proofs have",
+            span,
+            notes=("it begins with one value; only lemmas, and the updates of such, read it",),
+            help=("declare it `ghost` instead of `proof`",),
+        )
+
+
+def _in_checks(parts: Sequence[object]) -> Iterator[object]:
+    waiting, seen = list(parts), set[int]()
+    while waiting:
+        part = waiting.pop()
+        is_dropped = isinstance(part, stmt.Assign | stmt.Change) and part.place.variable.for_proofs
+        if id(part) not in seen and not is_dropped and not is_for_proofs(part):
+            seen.add(id(part))
+            yield part
+            waiting += part.mapping if isinstance(part, Refinement) else children(part)

@@ -1,0 +1,383 @@
+"""A protocol's declarations, elaborated: state, actions, properties.
+
+Used with parameters open, to find what is wrong with the file whatever a check
+sets, and with everything set, to make a check's model.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from itertools import chain, repeat, takewhile
+from typing import TypeAlias
+
+from attrs import Factory, evolve, field
+
+from modelcheck.analysis.equations import variables_read, with_equations
+from modelcheck.diagnostics import Collector
+from modelcheck.lazy_attrs import define
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Action, Claim, History, Model, Property
+from modelcheck.model.proof import Axiom
+from modelcheck.model.types import Nothing, Type
+from modelcheck.model.visit import dependence, walk
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.fairness import fairness_of, share_fairness
+from modelcheck.resolve.declarations.linearizable import Objects
+from modelcheck.resolve.declarations.markers import Markers
+from modelcheck.resolve.declarations.parts import Part, part_of
+from modelcheck.resolve.declarations.proof_ghosts import is_for_proofs
+from modelcheck.resolve.declarations.properties import Lines, Properties
+from modelcheck.resolve.declarations.state import StateBlock
+from modelcheck.resolve.declarations.statements import BodyWrites, Statements
+from modelcheck.resolve.expressions.binders import bind
+from modelcheck.resolve.expressions.calls import function, parameter_types
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols import intervals
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import (
+    EffectEntity,
+    LetEntity,
+    Module,
+    ObjectEntity,
+    ParameterEntity,
+    TemplateEntity,
+    TypeEntity,
+)
+from modelcheck.resolve.symbols.scope import Scope, Site, wrap
+from modelcheck.resolve.symbols.variables import is_member
+
+GUARD = Site("a guard")
+INIT = Site("`init`", ghosts=True)
+CONSTRAINT = Site("a constraint")
+BOUND = Site("a fault bound", state=False)
+AXIOM = Site("an axiom", state=False)
+
+Refine: TypeAlias = Callable[["Protocol", tree.Refines], Property | None]
+Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
+"""A declaration, and the names that it sees."""
+Budgets: TypeAlias = Mapping[str, int | None]
+"""Faults whose bound a check replaces; None is any number of steps."""
+
+
+@define(eq=False)
+class Protocol:
+    """Elaborates one protocol's declarations in order.
+
+    refine  elaborates a `refines`; None where it is to be left out (in an abstract protocol)
+    only    the properties that a proof is about: then nothing is elaborated that it does not need
+    alone   `let`s and effects as they are by themselves, whether anything uses them or not; ranks
+    computed  an equation for each initial value that is no constant
+    lines   what a rank may read of each line of a liveness property
+    """
+
+    module: Module
+    terms: Elaborator
+    collector: Collector
+    budgets: Budgets | None = None
+    refine: Refine | None = None
+    only: frozenset[str] | None = None
+    statements: Statements = field(init=False)
+    objects: Objects = field(init=False)
+    actions: list[Action] = Factory(list)
+    properties: list[Property] = Factory(list)
+    axioms: list[Axiom] = Factory(list)
+    returns: dict[str, list[Type]] = Factory(dict)
+    init: list[core.Term] = Factory(list)
+    computed: list[core.Term] = Factory(list)
+    stops: core.Term | None = None
+    constraint: core.Term | None = None
+    alone: list[core.Function | stmt.Effect | core.Term] = Factory(list)
+    lines: Lines = Factory(dict)
+
+    def __attrs_post_init__(self) -> None:
+        self.module.owners.clear()
+        self.module.variables.clear()
+        self.module.initial.clear()
+        claims = {
+            each.name.name: each for each in self.declarations if isinstance(each, tree.Claim)
+        }
+        self.objects = Objects(self.terms, self.collector)
+        markers = Markers(
+            self.terms, self.collector, claims, self.objects.operations, self._reads_result()
+        )
+        self.statements = Statements(self.terms, self.collector, markers)
+
+    @property
+    def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
+        """The file's declarations."""
+        return self.module.file.declarations if self.module.file else ()
+
+    def _reads_result(self) -> bool:
+        """Whether a `step` property may read `result`, its own or that of a template."""
+        templates = (
+            e.declaration for e in self.module.upper.values() if isinstance(e, TemplateEntity)
+        )
+        properties = chain(self.declarations, *(each.properties for each in templates))
+        steps = tuple(each for each in properties if isinstance(each, tree.Step))
+        return any(isinstance(e, tree.Name) and e.name == "result" for e in tree.nodes(steps))
+
+    def elaborate(self) -> None:
+        """Everything that a model needs."""
+        placed = list[Placed]()
+        for each in self.declarations:
+            if (part := part_of(each, self.module)) is None:
+                placed.append((each, self.module))
+            else:
+                placed += zip(part.declarations(), repeat(part.instance(self.module, self.terms)))
+        self._elaborate(placed)
+
+    def _elaborate(self, placed: Sequence[Placed]) -> None:
+        blocks = list[StateBlock]()
+        for each, module in placed:
+            if isinstance(each, tree.State):
+                blocks.append(StateBlock(self.terms, self.collector, module))
+                blocks[-1].groups(each)
+        for block in blocks:
+            block.begin(self.computed)
+        for each, module in placed:
+            match each:
+                case tree.Init():
+                    parts, _ = self.terms.conjunction(each.body, Scope(self.module, INIT))
+                    self.init += parts
+                case tree.StopsWhen(condition) if self.only is None:
+                    scope = Scope(self.module, Site("`stops when`"))
+                    self.stops = self.terms.condition(condition, scope).term
+                case tree.Constraint(condition) if self.only is None:
+                    scope = Scope(self.module, CONSTRAINT)
+                    self.constraint = self.terms.condition(condition, scope).term
+                case tree.Action():
+                    self.actions.append(self._action(each, module))
+        for each, _ in placed:
+            if isinstance(each, tree.FairGroup):
+                share_fairness(each, self.actions, self.collector)
+        self._elaborate_properties(placed)
+
+    def restrict(self, lines: Iterable[tree.Restriction]) -> None:
+        """Add what a check says to the file's `init` and `constraint`."""
+        for line in lines:
+            scope = Scope(self.module, INIT if line.word == "init" else CONSTRAINT)
+            term, old = self.terms.condition(line.condition, scope).term, self.constraint
+            if line.word == "init":
+                self.init.append(term)
+            else:
+                self.constraint = core.And((old, term), span=term.span) if old else term
+
+    def _elaborate_properties(self, placed: Sequence[Placed]) -> None:
+        arguments = {
+            action.name: tuple((b.name, b.type) for b in action.binders) for action in self.actions
+        }
+        properties = Properties(self.terms, self.collector, arguments, self.returns, self.lines)
+        for each, module in placed:
+            match each:
+                case (
+                    tree.Invariant()
+                    | tree.Step()
+                    | tree.Reachable()
+                    | tree.AlwaysPossible()
+                    | tree.Liveness()
+                ) if self._wants(each.name.name):
+                    self.properties.append(properties.property(each, module))
+                case tree.Use():
+                    self.properties += properties.use(each, self.module, self._wants)
+                case tree.Axiom():
+                    parts, _ = self.terms.conjunction(each.body, Scope(self.module, AXIOM))
+                    name = each.name.name
+                    self.axioms.append(Axiom(name, parts, doc=each.doc, span=each.name.span))
+                case tree.Refines():
+                    if self.refine is not None:
+                        refinement = self.refine(self, each)
+                        if refinement is not None:
+                            self.properties.append(refinement)
+                case tree.Linearizable() | tree.SequentiallyConsistent() if self.only is None:
+                    claim = self.objects.bind(each, self.module)
+                    if claim is not None:
+                        self.properties.append(claim)
+
+    def _wants(self, name: str) -> bool:
+        return self.only is None or name in self.only
+
+    def unused(self) -> None:
+        """Elaborate what nothing may have used: types, lets, effects, templates, objects."""
+        arguments = {a.name: tuple((b.name, b.type) for b in a.binders) for a in self.actions}
+        properties = Properties(self.terms, self.collector, arguments, self.returns)
+        for entity in [*self.module.upper.values(), *self.module.lower.values()]:
+            match entity:
+                case TypeEntity() if entity.module is self.module:
+                    self.terms.types.declared(entity, entity.span)
+                case ParameterEntity() if entity.module is self.module:
+                    self.terms.parameter_term(entity, entity.span)
+                case LetEntity() if entity.module is self.module:
+                    types = parameter_types(self.terms, entity.parameters, entity.module)
+                    made = function(self.terms, entity, types, entity.span)
+                    self.alone += [] if made is None else made[:1]
+                case EffectEntity() if entity.module is self.module:
+                    self.alone += self.statements.effect_alone(entity)
+                case TemplateEntity() if (
+                    entity.module is self.module and entity.declaration.members
+                ):
+                    self._part_alone(entity)
+                case TemplateEntity() if entity.module is self.module:
+                    properties.template_alone(entity)
+                case ObjectEntity() if entity.module is self.module:
+                    self.objects.alone(entity)
+                case _:
+                    pass
+
+    def _part_alone(self, entity: TemplateEntity) -> None:
+        """As all that there is in a protocol."""
+        part = Part(tree.Use(entity.declaration.name, (), None, span=entity.span), entity)
+        module = part.instance(Module(self.module.source), self.terms, alone=True)
+        protocol = Protocol(module, self.terms, self.collector)
+        protocol._elaborate([(each, module) for each in part.declarations()])
+        protocol.unused()
+
+    # --- actions --------------------------------------------------------------------
+
+    def _action(self, declared: tree.Action, module: Module) -> Action:
+        scope = Scope(module, GUARD)
+        name = declared.name.name
+        binders, inner = bind(self.terms, declared.binders, scope)
+        written = BodyWrites()
+        body = self.statements.body(declared.body, inner.at(Site("an action")), written)
+        if declared.rule is not None and self.terms.leaves_out(declared, scope.module):
+            never = core.Truth(False, span=declared.rule.span)
+            body = (stmt.Guard(never, span=never.span), *body)
+        self.returns[name] = written.returns
+        return Action(
+            name,
+            declared.fault,
+            binders,
+            body,
+            fairness_of(declared, binders, self.collector),
+            self._bound(declared, module),
+            None,
+            *self._process(binders, body),
+            doc=declared.doc,
+            span=declared.name.span,
+        )
+
+    def _process(
+        self, binders: tuple[core.Binder, ...], body: tuple[stmt.Statement, ...]
+    ) -> tuple[int | None, str | None]:
+        """The first argument that indexes an `each` group, and the group.
+
+        By its type; a number of no type that keys one by its use.
+        """
+        for position, binder in enumerate(binders):
+            for owner in self.module.owners:
+                if owner.key is not None and is_member(binder.type, owner.key):
+                    return position, owner.name
+            if is_number(binder.type) and (group := _indexed(binder.name, (binders, body), set())):
+                return position, group
+        return None, None
+
+    def _bound(self, declared: tree.Action, module: Module) -> int | None:
+        own: int | None = None
+        if declared.at_most is not None:
+            elaborated = self.terms.number(declared.at_most, Scope(module, BOUND))
+            own = intervals.constant(elaborated.type)
+            if own is None and self.terms.closed and not isinstance(elaborated.type, Nothing):
+                own = self.terms.constant_value(elaborated)
+                if not self.terms.settled(elaborated):
+                    self._refuse_open_bound(declared, elaborated)
+            if own is not None and own < 0:
+                self.collector.error(
+                    "negative-bound",
+                    f"`at most` comes to {own}",
+                    declared.at_most.span,
+                    help=("give the number of times that the fault may happen, from 0 up",),
+                )
+        if declared.fault and self.budgets is not None and declared.name.name in self.budgets:
+            return self.budgets[declared.name.name]
+        return own
+
+    def _refuse_open_bound(self, declared: tree.Action, bound: core.Term) -> None:
+        name = dependence(bound)
+        assert declared.at_most is not None
+        self.collector.error(
+            "open-bound",
+            f"how often `{declared.name.name}` happens depends on `{name}`, "
+            "which the proof leaves open",
+            declared.at_most.span,
+            notes=("steps of a fault are counted up to a number that is known",),
+            help=(f"set `{name}` in the proof, or drop `at most`: then every number is proved",),
+        )
+
+    # --- the model ------------------------------------------------------------------
+
+    def _init_lines(self) -> tuple[core.Term, ...]:
+        """A value is computed only for the choices that the lines before its first use let pass."""
+        computed = {
+            next(e.variable for e in walk(t) if isinstance(e, core.Read)) for t in self.computed
+        }
+        early = list(takewhile(lambda line: not computed & variables_read(line), self.init))
+        return (*early, *self.computed, *self.init[len(early) :])
+
+    def _may_stop(self) -> core.Term | None:
+        held = [term for each in self.actions if self.only is None and (term := _held_back(each))]
+        return core.Or((*held, *filter(None, [self.stops]))) if held else self.stops
+
+    def model(self, settings: tuple[tuple[str, str], ...]) -> Model:
+        """The model, its bounded faults counted after the variables."""
+        position = len(self.module.variables)
+        actions: list[Action] = []
+        for action in self.actions:
+            if action.at_most is not None:
+                action = evolve(action, counter=position)
+                position += 1
+            actions.append(action)
+        claims = tuple(each for each in self.properties if isinstance(each, Claim))
+        model = Model(
+            self.module.protocol or "",
+            settings,
+            tuple(self.module.owners),
+            tuple(self.module.variables),
+            tuple(self.module.initial),
+            self._init_lines(),
+            tuple(actions),
+            tuple(e for e in self.properties if not (self.terms.is_for_check and is_for_proofs(e))),
+            self._may_stop(),
+            self.constraint,
+            History(claims) if claims else None,
+        )
+        return with_equations(model) if self.terms.closed else model
+
+
+def _held_back(action: Action) -> core.Term | None:
+    """That only a limit keeps the action from a step; None for a fault, and without a limit."""
+    term: core.Term | None = None
+    for each in reversed(action.guards):
+        if isinstance(each, stmt.Guard) and each.limit:
+            term = core.Or((core.Not(each.condition), term or core.Truth(False)))
+        elif term and isinstance(each, stmt.Guard):
+            term = core.And((each.condition, term))
+        elif term and isinstance(each, stmt.Bind):
+            term = wrap(((each.name, each.value),), term)
+    if term is None or action.fault:
+        return None
+    return core.Exists(action.binders, term) if action.binders else term
+
+
+def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
+    """The first group whose member the name picks, also as the argument of a `let` or effect."""
+    for node in walk(part, called=False):
+        match node:
+            case core.Read(variable, core.Name(index)) | stmt.Place(variable, core.Name(index)) if (
+                index == name
+            ):
+                return variable.owner.name
+            case stmt.Lose(owner, core.Name(index)) if index == name:
+                return owner.name
+            case core.Call() | stmt.Invoke():
+                called = node.function if isinstance(node, core.Call) else node.effect
+                for (inner, _), given in zip(called.parameters, node.arguments, strict=True):
+                    if (
+                        isinstance(given, core.Name)
+                        and given.name == name
+                        and (id(called), inner) not in seen
+                    ):
+                        seen.add((id(called), inner))
+                        if group := _indexed(inner, called.body, seen):
+                            return group
+    return None

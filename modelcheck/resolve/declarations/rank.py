@@ -1,0 +1,58 @@
+"""`by rank`: the rank of a proof's line, read with the names that the liveness property binds."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from attrs import evolve
+
+from modelcheck.model import terms as core
+from modelcheck.model.model import Liveness
+from modelcheck.model.rank import Ranking, is_rank
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.properties import PROPERTY
+from modelcheck.resolve.declarations.protocol import Protocol
+from modelcheck.resolve.expressions.context import bare
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.scope import Condition, Scope, wrap
+from modelcheck.resolve.symbols.types import describe
+
+
+def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
+    """One for each line of each liveness property that the goal names; none without a rank."""
+    if goal.rank is None:
+        return
+    terms, items = protocol.terms, _items(goal.rank)
+    found = {each.name: each for each in protocol.properties if isinstance(each, Liveness)}
+    for name in (".".join(part.name for part in path) for path in goal.names):
+        for line, obligation in enumerate(found[name].obligations if name in found else ()):
+            scope, known = protocol.lines[id(obligation)]
+            scope = evolve(scope, module=protocol.module, site=PROPERTY)
+            lasting = None
+            if goal.lasting is not None:
+                known = terms.condition(goal.lasting, scope)
+                lasting = known.term
+            known = known or Condition(core.Truth(True))
+            scope = terms.after(known, scope, goal.span)
+            parts = tuple(wrap(known.lets, _part(terms, item, scope)) for item in items)
+            yield Ranking(name, line, obligation, parts, lasting, span=goal.rank.span)
+
+
+def _items(rank: tree.Term) -> list[tree.Term]:
+    """The parts of a tuple. One inside it orders as its own parts do."""
+    if isinstance(written := bare(rank), tree.TupleTerm):
+        return [each for item in written.items for each in _items(item)]
+    return [written]
+
+
+def _part(terms: Elaborator, item: tree.Term, scope: Scope) -> core.Term:
+    part = evolve(terms.term(item, scope), span=item.span)
+    if not is_rank(part.type):
+        terms.collector.error(
+            "not-a-rank",
+            f"{describe(part.type)} where a rank is wanted",
+            item.span,
+            notes=("a rank is a number, a condition, a set, a bag, a map of these, or a tuple",),
+            help=("count what is left to do: `if x is Form then 1 else 0`, `len(s)`",),
+        )
+    return part

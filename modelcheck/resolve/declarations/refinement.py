@@ -1,0 +1,315 @@
+"""`refines`: the abstract protocol at the concrete one's instance, and the mapping between them.
+
+The abstract file is elaborated anew with its sorts and parameters replaced by
+the concrete protocol's types and terms, so both speak of the same values.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.analysis.equations import any_value
+from modelcheck.diagnostics import Collector, Label, Refused, did_you_mean, hint, listing
+from modelcheck.model import terms as core
+from modelcheck.model.model import Property, Refinement
+from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
+from modelcheck.model.variables import Variable
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.abstract_fields import Sizes, field_sizes
+from modelcheck.resolve.declarations.protocol import Protocol
+from modelcheck.resolve.expressions.constructors import universe
+from modelcheck.resolve.expressions.context import CLOSED
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.names import (
+    BoundValue,
+    Module,
+    ParameterEntity,
+    ProtocolEntity,
+    SortEntity,
+)
+from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.types import describe, fits
+from modelcheck.source import Span
+
+MAPPING = Site("a mapping", ghosts=True)
+
+
+def refine_open(concrete: Protocol, declared: tree.Refines) -> Property | None:
+    """The refinement with parameters open: for its diagnostics."""
+    return refine(concrete, declared, lambda term: None)
+
+
+def refine(
+    concrete: Protocol,
+    declared: tree.Refines,
+    constant_value: Callable[[core.Term], int | None],
+) -> Property | None:
+    """The refinement as a property named after the abstract protocol; None after an error."""
+    name = declared.protocol.name
+    collector = concrete.collector
+    entity = concrete.module.find_upper(name)
+    if not isinstance(entity, ProtocolEntity):
+        protocols = [
+            each
+            for each in concrete.module.upper_names()
+            if isinstance(concrete.module.find_upper(each), ProtocolEntity)
+        ]
+        collector.error(
+            "unknown-protocol",
+            f"no protocol `{name}`",
+            declared.protocol.span,
+            help=(
+                did_you_mean(name, protocols)
+                or f'import it: `import "{name.lower()}.model" ({name})`',
+            ),
+        )
+        return None
+    before = len(collector.errors)
+    elaborate = partial(_abstract, concrete, declared, entity.module, constant_value)
+    abstract = elaborate(collector, None)
+    # With the types as they are written, a variable or domain without a bound has been rejected.
+    is_searched = concrete.terms.is_for_check and len(collector.errors) == before
+    if is_searched and (candidates := field_sizes(abstract)):
+        abstract = elaborate(collector, _first_usable(candidates, elaborate))
+    mapping = _variables(concrete, declared, abstract)
+    for variable, first in zip(entity.module.variables, entity.module.initial, strict=True):
+        if first.choice == any_value(variable.type):  # its values are listed: are they few enough?
+            universe(abstract.terms, variable.type, variable.span or declared.span)
+    if len(collector.errors) > before:
+        return None
+    return Refinement(
+        name,
+        # What abstract callers do is not mapped.
+        evolve(abstract.model(()), history=None, equations=()),
+        mapping,
+        declared.liveness,
+        doc=declared.doc,
+        span=declared.protocol.span,
+    )
+
+
+def _first_usable(
+    candidates: Sequence[Sizes], elaborate: Callable[[Collector, Sizes], Protocol]
+) -> Sizes:
+    """The first sizes that cause no error, such as a sum beyond 64 bits; else the last."""
+    for sizes in candidates[:-1]:
+        trial = Collector()
+        with suppress(Refused):
+            elaborate(trial, sizes)
+            trial.refuse_if_any()
+            return sizes
+    return candidates[-1]
+
+
+def _abstract(
+    concrete: Protocol,
+    declared: tree.Refines,
+    module: Module,
+    constant_value: Callable[[core.Term], int | None],
+    collector: Collector,
+    sizes: Sizes | None,
+) -> Protocol:
+    """The abstract protocol, elaborated over the concrete one's sorts and parameters.
+
+    sizes  for the fields that have no bound, see `abstract_fields`; None leaves them without
+    """
+    terms = concrete.terms
+    given = {each.name.name: each for each in declared.mappings if each.field is None}
+    sorts: dict[str, Type] = {}
+    values: dict[ParameterEntity, core.Term] = {}
+
+    def sort(entity: SortEntity) -> Type:
+        if entity.name not in sorts:
+            sorts[entity.name] = _sort(entity, given, concrete, declared)
+        return sorts[entity.name]
+
+    def parameter(entity: ParameterEntity, span: Span) -> core.Term:
+        if entity not in values:
+            values[entity] = _parameter(entity, given, concrete, declared, elaborator)
+        return evolve(values[entity], span=span)
+
+    elaborator = Elaborator(collector, terms.closed, sort, parameter, constant_value)
+    if sizes is not None:
+        elaborator.types.capacities, elaborator.types.first_sizes = {}, sizes
+    known = [n for n, e in module.upper.items() if isinstance(e, SortEntity | ParameterEntity)]
+    for name in known:  # what is not mapped stands for what is called alike
+        place = given[name].name if name in given else concrete.module.find_upper(name)
+        terms.uses.add(None if place is None else place.span, module.upper[name])
+    for each in declared.mappings:
+        if each.field is None and not isinstance(
+            module.upper.get(each.name.name), SortEntity | ParameterEntity
+        ):
+            collector.error(
+                "unknown-mapping",
+                f"`{module.protocol}` has no sort or parameter `{each.name.name}`",
+                each.name.span,
+                help=(hint(each.name.name, known, "variables are mapped as `group.variable = t`"),),
+            )
+    abstract = Protocol(module, elaborator, collector)
+    abstract.elaborate()
+    return abstract
+
+
+def _sort(
+    entity: SortEntity,
+    given: dict[str, tree.Mapping],
+    concrete: Protocol,
+    declared: tree.Refines,
+) -> Type:
+    mapping = given.get(entity.name)
+    terms, module = concrete.terms, concrete.module
+    if mapping is None:
+        if module.find_upper(entity.name) is None:
+            concrete.collector.error(
+                "unmapped-name",
+                f"the abstract `{entity.name}` has no counterpart",
+                declared.protocol.span,
+                labels=(Label(entity.span, "declared here"),),
+                help=(f"add `{entity.name} = ...` after `with`",),
+            )
+            return NOTHING
+        return terms.types.named(entity.name, declared.protocol.span, module)
+    value = mapping.value
+    if isinstance(value, tree.Upper):
+        type_ = terms.types.named(value.name, value.span, module)
+        if isinstance(type_, Sort | Range | Int | Nothing) or (
+            isinstance(type_, Union) and type_.is_enum
+        ):
+            return type_
+    concrete.collector.error(
+        "sort-mapping",
+        f"the sort `{entity.name}` is mapped to something that is not a type of members",
+        value.span,
+        help=("map it to a sort, an enum or a named range",),
+    )
+    return NOTHING
+
+
+def _parameter(
+    entity: ParameterEntity,
+    given: dict[str, tree.Mapping],
+    concrete: Protocol,
+    declared: tree.Refines,
+    abstract: Elaborator,
+) -> core.Term:
+    type_ = abstract.types.of(entity.type, entity.module)
+    terms, module = concrete.terms, concrete.module
+    mapping = given.get(entity.name)
+    if mapping is not None:
+        return terms.wanted(mapping.value, Scope(module, CLOSED), type_)
+    own = module.find_upper(entity.name)
+    at = declared.protocol.span
+    if isinstance(own, ParameterEntity):
+        return terms.fit(terms.parameter_term(own, at), type_, at)
+    if isinstance(own, BoundValue):
+        return terms.fit(own.term, type_, at)
+    if entity.default is not None:
+        return abstract.wanted(entity.default, Scope(entity.module, CLOSED), type_)
+    concrete.collector.error(
+        "unmapped-name",
+        f"the abstract `{entity.name}` has no counterpart",
+        at,
+        labels=(Label(entity.span, "declared here"),),
+        help=(f"add `{entity.name} = ...` after `with`",),
+    )
+    return abstract.wrong(at)
+
+
+def _variables(
+    concrete: Protocol, declared: tree.Refines, abstract: Protocol
+) -> tuple[tuple[str | None, core.Term], ...]:
+    """A term over the concrete state for each abstract variable, in the abstract file's order."""
+    collector = concrete.collector
+    wanted = abstract.module.variables
+    found: dict[Variable, tuple[str | None, core.Term]] = {}
+    first: dict[Variable, Span] = {}
+    unknown = False
+    for mapping in declared.mappings:
+        if mapping.field is None:
+            continue
+        variable = _mapped_variable(mapping, wanted)
+        if variable is None:
+            names = [_as_mapped(v, mapping.name.name) for v in wanted]
+            unknown = True
+            written = f"{mapping.name.name}.{mapping.field.name}"
+            collector.error(
+                "unknown-abstract-variable",
+                f"`{abstract.module.protocol}` has no variable `{written}`",
+                mapping.name.span.to(mapping.field.span),
+                help=(did_you_mean(written, names) or f"its variables are {listing(names[:8])}",),
+            )
+            continue
+        if variable in found:
+            collector.error(
+                "mapped-twice",
+                f"`{_as_mapped(variable)}` is mapped twice",
+                mapping.name.span.to(mapping.field.span),
+                labels=(Label(first[variable], "first here"),),
+                help=("keep one of the two",),
+            )
+            continue
+        first[variable] = mapping.name.span.to(mapping.field.span)
+        concrete.terms.uses.add(mapping.field.span, variable)
+        if variable.owner.kind != "each":
+            concrete.terms.uses.add(mapping.name.span, variable.owner.span)
+        found[variable] = _mapped(mapping, variable, concrete)
+    missing = [v for v in wanted if v not in found]
+    if missing and not unknown:
+        collector.error(
+            "unmapped-variable",
+            f"the mapping to `{declared.protocol.name}` leaves out "
+            f"{listing([_as_mapped(v) for v in missing])}",
+            declared.protocol.span,
+            notes=("every variable of the abstract protocol is a term over this one's state",),
+            help=(f"add `{_as_mapped(missing[0])} = ...`, a term over the state, after `with`",),
+        )
+    return tuple(found[v] for v in wanted if v in found)
+
+
+def _mapped_variable(mapping: tree.Mapping, variables: list[Variable]) -> Variable | None:
+    """The abstract variable; of several groups that have it, the one whose name begins alike."""
+    assert mapping.field is not None
+    single = [v for v in variables if v.owner.kind != "each"]
+    if any(v.owner.name == mapping.name.name for v in single):
+        candidates = [v for v in single if v.owner.name == mapping.name.name]
+    else:
+        candidates = [v for v in variables if v.owner.kind == "each"]
+    found = [v for v in candidates if v.name == mapping.field.name]
+    alike = [v for v in found if v.owner.name.lower().startswith(mapping.name.name.lower())]
+    return next(iter(alike or found), None)
+
+
+def _as_mapped(variable: Variable, member: str | None = None) -> str:
+    """The left side of the variable's mapping; `member` is a name for the members of a sort."""
+    if variable.owner.kind == "each":
+        return f"{member or variable.owner.name[:1].lower()}.{variable.name}"
+    return variable.full_name
+
+
+def _mapped(
+    mapping: tree.Mapping, variable: Variable, concrete: Protocol
+) -> tuple[str | None, core.Term]:
+    scope = Scope(concrete.module, MAPPING)
+    member: str | None = None
+    if variable.owner.kind == "each":
+        assert variable.owner.key is not None
+        member = mapping.name.name
+        concrete.terms.refuse_shadowing(member, mapping.name.span, scope)
+        scope = scope.bind(member, Bound(variable.owner.key, mapping.name.span))
+        concrete.terms.uses.add(mapping.name.span, scope.names[member])
+    term = concrete.terms.term(mapping.value, scope, variable.type)
+    if not fits(term.type, variable.type):
+        concrete.collector.error(
+            "mapping-type",
+            f"`{_as_mapped(variable)}` is {describe(variable.type)}, "
+            f"mapped to {describe(term.type)}",
+            mapping.value.span,
+            labels=() if variable.span is None else (Label(variable.span, "declared here"),),
+            help=("types of the two levels agree if their forms and fields have the same names",),
+        )
+        return member, concrete.terms.wrong(mapping.value.span)
+    return member, concrete.terms.fit(term, variable.type, mapping.value.span)

@@ -1,0 +1,64 @@
+"""Rules: the lines, conditions and actions that have a name, by which a check leaves them out."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from modelcheck.diagnostics import Collector, hint
+from modelcheck.model.settings import LINES
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.parts import parts_of
+from modelcheck.resolve.symbols.names import Module
+
+
+def rules_in(part: tree.Node | tuple[object, ...]) -> Iterator[tree.Identifier]:
+    """The names of the rules, in the order of the text; several places may share one."""
+    return (e.rule for e in tree.nodes(part) if isinstance(e, tree.MayBeRule) and e.rule)
+
+
+def rules_of(module: Module) -> list[str]:
+    """Those that a check of the file may leave out."""
+    assert module.file is not None
+    own = (e for e in module.file.declarations if not (isinstance(e, tree.Template) and e.members))
+    names = list(rules_in(tuple(own)))
+    for part in parts_of(module):
+        names += map(part.outside, rules_in(part.template.declaration))
+    return list(dict.fromkeys(each.name for each in names))
+
+
+def judge_rule_name(
+    name: tree.Identifier, rules: Sequence[str], module: Module, collector: Collector
+) -> bool:
+    """Whether it is one of the rules; if not, that is reported."""
+    if name.name not in rules:
+        help = hint(name.name, rules, f"give a line this name: `{name.name}: when ...`")
+        for each in module.file.declarations if module.file else ():
+            if isinstance(each, tree.Action) and each.name.name == name.name:
+                help = f"a rule is a name in front of a line: `some_name: action {name.name}`"
+                if each.fault:
+                    help = f"to leave the fault out, give it no budget: `faults {name.name} = 0`"
+        collector.error("unknown-rule", f"no rule `{name.name}`", name.span, help=(help,))
+    return name.name in rules
+
+
+def judge_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:
+    """Report names that no check could use."""
+    assert module.file is not None
+    for each in tree.nodes(module.file):
+        match each:
+            case tree.RuleAxis(names):
+                for name in names:
+                    judge_rule_name(name, rules, module, collector)
+            case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
+                _refuse(rule, "a ghost is no rule", "name its updates instead", collector)
+            case tree.Not(tree.Parenthesized(rule=tree.Identifier() as rule)):
+                _refuse(
+                    rule, "without it this is `not true`", "put `not` inside the rule", collector
+                )
+            case tree.MayBeRule(rule=tree.Identifier() as rule) if rule.name in LINES:
+                _refuse(rule, "it begins a line of a check", "choose another name", collector)
+
+
+def _refuse(rule: tree.Identifier, reason: str, way_out: str, collector: Collector) -> None:
+    headline = f"`{rule.name}` cannot name a rule here: {reason}"
+    collector.error("not-a-rule", headline, rule.span, help=(way_out,))

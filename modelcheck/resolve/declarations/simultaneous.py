@@ -1,0 +1,81 @@
+"""Slips of whoever reads updates in order: two writes of a place, and sending its old value."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from modelcheck.diagnostics import Collector, Label, Severity
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.types import Seq
+from modelcheck.resolve.symbols.intervals import is_number
+
+
+def warn_of_old_values(block: Sequence[stmt.Statement], collector: Collector) -> None:
+    """Of the updates of one block, in the order in which they are written."""
+    counted = dict[core.Term, stmt.Place]()
+    for update in (each for each in block if isinstance(each, stmt.Assign | stmt.Change)):
+        place = update.place
+        for read in _carried(update.value) if place.variable.owner.kind == "channel" else ():
+            if read in counted and read.span and (changed := counted[read].span):
+                collector.error(
+                    "old-value",
+                    f"this sends `{read.span.text}` as it was before the step",
+                    read.span,
+                    labels=(Label(changed, "changed here"),),
+                    notes=("all terms of a step read the state before it",),
+                    help=(
+                        "for the new value, name it above both: `let next = ...`",
+                        f"if the old one is meant, say so: `let old = {read.span.text}`",
+                    ),
+                    severity=Severity.WARNING,
+                )
+        whole = core.Read(place.variable, place.index)
+        adds = isinstance(update.value, core.Arithmetic) and update.value.left == whole
+        if is_number(place.variable.type) and (adds or isinstance(update, stmt.Change)):
+            counted[whole] = place
+
+
+def _carried(value: core.Term) -> Iterator[core.Read]:
+    """The variables that a message has as they are."""
+    match value:
+        case core.Read():
+            yield value
+        case core.Make(_, parts) | core.SetOf(parts) | core.BagOf(parts):
+            yield from (read for each in parts for read in _carried(each))
+        case core.Present(item) | core.Collect(item):
+            yield from _carried(item)
+
+
+def refuse_double_writes(block: Sequence[stmt.Statement], collector: Collector) -> None:
+    """Two updates of one place in one block that cannot both take effect.
+
+    What depends on values (two members that may be equal, a branch) is
+    judged when the step is taken.
+    """
+    seen: dict[stmt.Place, stmt.Assign | stmt.Change] = {}
+    for statement in block:
+        if not isinstance(statement, stmt.Assign | stmt.Change):
+            continue
+        first = seen.setdefault(statement.place, statement)
+        if first is statement or not _conflict(first, statement):
+            continue
+        place, other = statement.place.span, first.place.span
+        assert place is not None and other is not None
+        collector.error(
+            "two-writes",
+            f"`{place.text}` is written twice in one step",
+            place,
+            label="and again here",
+            labels=(Label(other, "first written here"),),
+            notes=("all updates of an action happen at once, so neither comes last",),
+            help=("choose one value with `if ... then ... else`, or split the action in two",),
+        )
+
+
+def _conflict(first: stmt.Assign | stmt.Change, second: stmt.Assign | stmt.Change) -> bool:
+    if isinstance(first, stmt.Assign) and isinstance(second, stmt.Assign):
+        return first.value != second.value
+    if isinstance(first, stmt.Change) and isinstance(second, stmt.Change):
+        return isinstance(first.place.type, Seq)
+    return True

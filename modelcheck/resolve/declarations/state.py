@@ -1,0 +1,477 @@
+"""The state block: owners, variables, initial values."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from attrs import Factory
+
+from modelcheck.analysis.equations import any_value, in_choice, of_all, read_of, variables_read
+from modelcheck.diagnostics import Collector, Label
+from modelcheck.interpreter.choices import domain_values
+from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.terms import Meanings
+from modelcheck.lazy_attrs import define
+from modelcheck.model import terms as core
+from modelcheck.model.model import Initial
+from modelcheck.model.subtypes import agree
+from modelcheck.model.types import (
+    BOOL,
+    INT,
+    Bag,
+    Form,
+    Int,
+    Map,
+    Nothing,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
+from modelcheck.model.values import Value, cardinality, is_finite, misfit, show
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.model.visit import read_in, walk
+from modelcheck.parse import tree
+from modelcheck.resolve.expressions.binders import domain_of
+from modelcheck.resolve.expressions.constructors import big
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.builtins import number_of_values
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.types import WIDEST_BIT_SET, describe
+from modelcheck.source import Span
+
+LARGEST_KEY = 1 << 17
+"""A map or `each` group has at most this many keys."""
+
+INITIAL = Site("an initial value", state=False)
+CHOICE = Site("an initial choice", state=False)
+
+
+@define(eq=False)
+class StateBlock:
+    """Elaborates the variables of a protocol or an object into its module."""
+
+    terms: Elaborator
+    collector: Collector
+    module: Module
+    _waiting: list[tuple[tree.Variable, Variable, tree.Identifier | None]] = Factory(list)
+
+    def groups(self, state: tree.State) -> None:
+        """All groups of a `state` block."""
+        seen: dict[str, Span] = {
+            owner.name: owner.span
+            for owner in self.module.owners
+            if owner.span and owner.key is None
+        }
+        for group in state.groups:
+            name = group.name
+            if name.name in seen:
+                self.collector.error(
+                    "duplicate-group",
+                    f"the group `{name.name}` is declared twice",
+                    name.span,
+                    label="again here",
+                    labels=(Label(seen[name.name], "first here"),),
+                    help=("put its variables together under one heading",),
+                )
+                continue
+            seen[name.name] = name.span
+            owner = self._owner(group)
+            self.variables(group.variables, owner, group.member)
+
+    def _owner(self, group: tree.Group) -> Owner:
+        name = group.name
+        if group.kind != "each":
+            return self._add(Owner(name.name, group.kind, span=name.span))
+        key = self.terms.types.named(name.name, name.span, self.module)
+        indexable = isinstance(key, Sort | Range | Int | Nothing) or (
+            isinstance(key, Union) and key.is_enum
+        )
+        if not indexable or (self.terms.closed and key == INT):
+            self.collector.error(
+                "each-key",
+                f"`each` over {describe(key)}",
+                name.span,
+                notes=("a group has one copy per member of a sort, an enum or a range",),
+                help=(f"keep it under one owner, in a map: `up: map {name.name} to bool`",),
+            )
+            key = Range(0, 0)
+        called = name.name
+        if self.module.file is None:  # a part has its own name for the type
+            called = getattr(key.declared if is_number(key) else key, "name", called)
+        known = (each for each in self.module.owners if each.name == called)
+        return next(known, None) or self._add(Owner(called, "each", key, span=name.span))
+
+    def _add(self, owner: Owner) -> Owner:
+        self.module.owners.append(owner)
+        return owner
+
+    def variables(
+        self,
+        variables: tuple[tree.Variable, ...],
+        owner: Owner,
+        member: tree.Identifier | None = None,
+    ) -> None:
+        """The variables of one owner, in order; `begin` gives them their initial values."""
+        seen = {v.name: v.span for v in self.module.variables if v.owner is owner and v.span}
+        for each in variables:
+            name = each.name
+            if name.name in seen:
+                self.collector.error(
+                    "duplicate-variable",
+                    f"`{owner.name}` has two variables `{name.name}`",
+                    name.span,
+                    label="again here",
+                    labels=(Label(seen[name.name], "first here"),),
+                    help=("rename one of them",),
+                )
+                continue
+            seen[name.name] = name.span
+            type_ = self.terms.types.of(each.type, self.module)
+            type_ = self.terms.types.sized(type_, owner.name, name.name)
+            self._judge_type(type_, each, owner)
+            variable = Variable(
+                name.name,
+                owner,
+                type_,
+                len(self.module.variables),
+                self._is_volatile(each),
+                each.modifier in ("ghost", "proof"),
+                each.modifier == "proof",
+                doc=each.doc,
+                span=name.span,
+            )
+            self.terms.uses.add(name.span, variable)
+            self.module.variables.append(variable)
+            self.module.initial.append(Initial())
+            self._waiting.append((each, variable, member))
+
+    def begin(self, init: list[core.Term] | None = None) -> None:
+        """The initial values, when all variables are known.
+
+        init  gets an equation for each value that reads the member or the state; None: none may
+        """
+        for declared, variable, member in self._waiting:
+            first = Initial(choice=any_value(variable.type))
+            if init is not None and (equation := self._equation(declared, variable, member)):
+                init.append(equation)
+            else:
+                first = self._constant_start(declared, variable.type)
+                if init is not None and (line := self._open_start(declared, variable, first)):
+                    first = Initial(choice=any_value(variable.type))
+                    init.append(line)
+            self.module.initial[variable.position] = first
+
+    def _equation(
+        self, declared: tree.Variable, variable: Variable, member: tree.Identifier | None
+    ) -> core.Term | None:
+        """That the variable has its initial value; None if that is a constant."""
+        written, type_ = declared.initial, variable.type
+        words = (each for each in tree.nodes((written,)) if isinstance(each, tree.Name | tree.Call))
+        if written is None or not any(words):
+            return None
+        scope = Scope(self.module, Site(INITIAL.word, ghosts=variable.ghost))
+        if member and variable.owner.key:
+            self.terms.refuse_shadowing(member.name, member.span, scope)
+            scope = scope.bind(member.name, Bound(variable.owner.key, member.span))
+        with self.terms.watch(aside=True) as reads:
+            value = self.initial(written, type_, scope)
+        name = member.name if member else "<member>"
+        if reads.state is None and core.Name(name) not in walk(value, called=False):
+            return None
+        later = [each for each in variables_read(value) if each.position >= variable.position]
+        if later or variable.volatile:
+            self.collector.error(
+                "dependent-initial",
+                f"the initial value of `{variable.name}` "
+                + ("reads a variable that is not above it" if later else "is not a constant"),
+                written.span,
+                notes=() if later else ("`lose` resets a volatile variable to a constant",),
+                help=("declare first what it reads" if later else "set it back by an update",),
+            )
+        value = _checked(variable, value, written.span)
+        return of_all(
+            variable, name, core.Equal(read_of(variable, name), value, span=declared.span)
+        )
+
+    def _constant_start(self, declared: tree.Variable, type_: Type) -> Initial:
+        initial: core.Term | None = None
+        choice: core.Domain | None = None
+        scope = Scope(self.module, INITIAL)
+        if declared.choice is not None:
+            choice = self._choice(declared.choice, type_, declared, scope.at(CHOICE))
+            if declared.modifier == "volatile":
+                self.collector.error(
+                    "volatile-choice",
+                    f"the volatile `{declared.name.name}` begins with a choice",
+                    declared.choice.span,
+                    notes=("`lose` resets a volatile variable to its one initial value",),
+                    help=("give it one value, or choose in an action",),
+                )
+        elif declared.initial is not None:
+            initial = self.initial(declared.initial, type_, scope)
+            self._judge_initial(initial, type_, declared)
+        else:
+            self.collector.error(
+                "no-initial-value",
+                f"`{declared.name.name}` has no initial value",
+                declared.name.span,
+                help=("end the line with `= t`, or with `in S` for any member of `S`",),
+            )
+        return Initial(initial, choice)
+
+    def _is_volatile(self, declared: tree.Variable) -> bool:
+        """While no check is chosen: whether it is in any."""
+        if declared.rule is not None and not self.terms.closed:
+            return True
+        return (declared.modifier == "volatile") != self.terms.leaves_out(declared, self.module)
+
+    def _open_start(
+        self, declared: tree.Variable, variable: Variable, first: Initial
+    ) -> core.Term | None:
+        """That the variable begins so, if that depends on a set or map that a proof leaves open."""
+        read = read_in(first.choice or first.value) if self.terms.general else None
+        if read is None:
+            return None
+        if first.value is None:
+            assert first.choice is not None and declared.choice is not None
+            fits = _all_fit(variable, first.choice, declared.choice.span)
+            chosen = in_choice(variable, first.choice)
+            return fits if chosen is None else core.And((fits, chosen), span=declared.span)
+        assert declared.initial is not None
+        if variable.volatile:
+            self.collector.error(
+                "open-initial",
+                f"the volatile `{variable.name}` begins as what depends on `{read}`, "
+                "which the proof leaves open",
+                declared.initial.span,
+                notes=("`lose` resets a volatile variable to a constant",),
+                help=("set it back by an update, in place of `volatile`",),
+            )
+        value = _checked(variable, first.value, declared.initial.span)
+        return of_all(variable, "<member>", core.Equal(read_of(variable, "<member>"), value))
+
+    def _choice(
+        self, written: tree.Domain, type_: Type, declared: tree.Variable, scope: Scope
+    ) -> core.Domain:
+        """Among what a variable begins, as values of its type."""
+        choice, of = domain_of(self.terms, written, scope)
+        if isinstance(type_, Option) and agree(type_.item, of) and not isinstance(of, Nothing):
+            binder = core.Binder("<choice>", choice, type=of, span=written.span)
+            item = core.Name(binder.name, type=of, span=written.span)
+            some = core.Present(item, type=Option(of), span=written.span)
+            values = core.Collect(some, (binder,), type=Set(some.type), span=written.span)
+            choice = core.Values(values, span=written.span)
+        elif not agree(of, type_):
+            self.collector.error(
+                "choice-type",
+                f"a choice of {describe(of)} for {describe(type_)}",
+                written.span,
+                help=("choose among values of the variable's own type",),
+            )
+        self._judge_choice(choice, type_, declared)
+        return choice
+
+    def initial(self, term: tree.Term, type_: Type, scope: Scope, depth: int = 0) -> core.Term:
+        """An initial value; for a map, also the value at every key."""
+        if isinstance(type_, Map):
+            value = None if _is_no_map(term) else self.terms.term(term, scope, type_)
+            if (
+                value is None
+                or not isinstance(value.type, Map)
+                or _belongs_inside(value.type, type_)
+            ):
+                inner = self.initial(term, type_.value, scope, depth + 1)
+                # No name of the language looks like this one, so it captures nothing.
+                # Its type is that of the entries, which need not fit the declared one.
+                entries = Map(type_.key, inner.type)
+                return core.MapOf(f"<key {depth}>", inner, type=entries, span=term.span)
+            return self.terms.fit(value, type_, term.span)
+        return self.terms.wanted(term, scope, type_)
+
+    # --- judgements that need everything set ------------------------------------------
+
+    def _judge_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
+        if not self.terms.closed:
+            return
+        has_bounds = self.terms.types.capacities is not None
+        if self.terms.for_proof and not has_bounds:
+            return  # the solver stores no states
+        if not has_bounds and self.terms.types.is_endless(type_):
+            self.collector.error(
+                "not-finite",
+                f"`{owner.name}.{declared.name.name}` has infinitely many values",
+                declared.type.span,
+                notes=("a protocol that is refined has no search of its own to take bounds from",),
+                help=("give a number a range, such as `0..MAX`, and a collection its `up to`",),
+            )
+            return
+        copies = 1 if owner.key is None else number_of_values(owner.key) or 0
+        if copies > LARGEST_KEY:
+            self._too_many_keys(copies, owner.span or declared.span)
+        else:
+            self._judge_width(type_, declared.type.span, copies)
+
+    def _too_many_keys(self, count: int, span: Span) -> None:
+        self.collector.error(
+            "too-many-keys",
+            f"a map or group with {big(count)} keys",
+            span,
+            notes=(f"a map or an `each` group has at most {LARGEST_KEY:,} of them",),
+            help=("use a smaller range in the check",),
+        )
+
+    def _judge_width(self, type_: Type, span: Span, copies: int) -> None:
+        """Judge a part of a variable's type, of which each state has so many copies."""
+        match type_:
+            case Set(element, bound):
+                count = cardinality(element) if is_finite(element) else 0
+                if bound is None and count > WIDEST_BIT_SET:
+                    shown = f"{count:,}" if count < 10**15 else f"2^{count.bit_length() - 1}"
+                    self.collector.error(
+                        "too-wide",
+                        f"a set over {shown} possible values",
+                        span,
+                        notes=(
+                            f"a set without a bound takes a bit for each value, "
+                            f"up to {WIDEST_BIT_SET} of them",
+                        ),
+                        help=(
+                            "say how many it holds at most, `set of T up to k`, "
+                            "or choose smaller parameters",
+                        ),
+                    )
+            case Map(key, value):
+                copies *= cardinality(key) if is_finite(key) else 1
+                if copies > LARGEST_KEY:
+                    self._too_many_keys(copies, span)
+                else:
+                    self._judge_width(value, span, copies)
+            case Option(item):
+                self._judge_width(item, span, copies)
+            case Bag(element) | Seq(element):
+                self._judge_width(element, span, copies)
+            case Union(_, forms):
+                for form in forms:
+                    self._judge_form(form, span, copies)
+            case _:
+                pass
+
+    def _judge_form(self, form: Form, span: Span, copies: int) -> None:
+        for each in form.fields:
+            self._judge_width(each.type, span, copies)
+
+    def _judge_initial(self, initial: core.Term, type_: Type, declared: tree.Variable) -> None:
+        assert declared.initial is not None
+        if self.collector.errors or not self.terms.settled(initial):
+            return
+        value = evaluate(initial, self.collector, declared.initial.span)
+        if value is not None:
+            self._judge_first(value, type_, declared, declared.initial.span)
+
+    def _judge_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
+        assert declared.choice is not None
+        if self.collector.errors or not self.terms.settled(choice):
+            return
+        of = domain_values(choice, Meanings().of)
+        for value in sorted(_evaluated(of, self.collector, declared.choice.span) or ()):
+            if not self._judge_first(value, type_, declared, declared.choice.span):
+                return
+
+    def _judge_first(self, value: Value, type_: Type, declared: tree.Variable, span: Span) -> bool:
+        """Whether the variable may begin like this; if not, that is reported."""
+        outside = misfit(type_, value)
+        if outside is not None:
+            self.collector.error(
+                "initial-range",
+                f"`{declared.name.name}` begins as {shown_misfit(*outside)}",
+                span,
+                labels=(Label(declared.type.span, "its type"),),
+                help=("choose an initial value of the type, or widen the type",),
+                subject=outside[1],
+            )
+        return outside is None
+
+
+def _checked(variable: Variable, value: core.Term, span: Span) -> core.Term:
+    """The value, with a runtime error if it does not fit the variable's type."""
+    # The argument of a function is checked against the type of its parameter.
+    type_ = variable.type
+    argument = core.Name(variable.name, type=type_)
+    identity = core.Function(variable.owner.name, ((variable.name, type_),), type_, argument)
+    return core.Call(identity, (value,), type=type_, span=span)
+
+
+def _all_fit(variable: Variable, choice: core.Domain, span: Span) -> core.Term:
+    """An expression that is true, or has a runtime error if a choice does not fit the variable."""
+
+    def fits(value: core.Term) -> core.Term:
+        return core.Let("<value>", _checked(variable, value, span), core.Truth(True), type=BOOL)
+
+    if isinstance(choice, core.Subsets):  # all subsets fit if the largest does
+        return fits(choice.of)
+    element: Type = INT
+    if isinstance(choice, core.Values) and isinstance(choice.term.type, Set | Bag | Seq):
+        element = choice.term.type.element
+    binder = core.Binder("<choice>", choice, type=element, span=span)
+    return core.Forall((binder,), fits(core.Name(binder.name, type=element)), span=span)
+
+
+def _is_no_map(term: tree.Term) -> bool:
+    """Whether the term is seen to be no map: its parts are typed by what stands at a key."""
+    match term:
+        case tree.Parenthesized(inner):
+            return _is_no_map(inner)
+        case tree.If(_, then, otherwise):
+            return _is_no_map(then) or _is_no_map(otherwise)
+        case tree.SetLiteral() | tree.SeqLiteral() | tree.NoneLiteral() | tree.Comprehension():
+            return True
+        case _:
+            return False
+
+
+def _belongs_inside(map_: Map, whole: Map) -> bool:
+    """Whether a map's type is that of values of the whole, rather than of the whole itself."""
+    if agree(map_, whole):
+        return False
+    inner = whole.value
+    while isinstance(inner, Map) and not agree(map_, inner):
+        inner = inner.value
+    return isinstance(inner, Map)
+
+
+def shown_misfit(kind: str, type_: Type, value: Value) -> str:
+    """A value that does not fit its type, and why: "5, outside 0..2"."""
+    if kind == "range" and isinstance(type_, Range):
+        return f"{show(type_, value)}, outside {type_.low}..{type_.high}"
+    assert isinstance(type_, Set | Bag | Seq)
+    return f"{show(type_, value)}, but it holds no more than {type_.bound}"
+
+
+def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:
+    """The value of a closed term; None, with a diagnostic, if it has none."""
+    value: Value | None = _evaluated(Meanings().of(term), collector, span)
+    return value
+
+
+def _evaluated(meaning: Meaning, collector: Collector, span: Span) -> Any:
+    """What a closed meaning gives; None, with a diagnostic, if that is nothing."""
+    try:
+        return meaning(Frame((), {}))
+    except Failed as failed:
+        overflow = failed.failure.overflow
+        collector.error(
+            "undefined-constant",
+            f"a constant without a value: {failed.failure.reason}",
+            failed.failure.span or span,
+            help=(
+                failed.failure.help or "make the term defined for the values that this check sets",
+            ),
+            subject=None if overflow is None else overflow.type,
+        )
+        return None

@@ -1,0 +1,190 @@
+"""Warns of unused declarations."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from modelcheck.diagnostics import Severity
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Refinement
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import children
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.protocol import Protocol
+from modelcheck.resolve.symbols.names import (
+    FormEntity,
+    Module,
+    ParameterEntity,
+    ProtocolEntity,
+    SortEntity,
+)
+from modelcheck.resolve.symbols.variables import written
+
+
+def warn_of_unused(protocol: Protocol) -> None:
+    """A warning for each name that nothing uses, and each variable that nothing reads.
+
+    A file without a property or without a check is still being written: there is none for it.
+    """
+    checked = any(isinstance(each, tree.Check) for each in protocol.declarations)
+    if not protocol.properties or not checked:
+        return
+    for what, name in _unused_names(protocol.module, protocol.declarations):
+        protocol.collector.error(
+            "unused-name",
+            f"nothing uses the {what} `{name.name}`",
+            name.span,
+            help=("remove it, or use it where it was meant",),
+            severity=Severity.WARNING,
+        )
+    read = _read(protocol)
+    for variable in protocol.module.variables:
+        if (
+            variable not in read
+            and variable.span
+            and variable.span.source is protocol.module.source
+        ):
+            note, help = _advice(variable)
+            protocol.collector.error(
+                "never-read",
+                f"nothing reads `{written(variable)}.{variable.name}`",
+                variable.span,
+                notes=(note,),
+                help=(help,),
+                severity=Severity.WARNING,
+            )
+
+
+def _advice(variable: Variable) -> tuple[str, str]:
+    """The note and the help for a variable that nothing reads. They name only what may read it."""
+    if variable.for_proofs:
+        return (
+            "no lemma and no other `proof` variable depends on it; traces still show it",
+            "remove it with its updates, or read it in a lemma",
+        )
+    if variable.ghost:
+        return (
+            "no property and no other ghost depends on it",
+            "read it in a property, or declare it `proof` to see it in traces at no cost in states",
+        )
+    return (
+        "no guard, no property and no other variable depends on it",
+        "remove it with its updates, or read it in a guard or a property",
+    )
+
+
+# --- names ---------------------------------------------------------------------------
+
+
+def _unused_names(
+    module: Module, declarations: tuple[tree.AnyDeclaration, ...]
+) -> Iterator[tuple[str, tree.Identifier]]:
+    """What kind of thing each is, and its name where it is declared."""
+    used = set(_used(module, declarations))
+    for each in declarations:
+        for what, name in _declared(each):
+            if used.isdisjoint([name.name, *_forms(module, name.name)]):
+                yield what, name
+        inside = {part.name for part in tree.nodes(each) if isinstance(part, tree.Name)}
+        yield from ((what, name) for what, name in _bound(each) if name.name not in inside)
+
+
+def _declared(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
+    """The names that a declaration gives to the file, actions and properties aside."""
+    match each:
+        case tree.Import():
+            yield from (("imported", name) for name in each.names)
+        case tree.Parameter():
+            yield from (("parameter", name) for name in each.names)
+        case tree.Sort():
+            yield from (("sort", name) for name in each.names)
+        case tree.Alias() | tree.Union():
+            yield "type", each.name
+        case tree.Let():
+            yield "`let`", each.name
+        case tree.Effect() | tree.Template() | tree.Object():
+            yield type(each).__name__.lower(), each.name
+        case _:
+            pass
+
+
+def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
+    """The names that are known inside a declaration only, and have no other use than to be read."""
+    if isinstance(each, tree.Let | tree.Effect):
+        yield from (("parameter", parameter.name) for parameter in each.parameters or ())
+    for part in tree.nodes(each):
+        if isinstance(part, tree.LocalLet):
+            yield "`let`", part.name
+
+
+def _forms(module: Module, name: str) -> list[str]:
+    """The forms of a type: who uses one of them uses the type."""
+    type_ = module.upper.get(name)
+    return [n for n, e in module.upper.items() if isinstance(e, FormEntity) and type_ in e.types]
+
+
+def _used(module: Module, declarations: tuple[tree.AnyDeclaration, ...]) -> Iterator[str]:
+    """The names that stand anywhere but where they are declared or set."""
+    for each in tree.nodes(declarations):
+        match each:
+            case (
+                tree.Name(name)
+                | tree.Upper(name)
+                | tree.NamedType(name)
+                | tree.Call(tree.Identifier(name))
+                | tree.Make(tree.Identifier(name))
+                | tree.FormPattern(tree.Identifier(name))
+                | tree.EffectCall(tree.Identifier(name))
+                | tree.Group("each", tree.Identifier(name))
+                | tree.Use(tree.Identifier(name))
+                | tree.Linearizable(_, tree.Identifier(name))
+                | tree.SequentiallyConsistent(_, tree.Identifier(name))
+            ):
+                yield name
+            case tree.Refines(tree.Identifier(name), mappings):
+                yield name
+                yield from _taken_over(module.find_upper(name), mappings)
+            case _:
+                pass
+
+
+def _taken_over(abstract: object, mappings: tuple[tree.Mapping, ...]) -> Iterator[str]:
+    """Sorts and parameters that stand for those of the abstract protocol that are called alike."""
+    mapped = {each.name.name for each in mappings if each.field is None}
+    if isinstance(abstract, ProtocolEntity):
+        for name, entity in abstract.module.upper.items():
+            if isinstance(entity, SortEntity | ParameterEntity) and name not in mapped:
+                yield name
+
+
+# --- variables -----------------------------------------------------------------------
+
+
+def _read(protocol: Protocol) -> set[Variable]:
+    """The variables that something depends on, other than their own next value."""
+    found: set[Variable] = set()
+    seen: set[int] = set()
+    everything = (
+        *(*protocol.actions, *protocol.properties, *protocol.axioms, *protocol.alone),
+        *(*protocol.init, *protocol.computed, protocol.stops, protocol.constraint),
+    )
+    stack: list[tuple[object, Variable | None]] = [(everything, None)]
+    while stack:
+        part, updated = stack.pop()
+        match part:
+            case core.Read(variable, index):
+                if variable != updated:
+                    found.add(variable)
+                stack.append((index, updated))
+            case stmt.Assign(place, value) | stmt.Change(place, _, value):
+                stack += [(place, None), (value, place.variable)]
+            case Refinement():
+                stack.append((part.mapping, None))  # what it reads beside belongs to another state
+            case core.Function() | stmt.Effect():
+                if id(part) not in seen:
+                    seen.add(id(part))
+                    stack.append((part.body, None))
+            case _:
+                stack += [(each, updated) for each in children(part)]
+    return found

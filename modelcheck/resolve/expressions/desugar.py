@@ -1,0 +1,121 @@
+"""Terms that are written out in simpler ones, so that no engine has to know them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+from functools import partial
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree, join
+from modelcheck.model.types import NOTHING, Nothing, Range, Seq, Type
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import rebuilt
+from modelcheck.parse import tree
+from modelcheck.resolve.expressions.binders import bind
+from modelcheck.resolve.expressions.context import Elaborating, bare
+from modelcheck.resolve.expressions.operators import is_ordered, numbers_of
+from modelcheck.resolve.symbols.builtins import literal, size_interval
+from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
+
+_LONGEST = 256
+"""A comprehension that makes a sequence is written out for each position."""
+
+
+def _apart(part: Any, names: Collection[str]) -> Any:
+    """A copy with other names for these, which it binds: engines keep all names in one table."""
+
+    def other(name: str) -> str:
+        return f"{name}'" if name.rstrip("'") in names else name
+
+    if isinstance(part, core.Function | Variable | Type):
+        return part
+    part = rebuilt(part, lambda each: _apart(each, names))
+    if isinstance(part, core.Binder):
+        part = evolve(part, lets=tuple((other(name), value) for name, value in part.lets))
+    if isinstance(part, core.Name | core.Let | core.Binder | core.MapOf):
+        return evolve(part, name=other(part.name))
+    return part
+
+
+def bound_by_both(left: Condition, right: Condition) -> Lets:
+    """The names that both sides of an `or` bind, with one type. The left counts if it holds."""
+    ours, theirs = dict(left.lets), dict(right.lets)
+    common = [n for n in ours if n in theirs and agree(ours[n].type, theirs[n].type)]
+
+    def either(name: str) -> core.Term:
+        type_ = join(ours[name].type, theirs[name].type) or NOTHING
+        a, b = (wrap(e.lets, core.Name(name, type=dict(e.lets)[name].type)) for e in (left, right))
+        return core.If(left.term, a, b, type=type_, span=ours[name].span)
+
+    return tuple((name, _apart(either(name), common)) for name in common)
+
+
+def extreme(e: Elaborating, term: tree.Extreme, scope: Scope) -> core.Term:
+    """`max v in S by key`: `the v` whose key no other exceeds."""
+    (binder,), inner = bind(e, (term.binder,), scope)
+    written, keys = bare(term.key), list[core.Term]()
+    for each in written.items if isinstance(written, tree.TupleTerm) else (written,):
+        if not (numbers := numbers_of(key := e.term(each, inner))):
+            is_ordered(e, key, each.span, term.which)
+            return e.wrong(term.span)
+        keys += numbers
+    other, its = _apart((binder, tuple(keys)), inner.names.keys() - scope.names.keys())
+    beats = core.Compare(">=" if term.which == "max" else "<=", tuple(keys), its)
+    return core.The(binder, core.Forall((other,), beats), type=binder.type, span=term.span)
+
+
+def seq_comprehension(e: Elaborating, term: tree.SeqComprehension, scope: Scope) -> core.Term:
+    """`[head | x in D where P]`: the sequences of one element or none, joined."""
+    (binder,), inner = bind(e, (term.binder,), scope)
+    head, places = e.term(term.head, inner), _places(binder, e.closed)
+    if isinstance(binder.type, Nothing) or isinstance(head.type, Nothing):
+        return e.wrong(term.span)
+    if places is None:
+        e.collector.error(
+            "seq-domain",
+            "the elements of a sequence need an order and a bound",
+            term.binder.domain.span,
+            help=(f"go through a sequence or `low..high`, of at most {_LONGEST} values",),
+        )
+        return e.wrong(term.span)
+    one = Seq(head.type, 1)
+    nothing, body = core.SeqOf((), type=one), wrap(binder.lets, core.SeqOf((head,), type=one))
+    if binder.where is not None:
+        body = core.If(binder.where, body, nothing, type=one)
+
+    def joined(some: Sequence[tuple[core.Term, core.Term]]) -> core.Term:
+        if half := len(some) // 2:
+            type_ = Seq(head.type, len(some))
+            return core.Concat(joined(some[:half]), joined(some[half:]), type=type_)
+        ((is_there, value),) = some
+        return core.If(is_there, wrap(((binder.name, value),), body), nothing, type=one)
+
+    whole = evolve(joined(places) if places else nothing, span=term.span)
+    return whole if e.closed else evolve(whole, type=Seq(head.type))
+
+
+def _places(binder: core.Binder, closed: bool) -> list[tuple[core.Term, core.Term]] | None:
+    """For each value that the domain may have, whether it does, and the value."""
+    match binder.domain:
+        case core.Interval(low, high):
+            value: Callable[[core.Term], core.Term] = lambda number: number  # noqa: E731
+        case core.Values(of) if isinstance(of.type, Seq):
+            low, high = literal(1), core.Size(of, type=size_interval(of))
+            value = partial(core.At, of, type=binder.type)
+        case _:
+            return None
+    if not closed:
+        numbers = range(1)
+    elif isinstance(low.type, Range) and isinstance(high.type, Range):
+        numbers = range(low.type.low, high.type.high + 1)
+    else:
+        return None
+    if len(numbers) > _LONGEST:
+        return None
+    return [
+        (core.And((core.Compare("<=", (low,), (n,)), core.Compare("<=", (n,), (high,)))), value(n))
+        for n in map(literal, numbers)
+    ]

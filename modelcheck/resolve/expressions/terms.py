@@ -1,0 +1,267 @@
+"""Terms: from trees to typed core terms; the kinds are functions of the modules beside this one."""
+
+from __future__ import annotations
+
+from typing import assert_never
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Label
+from modelcheck.lazy_attrs import define
+from modelcheck.model import terms as core
+from modelcheck.model.subtypes import join
+from modelcheck.model.types import (
+    NOTHING,
+    Bag,
+    Bool,
+    Nothing,
+    Option,
+    Range,
+    Set,
+    Type,
+)
+from modelcheck.model.visit import walk
+from modelcheck.parse import tree
+from modelcheck.resolve.expressions.binders import bind, quantified
+from modelcheck.resolve.expressions.calls import call
+from modelcheck.resolve.expressions.constructors import make, upper_word, with_fields
+from modelcheck.resolve.expressions.containers import (
+    index_of,
+    map_term,
+    membership,
+    seq_literal,
+    set_literal,
+    slice_of,
+    subset,
+)
+from modelcheck.resolve.expressions.context import Elaborating, bare, is_literal
+from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_comprehension
+from modelcheck.resolve.expressions.operators import binary, compare, negative
+from modelcheck.resolve.expressions.patterns import match_pattern
+from modelcheck.resolve.expressions.references import get, lower_word, next_state
+from modelcheck.resolve.symbols.intervals import narrowed
+from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
+from modelcheck.resolve.symbols.scope import Condition, Scope, both, either, wrap
+from modelcheck.resolve.symbols.types import describe
+from modelcheck.source import Span
+
+
+@define(eq=False)
+class Elaborator(Elaborating):
+    """Elaborates the terms of one file, open or with one check's settings."""
+
+    def condition(self, term: tree.Term, scope: Scope) -> Condition:
+        """The term, where a condition is wanted, with what it binds and establishes."""
+        match term:
+            case tree.Parenthesized(inner, rule=None):
+                return self.condition(inner, scope)
+            case tree.Parenthesized() if self.leaves_out(term, scope.module):
+                return Condition(core.Truth(True, span=term.span))
+            case tree.Parenthesized(inner):  # nothing may rely on a rule: it binds no names
+                return Condition(self.condition(inner, scope).term)
+            case tree.And():
+                return self._and(term, scope)
+            case tree.Or():
+                return self._or(term, scope)
+            case tree.Not(operand):
+                inside = self.condition(operand, scope)
+                negation = core.Not(inside.term, span=term.span)
+                return Condition(negation, (), inside.when_false, inside.when_true)
+            case tree.Implies(left, right):
+                premise = self.condition(left, scope)
+                conclusion = self.condition(right, self.after(premise, scope, left.span))
+                body = wrap(premise.lets, conclusion.term)
+                return Condition(core.Implies(premise.term, body, span=term.span))
+            case tree.Is():
+                return self._is(term, scope)
+            case _:
+                elaborated = self.term(term, scope)
+                if not isinstance(elaborated.type, Bool | Nothing):
+                    self.collector.error(
+                        "not-a-condition",
+                        f"{describe(elaborated.type)} where a condition is wanted",
+                        term.span,
+                        help=("compare it: `x == y`, `x is Form`, `x in S`",),
+                    )
+                    elaborated = self.wrong(term.span)
+                return Condition(elaborated)
+
+    def term(self, term: tree.Term, scope: Scope, hint: Type | None = None) -> core.Term:
+        """The term with its type. `hint` types literals (`{}`, `none`); it is not enforced."""
+        match term:
+            case tree.Parenthesized(inner):
+                return (
+                    self.condition(term, scope).term if term.rule else self.term(inner, scope, hint)
+                )
+            case tree.Name():
+                return lower_word(self, term, scope)
+            case tree.Upper():
+                return upper_word(self, term, scope, hint)
+            case tree.IntLiteral(value):
+                number = core.Number(value, type=Range(value, value), span=term.span)
+                return self.within_64_bits(number, term.span)
+            case tree.BoolLiteral(truth):
+                return core.Truth(truth, span=term.span)
+            case tree.NoneLiteral():
+                type_ = hint if isinstance(hint, Option) else Option(NOTHING)
+                return core.Absent(type=narrowed(type_, Option(NOTHING)), span=term.span)
+            case tree.SetLiteral():
+                return set_literal(self, term, scope, hint)
+            case tree.SeqLiteral():
+                return seq_literal(self, term, scope, hint)
+            case tree.TupleTerm():
+                self.collector.error(
+                    "tuple-outside-comparison",
+                    "a tuple that is not compared",
+                    term.span,
+                    notes=("a tuple is compared, `(a, b) >= (c, d)`, or follows `by rank`",),
+                    help=(
+                        "declare a record, `type Pair(a: A, b: B)`: `Pair(a, b)` compares alike",
+                    ),
+                )
+                return self.wrong(term.span)
+            case tree.Comprehension():
+                binders, heads = bind(self, term.binders, scope)
+                head = self.term(term.head, heads)
+                return core.Collect(head, binders, type=Set(head.type), span=term.span)
+            case tree.SeqComprehension():
+                return seq_comprehension(self, term, scope)
+            case tree.Extreme():
+                return extreme(self, term, scope)
+            case tree.Call():
+                return call(self, term, scope)
+            case tree.Make():
+                return make(self, term, scope, hint)
+            case tree.Get():
+                return get(self, term, scope)
+            case tree.Next():
+                return next_state(self, term, scope)
+            case tree.Index():
+                return index_of(self, term, scope)
+            case tree.Slice():
+                return slice_of(self, term, scope)
+            case tree.Negative(operand):
+                return negative(self, term, operand, scope)
+            case tree.Binary():
+                return binary(self, term, scope)
+            case tree.Compare():
+                return compare(self, term, scope)
+            case tree.In():
+                return membership(self, term, scope)
+            case tree.Subset():
+                return subset(self, term, scope)
+            case tree.With():
+                return with_fields(self, term, scope)
+            case tree.Quantified():
+                return quantified(self, term, scope)
+            case tree.If():
+                return self._if(term, scope, hint)
+            case tree.Each():
+                return map_term(self, term, scope, hint)
+            case tree.Not() | tree.And() | tree.Or() | tree.Implies() | tree.Is():
+                return self.condition(term, scope).term
+            case _:
+                assert_never(term)
+
+    def _and(self, term: tree.And, scope: Scope) -> Condition:
+        left = self.condition(term.left, scope)
+        right = self.condition(term.right, self.after(left, scope, term.left.span))
+        first = left.term.operands if isinstance(left.term, core.And) else (left.term,)
+        conjunction = core.And((*first, wrap(left.lets, right.term)), span=term.span)
+        known, places = both(left.when_true, right.when_true), left.places + right.places
+        return Condition(conjunction, left.lets + right.lets, known, places=places)
+
+    def _alternative(self, term: tree.Term, scope: Scope) -> Condition:
+        if self.leaves_out(bare(term), scope.module):
+            return Condition(core.Truth(False, span=term.span))
+        return self.condition(term, scope)
+
+    def _or(self, term: tree.Or, scope: Scope) -> Condition:
+        left = self._alternative(term.left, scope)
+        right = self._alternative(term.right, scope.know(left.when_false))
+        first = left.term.operands if isinstance(left.term, core.Or) else (left.term,)
+        disjunction = core.Or((*first, right.term), span=term.span)
+        lets = bound_by_both(left, right)
+        return Condition(
+            disjunction,
+            lets,
+            either(left.when_true, right.when_true),
+            both(left.when_false, right.when_false),
+            tuple(each for each in left.places + right.places if each.text in dict(lets)),
+        )
+
+    def _is(self, term: tree.Is, scope: Scope) -> Condition:
+        subject = self.term(term.subject, scope)
+        condition, bound = match_pattern(
+            term.pattern,
+            subject,
+            term.span,
+            self.collector,
+            lambda name, span: self._parameter_named(name, span, scope),
+            self.uses,
+        )
+        # Each name evaluates the subject again, which would overwrite one that it binds itself.
+        parts = walk(subject, called=False) if len(bound) > 1 else ()
+        binding = (e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf))
+        inner = {each.name: each.span or term.span for each in binding}
+        for name, _, span in bound:
+            self.refuse_shadowing(name, span, scope, matched=True, also=inner.get(name))
+        whole = evolve(condition.term, span=term.span)
+        if isinstance(subject.type, Nothing):
+            whole = self.wrong(term.span)
+        if not term.negated:
+            return evolve(condition, term=whole, places=tuple(span for _, _, span in bound))
+        if bound:
+            name, _, span = bound[0]
+            self.collector.error(
+                "binding-under-not",
+                f"`{name}` is bound where the match has failed",
+                span,
+                help=("write `_` for the parts of a form after `is not`",),
+            )
+        return Condition(
+            core.Not(whole, span=term.span), (), condition.when_false, condition.when_true
+        )
+
+    def _parameter_named(self, name: str, span: Span, scope: Scope) -> core.Term | None:
+        entity = scope.module.find_upper(name)
+        self.uses.add(span, entity)
+        match entity:
+            case ParameterEntity():
+                return self.parameter_term(entity, span)
+            case BoundValue():
+                return evolve(entity.term, span=span)
+            case _:
+                return None
+
+    def _if(self, term: tree.If, scope: Scope, hint: Type | None) -> core.Term:
+        condition = self.condition(term.condition, scope)
+        then_scope = self.after(condition, scope, term.condition.span)
+        then = self.term(term.then, then_scope, hint)
+        otherwise_scope = scope.know(condition.when_false)
+        otherwise = self.term(term.otherwise, otherwise_scope, hint or then.type)
+        if is_literal(term.then) and hint is None:
+            then = self.term(term.then, then_scope, otherwise.type)
+        if {type(then.type), type(otherwise.type)} == {Set, Bag}:
+            then, otherwise = self.as_bag(then), self.as_bag(otherwise)
+        joined = join(then.type, otherwise.type)
+        if joined is None:
+            self.collector.error(
+                "branches-differ",
+                f"`then` gives {describe(then.type)}, `else` {describe(otherwise.type)}",
+                Span(term.span.source, term.span.start, term.span.start + len("if")),
+                labels=(
+                    Label(term.then.span, describe(then.type)),
+                    Label(term.otherwise.span, describe(otherwise.type)),
+                ),
+                help=("give both branches one type",),
+            )
+            return self.wrong(term.span)
+        if isinstance(joined, Option):
+            then, otherwise = (
+                each if isinstance(each.type, Nothing) else self.as_option(each, joined)
+                for each in (then, otherwise)
+            )
+        return core.If(
+            condition.term, wrap(condition.lets, then), otherwise, type=joined, span=term.span
+        )

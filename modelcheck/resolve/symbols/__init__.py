@@ -1,0 +1,1 @@
+"""Symbol tables and types: what names denote, their scopes, and the ranges of numbers."""

@@ -1,0 +1,169 @@
+"""The built-in functions of the language, in one table: `BUILTINS`.
+
+Reserved names, messages and tests come from it, and a test holds the pages against it. Build a
+new function from existing terms, as `prefix` is, and no engine has to know it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Literal
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model import terms as core
+from modelcheck.model.subtypes import agree
+from modelcheck.model.types import (
+    INT,
+    NOTHING,
+    Bag,
+    Nothing,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
+from modelcheck.model.values import cardinality, is_finite
+from modelcheck.resolve.symbols.intervals import HIGHEST, is_number, larger, smaller
+from modelcheck.source import Span
+
+
+@frozen
+class Unfit:
+    """An argument of the wrong type: its position, what was wanted in words, and a way out."""
+
+    position: int
+    wanted: str
+    help: str = ""
+
+
+def counted_against(element: Type) -> Type | None:
+    """The whole type of which a set has more than half, or not; None if it has no name.
+
+    Numbers that a term can have say nothing of it: equal sets would differ.
+    """
+    if is_number(element):
+        return None if element.declared is None else element.declared.numbers
+    if isinstance(element, Sort | Nothing) or (isinstance(element, Union) and element.is_enum):
+        return element
+    return None
+
+
+def literal(number: int) -> core.Number:
+    """A number that stands in no file."""
+    return core.Number(number, type=Range(number, number))
+
+
+def element_type(type_: Type) -> Type:
+    """What a set, bag or sequence holds."""
+    return type_.element if isinstance(type_, Set | Bag | Seq) else NOTHING
+
+
+def number_of_values(type_: Type) -> int | None:
+    """How many values the type has; None while that is not known."""
+    return cardinality(type_) if is_finite(type_) else None
+
+
+def size_interval(collection: core.Term) -> Type:
+    """The interval of a collection's size."""
+    if isinstance(collection, core.Universe):
+        count = number_of_values(collection.of)
+        return INT if count is None else Range(min(count, HIGHEST), min(count, HIGHEST))
+    type_ = collection.type
+    match type_:
+        case Set(element, bound):
+            count = number_of_values(element)
+            if count is None and bound is None:
+                return INT
+            limits = [each for each in (count, bound) if each is not None]
+            return Range(0, min(*limits, HIGHEST))
+        case Bag(_, bound) | Seq(_, bound):
+            return INT if bound is None else Range(0, bound)
+        case Nothing():
+            return Range(0, 0)
+        case _:
+            return INT
+
+
+@frozen
+class Builtin:
+    """
+    example  a call, for messages
+    takes    the kind of each argument, as a key of `_KINDS`; one tuple for each number of arguments
+    build    from the span of the call and its arguments to the term
+    """
+
+    example: str
+    takes: list[tuple[str, ...]]
+    build: Callable[..., core.Term]
+
+    def apply(self, arguments: tuple[core.Term, ...], span: Span) -> core.Term | Unfit:
+        """The call. The number of arguments is right, and none has an error."""
+        (kinds,) = (each for each in self.takes if len(each) == len(arguments))
+        for position, (kind, each) in enumerate(zip(kinds, arguments, strict=True)):
+            if not _KINDS[kind](each.type):
+                unnamed = kind == _VOTERS and is_number(element_type(each.type))
+                return Unfit(position, kind, _NAME_THE_RANGE if unnamed else "")
+        return self.build(span, *arguments)
+
+
+_NUMBER, _SEQUENCE, _COLLECTION = "a number", "a sequence", "a set, a bag or a sequence"
+_NUMBERS, _VOTERS = (
+    "a set of numbers, or two numbers",
+    "a set over a sort, an enum or a named range",
+)
+_NAME_THE_RANGE = "choose the members from that type: `{d | d in Disk where ...}`"
+
+_KINDS: dict[str, Callable[[Type], bool]] = {
+    _NUMBER: is_number,
+    _SEQUENCE: lambda t: isinstance(t, Seq),
+    _COLLECTION: lambda t: isinstance(t, Set | Bag | Seq),
+    _NUMBERS: lambda t: isinstance(t, Set | Bag | Seq) and agree(t.element, INT),
+    _VOTERS: lambda t: isinstance(t, Set) and counted_against(t.element) is not None,
+}
+
+
+def _size(span: Span, of: core.Term) -> core.Term:
+    return core.Size(of, type=size_interval(of), span=span)
+
+
+def _extreme(which: Literal["min", "max"], span: Span, *of: core.Term) -> core.Term:
+    if len(of) == 1:
+        return core.Extreme(which, *of, type=element_type(of[0].type), span=span)
+    bounds = (smaller if which == "min" else larger)(of[0].type, of[1].type)
+    return core.ExtremeOfTwo(which, *of, type=bounds, span=span)
+
+
+def _end(which: Literal["first", "last"], span: Span, of: core.Term) -> core.Term:
+    return core.End(which, of, type=element_type(of.type), span=span)
+
+
+def _rest(span: Span, of: core.Term) -> core.Term:
+    return core.Rest(of, type=of.type, span=span)
+
+
+def _prefix(span: Span, of: core.Term, length: core.Term) -> core.Term:
+    return core.Slice(of, literal(1), length, type=of.type, span=span)
+
+
+def _majority(span: Span, of: core.Term) -> core.Term:
+    return core.Majority(of, counted_against(element_type(of.type)) or NOTHING, span=span)
+
+
+BUILTINS = {
+    "size": Builtin("size(network.writes)", [(_COLLECTION,)], _size),
+    "empty": Builtin(
+        "empty(network.writes)", [(_COLLECTION,)], lambda at, c: core.IsEmpty(c, span=at)
+    ),
+    "min": Builtin("min(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "min")),
+    "max": Builtin("max(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "max")),
+    "first": Builtin("first(n.log)", [(_SEQUENCE,)], partial(_end, "first")),
+    "last": Builtin("last(n.log)", [(_SEQUENCE,)], partial(_end, "last")),
+    "rest": Builtin("rest(n.log)", [(_SEQUENCE,)], _rest),
+    "prefix": Builtin("prefix(n.log, k)", [(_SEQUENCE, _NUMBER)], _prefix),
+    "len": Builtin("len(n.log)", [(_SEQUENCE,)], _size),
+    "majority": Builtin("majority(votes)", [(_VOTERS,)], _majority),
+}
+"""By name. Fields and variables may be called so, a `let` may not."""

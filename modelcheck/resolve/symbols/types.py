@@ -1,0 +1,450 @@
+"""Types: from what was written to what it denotes; which types agree; how to name one.
+
+Agreement goes by form. Numbers agree whatever their bounds, which are judged
+when a value is written; `Nothing` agrees with everything, so an empty literal
+fits anywhere and a term with an error causes no second one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import TypeAlias, assert_never
+
+from attrs import Factory, evolve, field
+
+from modelcheck.analysis.members import types_in
+from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.lazy_attrs import define
+from modelcheck.model.capacities import AMPLE, Inferred
+from modelcheck.model.subtypes import agree
+from modelcheck.model.terms import Term
+from modelcheck.model.types import (
+    BOOL,
+    INT,
+    NOTHING,
+    Bag,
+    Bool,
+    DeclaredRange,
+    Field,
+    Form,
+    Int,
+    Map,
+    Nothing,
+    Option,
+    Range,
+    Seq,
+    Set,
+    Sort,
+    Type,
+    Union,
+)
+from modelcheck.model.values import cardinality, is_finite
+from modelcheck.parse import tree
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import (
+    BoundType,
+    BoundValue,
+    FormEntity,
+    Module,
+    ObjectEntity,
+    ParameterEntity,
+    ProtocolEntity,
+    SortEntity,
+    TemplateEntity,
+    TypeEntity,
+)
+from modelcheck.resolve.symbols.uses import UNWANTED, Uses
+from modelcheck.source import Span
+
+ConstantBound: TypeAlias = Callable[[tree.Term, Module], int | None]
+"""Evaluates a bound: None while a parameter in it has no value, or after an error."""
+
+BoundTerm: TypeAlias = Callable[[tree.Term, Module], Term]
+"""Elaborates a bound."""
+
+SortOf: TypeAlias = Callable[[SortEntity], Type]
+
+WIDEST_BIT_SET = 256
+"""A set takes a bit for each value of its element's type up to here; above, it is a list."""
+
+MOST_PARTS = 20_000
+"""Types share their parts, so a few lines can make one that nobody could look through."""
+
+
+@define(eq=False)
+class TypeTable:
+    """The meaning of written types, each declared type elaborated once.
+
+    closed   whether every bound has a value, unless it has an error
+    general  whether it is a proof's: a bound without a value is a term then
+    """
+
+    collector: Collector
+    closed: bool
+    constant: ConstantBound
+    sort: SortOf
+    general: bool
+    bound_term: BoundTerm
+    _done: dict[TypeEntity, Type] = Factory(dict)
+    _open: list[TypeEntity] = field(factory=list)
+    _sizes: dict[int, int] = Factory(dict)
+    _without_up_to: dict[int, Type] = Factory(dict)
+    """By identity: one whose bound a proof leaves open is equal to it."""
+    capacities: dict[Inferred, int] | None = None
+    """The sizes of what the file leaves to the run; the missing are added. None: no run."""
+    first_sizes: Mapping[str, int] = AMPLE
+    """By kind, the size with which a missing one is added."""
+    uses: Uses = UNWANTED
+
+    def of(self, ref: tree.TypeRef, module: Module) -> Type:
+        """The type that `ref` denotes; after an error `NOTHING`."""
+        match ref:
+            case tree.BasicType(name, optional):
+                basic: Type = BOOL if name == "bool" else INT
+                return Option(basic) if optional else basic
+            case tree.NamedType(name, optional):
+                named = self.named(name, ref.span, module)
+                if not optional:
+                    return named
+                return self.option(named, ref.span)
+            case tree.RangeType(low, high):
+                return self.range(low, high, module)
+            case tree.SetType() | tree.BagType() | tree.SeqType():
+                return self._collection(ref, module)
+            case tree.MapType(key, value):
+                return Map(self.key(key, module), self.of(value, module))
+            case _:
+                assert_never(ref)
+
+    def _collection(self, ref: tree.SetType | tree.BagType | tree.SeqType, module: Module) -> Type:
+        is_set = isinstance(ref, tree.SetType)
+        kind = Set if is_set else Bag if isinstance(ref, tree.BagType) else Seq
+        made = kind(self.of(ref.element, module), self.bound(ref.bound, module))
+        if ref.bound is None and not is_set:
+            self._without_up_to[id(made)] = made
+        elif ref.bound is not None and made.bound is None and self.general:
+            return kind(made.element, open_bound=self.bound_term(ref.bound, module))
+        return made
+
+    def sized(self, type_: Type, owner: str, name: str) -> Type:
+        """The type of a variable or field, with bounds for what has none."""
+        if (capacities := self.capacities) is None:
+            return type_
+
+        match type_:
+            case Int():
+                numbers = Inferred("range", owner, name)
+                size = capacities.setdefault(numbers, self.first_sizes["range"])
+                return Range(-size, size - 1, inferred=numbers)
+            case Option(item):
+                return Option(self.sized(item, owner, name))
+            case Map(key, value):
+                return Map(key, self.sized(value, owner, name))
+            case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
+                inner = self.sized(element, owner, name)
+                few = is_finite(inner) and cardinality(inner) <= WIDEST_BIT_SET
+                if bound is not None or (isinstance(type_, Set) and few):
+                    return type(type_)(inner, bound)
+                elements = Inferred("capacity", owner, name)
+                size = capacities.setdefault(elements, self.first_sizes["capacity"])
+                return type(type_)(inner, size, inferred=elements)
+        return type_
+
+    def is_endless(self, type_: Type) -> bool:
+        """Of a closed type: whether the file sets no end to its values."""
+        sized = {(each.owner, each.name) for each in self.capacities or ()}
+        parts = list(types_in(type_))
+        forms = (form for each in parts if isinstance(each, Union) for form in each.forms)
+        return (
+            INT in parts
+            or any(id(each) in self._without_up_to for each in parts)
+            or any((form.name, each.name) in sized for form in forms for each in form.fields)
+        )
+
+    def option(self, item: Type, span: Span) -> Type:
+        """`T?`, which `T` itself may not be."""
+        if isinstance(item, Option):
+            self.collector.error(
+                "nested-option",
+                "an option of an option",
+                span,
+                notes=("`none` of the outer option and of the inner one would look alike",),
+                help=("declare a union: `type Answer = Unknown | Nobody | Somebody(n: Node)`",),
+            )
+            return item
+        return Option(item)
+
+    def range(self, low: tree.Term, high: tree.Term, module: Module) -> Type:
+        """`low..high`; without known bounds as long as a parameter has no value."""
+        lowest = self.constant(low, module)
+        highest = self.constant(high, module)
+        if lowest is not None and highest is not None:
+            return Range(lowest, highest)
+        if self.general:
+            return self._between(self.bound_term(low, module), self.bound_term(high, module))
+        return NOTHING if self.closed else INT
+
+    def _between(self, low: Term, high: Term) -> Type:
+        if isinstance(low.type, Nothing) or isinstance(high.type, Nothing):
+            return NOTHING
+        return Int(low, high)
+
+    def bound(self, term: tree.Term | None, module: Module) -> int | None:
+        """What stands after `up to`."""
+        if term is None:
+            return None
+        value = self.constant(term, module)
+        if value is not None and value < 0:
+            self.collector.error(
+                "negative-capacity",
+                f"a capacity of {value}",
+                term.span,
+                notes=("`up to` says how many elements fit at most",),
+                help=("give a number from 0 up",),
+            )
+            return None
+        return value
+
+    def key(self, ref: tree.ElementType, module: Module) -> Type:
+        """The type of a map's keys, which hold no collections."""
+        found = self.of(ref, module)
+        inner = next((e for e in types_in(found) if isinstance(e, Set | Bag | Seq | Map)), None)
+        if inner is not None:
+            self.collector.error(
+                "collection-inside",
+                f"{describe(inner)} inside the key of a map",
+                ref.span,
+                notes=("a map has an entry for every key, and these would be very many",),
+                help=("use a set of records, each with a key and its value",),
+            )
+            return NOTHING
+        if self.closed and self.is_endless(found):
+            self.collector.error(
+                "not-finite",
+                "a map with infinitely many keys",
+                ref.span,
+                help=("give the numbers in the key a range, such as `0..MAX`",),
+            )
+            return NOTHING
+        return found
+
+    def named(self, name: str, span: Span, module: Module) -> Type:
+        """The type that an upper-case name denotes."""
+        entity = module.find_upper(name)
+        self.uses.add(span, entity)
+        help_ = "write a type here: `bool`, a range, a `sort` or a declared `type`"
+        match entity:
+            case SortEntity():
+                return self.sort(entity)
+            case BoundType():
+                return entity.type
+            case TypeEntity():
+                return self.declared(entity, span)
+            case None:
+                self.collector.error(
+                    "unknown-type",
+                    f"no type `{name}`",
+                    span,
+                    help=_near_types(name, module),
+                )
+                return NOTHING
+            case FormEntity():
+                what = f"a constructor of `{entity.type.name}`"
+                help_ = f"write its type, `{entity.type.name}`"
+            case ParameterEntity() | BoundValue():
+                what = "a parameter"
+            case TemplateEntity():
+                what = "a template"
+            case ObjectEntity():
+                what = "an object"
+            case ProtocolEntity():
+                what = "a protocol"
+            case _:
+                assert_never(entity)
+        self.collector.error(
+            "not-a-type",
+            f"`{name}` is {what}, not a type",
+            span,
+            labels=(Label(entity.span, "declared here"),),
+            help=(help_,),
+        )
+        return NOTHING
+
+    def declared(self, entity: TypeEntity, span: Span) -> Type:
+        """A declared type, elaborated where it is first met."""
+        if entity in self._done:
+            return self._done[entity]
+        if entity in self._open:
+            self.collector.error(
+                "recursive-type",
+                f"`{entity.name}` contains itself",
+                span,
+                labels=(Label(entity.span, "declared here"),),
+                notes=("a type that contains itself has infinitely many values",),
+                help=("put the parts in a `seq of ... up to k`, or name them by a range",),
+            )
+            return NOTHING
+        self._open.append(entity)
+        result = self._elaborate(entity)
+        self._open.pop()
+        parts = self._parts(result)
+        if parts > MOST_PARTS:
+            self.collector.error(
+                "too-deep",
+                f"`{entity.name}` has more than {MOST_PARTS:,} parts",
+                entity.span,
+                notes=("counted are its forms and fields, and those of the fields' types",),
+                help=("leave out of a message what can be looked up elsewhere",),
+            )
+            parts, result = 1, NOTHING
+        self._done[entity] = result
+        self.uses.add(entity.span, entity, result)
+        self._sizes[id(result)] = parts
+        return result
+
+    def _parts(self, type_: Type) -> int:
+        """How many forms and fields a value of the type may be looked through for."""
+        if id(type_) in self._sizes:  # of a declared type, which `_done` keeps alive
+            return self._sizes[id(type_)]
+        match type_:
+            case Union(_, forms):
+                fields = (each for form in forms for each in form.fields)
+                return len(forms) + sum(self._parts(each.type) for each in fields)
+            case Option(item):
+                return self._parts(item)
+            case Set(element) | Bag(element) | Seq(element):
+                return self._parts(element)
+            case Map(key, value):
+                return self._parts(key) + self._parts(value)
+            case _:
+                return 1
+
+    def _elaborate(self, entity: TypeEntity) -> Type:
+        declaration = entity.declaration
+        match declaration:
+            case tree.Alias():
+                ref = declaration.type
+                if isinstance(ref, tree.NamedType) and not ref.optional:
+                    form = entity.module.find_upper(ref.name)
+                    if isinstance(form, FormEntity) and form.type is entity:
+                        self.uses.declare(only := Form(ref.name), ref.span)
+                        return Union(entity.name, (only,))
+                type_ = self.of(ref, entity.module)
+                if isinstance(ref, tree.RangeType) and is_number(type_):
+                    return evolve(type_, declared=DeclaredRange(entity.name, type_))
+                return type_
+            case tree.Union():
+                return Union(
+                    entity.name, tuple(self._form(form, entity) for form in declaration.forms)
+                )
+            case _:
+                assert_never(declaration)
+
+    def _form(self, form: tree.Form, entity: TypeEntity) -> Form:
+        seen: dict[str, Span] = {}
+        fields: list[Field] = []
+        for each in form.fields:
+            name = each.name.name
+            if name in seen:
+                self.collector.error(
+                    "duplicate-field",
+                    f"`{form.name.name}` has two fields `{name}`",
+                    each.name.span,
+                    labels=(Label(seen[name], "first here"),),
+                    help=("give each field of a form a name of its own",),
+                )
+                continue
+            seen[name] = each.name.span
+            fields.append(
+                Field(name, self.sized(self.of(each.type, entity.module), form.name.name, name))
+            )
+            self.uses.declare(fields[-1], each.name.span)
+        self.uses.declare(made := Form(form.name.name, tuple(fields)), form.name.span)
+        return made
+
+
+def _near_types(name: str, module: Module) -> tuple[str, ...]:
+    candidates = [
+        each
+        for each in module.upper_names()
+        if isinstance(module.find_upper(each), TypeEntity | SortEntity | BoundType)
+    ]
+    close = near(name, candidates)
+    if close:
+        return (f"did you mean {listing(close, 'or')}?",)
+    if candidates:
+        return (f"declared are {listing(candidates[:6])}",)
+    return ("declare it: `type T = 0..3` or `sort T`",)
+
+
+def fits(type_: Type, wanted: Type) -> bool:
+    """Whether a value of the type may stand where `wanted` is wanted, bounds aside.
+
+    A value is an option of itself, a set is a bag in which each element counts once.
+    """
+    if agree(type_, wanted):
+        return True
+    if isinstance(wanted, Option) and not isinstance(type_, Option):
+        return agree(type_, wanted.item)
+    return (
+        isinstance(wanted, Bag) and isinstance(type_, Set) and agree(type_.element, wanted.element)
+    )
+
+
+def describe(type_: Type) -> str:
+    """The type in words, with its article: "a number", "a set of `Node`"."""
+    match type_:
+        case Bool():
+            return "a truth value"
+        case Int() | Range():
+            return "a number"
+        case Sort(name):
+            return f"a `{name}`"
+        case Union():
+            return f"a `{type_.name}`"
+        case Option(item):
+            return "`none`" if isinstance(item, Nothing) else f"an option of {_plural(item)}"
+        case Set(element):
+            return (
+                "the empty set" if isinstance(element, Nothing) else f"a set of {_plural(element)}"
+            )
+        case Bag(element):
+            return (
+                "an empty bag" if isinstance(element, Nothing) else f"a bag of {_plural(element)}"
+            )
+        case Seq(element):
+            if isinstance(element, Nothing):
+                return "the empty sequence"
+            return f"a sequence of {_plural(element)}"
+        case Map(key, value):
+            return f"a map from {_plural(key)} to {_plural(value)}"
+        case Nothing():
+            return "a term with an error"
+        case _:
+            assert_never(type_)
+
+
+def _plural(type_: Type) -> str:
+    match type_:
+        case Bool():
+            return "truth values"
+        case Int() | Range():
+            return "numbers"
+        case Sort(name):
+            return f"`{name}`"
+        case Union():
+            return f"`{type_.name}`"
+        case Option(item):
+            return f"options of {_plural(item)}"
+        case Set(element):
+            return f"sets of {_plural(element)}"
+        case Bag(element):
+            return f"bags of {_plural(element)}"
+        case Seq(element):
+            return f"sequences of {_plural(element)}"
+        case Map(key, value):
+            return f"maps from {_plural(key)} to {_plural(value)}"
+        case Nothing():
+            return "nothing"
+        case _:
+            assert_never(type_)

@@ -1,0 +1,73 @@
+"""The variables that a place can see, and which of them a member has."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from modelcheck.diagnostics import Collector, Label, listing
+from modelcheck.model.subtypes import keys_agree
+from modelcheck.model.types import (
+    Nothing,
+    Type,
+)
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import GroupEntity, Module
+from modelcheck.source import Span
+
+
+def member_variables(module: Module, type_: Type, name: str | None) -> list[Variable]:
+    """Variables called `name` (or all) of the `each` groups whose members have the type.
+
+    A number without such a group may be a member of any that is over a range.
+    """
+    keyed = [(v, v.owner.key) for v in all_variables(module) if v.owner.key is not None]
+    own = [variable for variable, key in keyed if is_member(type_, key)]
+    if not own and is_number(type_):
+        own = [variable for variable, key in keyed if is_number(key)]
+    return [variable for variable in own if name is None or variable.name == name]
+
+
+def all_of_one_type(owners: Sequence[Owner]) -> bool:
+    """Whether a member of one of these `each` groups is a member of all."""
+    keys = [owner.key for owner in owners if owner.key is not None]
+    return all(is_member(keys[0], key) for key in keys)
+
+
+def ambiguous_member(collector: Collector, what: str, owners: Sequence[Owner], span: Span) -> None:
+    """Refuse a number that may be a member of several groups; `what` is asked of it."""
+    collector.error(
+        "ambiguous-member",
+        f"{what} of a number that may be a member of {listing([o.name for o in owners], 'or')}",
+        span,
+        labels=tuple(Label(o.span, "one of them") for o in owners if o.span is not None),
+        notes=("a computed number, and one from a range without a name, belongs to no type",),
+        help=(f"take it from a type: {listing([f'x in {o.name}' for o in owners], 'or')}",),
+    )
+
+
+def is_member(type_: Type, key: Type) -> bool:
+    """Whether the type says that its values are members of the groups under this key."""
+    if is_number(type_) and is_number(key):
+        return type_.declared is not None and type_.declared == key.declared
+    return not isinstance(key, Nothing) and keys_agree(type_, key)
+
+
+def all_variables(module: Module) -> list[Variable]:
+    found: list[Variable] = []
+    each: Module | None = module
+    while each is not None:
+        found += each.variables
+        each = each.parent
+    return list({id(variable): variable for variable in found}.values())  # a part shares its user's
+
+
+def written(variable: Variable) -> str:
+    """What stands before the dot when the variable is read."""
+    if variable.owner.kind == "each":
+        return variable.owner.name[:1].lower()
+    return variable.owner.name
+
+
+def first_variable(entity: GroupEntity) -> str:
+    return entity.declaration.variables[0].name.name if entity.declaration.variables else "x"

@@ -1,0 +1,95 @@
+"""From findings to an outcome: whatever the engine, in the same words."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from modelcheck.analysis.fairness_instances import too_many
+from modelcheck.diagnostics import Diagnostic
+from modelcheck.model.limits import INTERRUPTION, Stop
+from modelcheck.model.model import (
+    ERROR_KINDS,
+    Check,
+    Liveness,
+    Model,
+)
+from modelcheck.results.expectations import judge
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.results.progress import Snapshot
+from modelcheck.results.reasons import Reason, Stopped, Undecided
+
+
+def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
+    """Why what was not found is not known to be absent; None if everything was searched."""
+    if complete:
+        return None
+    if limits:
+        return Stopped(tuple(limits))
+    return Undecided.ENDED_EARLY
+
+
+def conclude(
+    check: Check,
+    found: tuple[Found, ...],
+    stats: Stats,
+    *,
+    complete: bool,
+    limits: tuple[Stop, ...],
+    outside: int,
+) -> Outcome:
+    """The outcome.
+
+    outside  how many states the constraint cut off
+    """
+    as_expected, unmet = judge(check, found, stats, complete=complete)
+    warnings = tuple(_warnings(check.model, found, outside))
+    return Outcome(check, stats, complete, limits, found, as_expected, unmet, warnings, outside)
+
+
+def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Outcome:
+    """The outcome of a search that was stopped where it could not end by itself.
+
+    so_far  what it had last told; violations have no trace
+    limit   what stopped it
+    """
+    reason = why_open(False, (limit,))
+    violated = {found.name: found for found in so_far.violated}
+    kinds: list[tuple[str, FoundKind]] = [
+        *((each.name, KINDS[type(each)]) for each in check.model.properties),
+        ("deadlock", "deadlock"),
+        *((kind, kind) for kind in ERROR_KINDS),
+    ]
+    found = tuple(
+        violated.get(name, Found(name, kind, Verdict.UNDECIDED, reason=reason))
+        for name, kind in kinds
+    )
+    stats = Stats(so_far.distinct, so_far.generated, so_far.depth, (), so_far.seconds)
+    as_expected, unmet = judge(check, found, stats, complete=False)
+    return Outcome(check, stats, False, (limit,), found, as_expected, unmet)
+
+
+def _warnings(model: Model, found: Sequence[Found], outside: int) -> list[Diagnostic]:
+    holding = {each.name for each in found if each.verdict is Verdict.HOLDS}
+    warnings = [
+        note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere")
+        for name in without_fairness(model)
+        if name not in holding
+    ]
+    wide = too_many(model)
+    if wide is not None:
+        warnings.append(note("fairness-per-choice", wide))
+    if model.constraint is not None and outside == 0:
+        warnings.append(note("constraint-cuts-nothing", "the constraint cut nothing"))
+    elif model.constraint is not None:
+        states = "1 state" if outside == 1 else f"{outside} states"
+        headline = f"verdicts are for states within the constraint; it cut {states}"
+        warnings.append(note("within-constraint", headline))
+    return warnings
+
+
+def without_fairness(model: Model) -> list[str]:
+    """The names of the liveness properties if no action is fair; [] if one is."""
+    if any(action.fairness for action in model.actions):
+        return []
+    return [each.name for each in model.properties if isinstance(each, Liveness)]

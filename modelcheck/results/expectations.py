@@ -1,0 +1,184 @@
+"""Whether a check came out as it says it should."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import assert_never
+
+from modelcheck.model.model import (
+    Check,
+    Expectation,
+    ExpectCount,
+    ExpectError,
+    ExpectHolds,
+    ExpectProperty,
+)
+from modelcheck.results.outcome import VIOLATED, Found, Stats, Verdict, by_cause, first_cause
+
+
+def wanted(expectations: Sequence[Expectation]) -> Sequence[Expectation]:
+    """What a check asks for: what it lists, and `holds` too unless it lists a failure."""
+    if any(isinstance(each, ExpectHolds) or _is_failure(each) for each in expectations):
+        return expectations
+    return (*expectations, ExpectHolds())
+
+
+def _is_failure(expected: Expectation) -> bool:
+    if isinstance(expected, ExpectProperty):
+        return expected.verdict != "holds"
+    return isinstance(expected, ExpectError)
+
+
+def is_listed(check: Check, name: str) -> bool:
+    """Whether the check names a property, `deadlock` or an error."""
+    return any(
+        (isinstance(each, ExpectProperty) and each.name == name)
+        or (isinstance(each, ExpectError) and each.kind == name)
+        for each in check.expectations
+    )
+
+
+def matters(check: Check, name: str) -> bool:
+    """Whether what becomes of a property, `deadlock` or an error decides about the check."""
+    return is_listed(check, name) or ExpectHolds() in wanted(check.expectations)
+
+
+def all_decided(check: Check, is_found: Callable[[str], bool]) -> bool:
+    """Whether everything that the check asks for is known although there are more states.
+
+    is_found  asked for a property: whether it was seen violated or, of `reachable`, satisfied;
+              and for `deadlock` and the four errors, whether one was seen
+    """
+    return all(_decided(each, is_found) for each in wanted(check.expectations))
+
+
+def _decided(expected: Expectation, is_found: Callable[[str], bool]) -> bool:
+    match expected:
+        case ExpectHolds() | ExpectCount():
+            return False
+        case ExpectProperty(name):
+            return is_found(name)
+        case ExpectError(kind):
+            return is_found(kind)
+        case _:
+            assert_never(expected)
+
+
+def foresees(check: Check, name: str, steps: int) -> bool:
+    """Whether it is no surprise that a property, `deadlock` or an error is violated in these steps.
+
+    What does not count is none either.
+    """
+    for each in check.expectations:
+        match each:
+            case ExpectProperty(listed, verdict, wanted) if listed == name:
+                return verdict == "fails" and wanted in (None, steps)
+            case ExpectError(kind) if kind == name:
+                return True
+            case _:
+                pass
+    return not matters(check, name)
+
+
+Judgement = tuple[bool | None, tuple[tuple[Expectation, str], ...]]
+
+
+def judge(check: Check, found: Sequence[Found], stats: Stats, *, complete: bool) -> Judgement:
+    """Whether the outcome is as expected, None if that is not known.
+
+    Also returns what did not come out, with what came instead; causes first.
+    """
+    unmet: list[tuple[int, Expectation, str]] = []
+    is_open = False
+    for expected in wanted(check.expectations):
+        about = _about(expected, check, found)
+        met, came = _meets(expected, about, stats, complete)
+        is_open = is_open or met is None
+        if met is False:
+            unmet.append((first_cause(about), expected, came))
+    if not unmet:
+        return None if is_open else True, ()
+    unmet.sort(key=lambda each: each[0])
+    return False, tuple((expected, came) for _, expected, came in unmet)
+
+
+def _about(expected: Expectation, check: Check, found: Sequence[Found]) -> Sequence[Found]:
+    """The findings that an expectation speaks of: of `holds` those that the check does not list."""
+    match expected:
+        case ExpectHolds():
+            return [each for each in found if not is_listed(check, each.name)]
+        case ExpectProperty(name) | ExpectError(name):
+            return [next(each for each in found if each.name == name)]
+        case ExpectCount():
+            return ()
+        case _:
+            assert_never(expected)
+
+
+def _meets(
+    expected: Expectation, about: Sequence[Found], stats: Stats, complete: bool
+) -> tuple[bool | None, str]:
+    """Whether the expectation came out, None if that is not known; and what came."""
+    match expected:
+        case ExpectHolds():
+            return _all_hold(about)
+        case ExpectProperty():
+            return _property(expected, *about)
+        case ExpectError():
+            return _occurs(*about)
+        case ExpectCount(kind, count):
+            counts = {
+                "distinct": stats.distinct, "generated": stats.generated, "depth": stats.depth
+            }  # fmt: skip
+            came = f"{kind} {counts[kind]}"
+            return (counts[kind] == count if complete else None), came
+        case _:
+            assert_never(expected)
+
+
+def _all_hold(found: Sequence[Found]) -> tuple[bool | None, str]:
+    broken = by_cause(each for each in found if each.verdict in VIOLATED)
+    if broken:
+        return False, ", ".join(clause(each) for each in broken)
+    if any(each.verdict is Verdict.UNDECIDED for each in found):
+        return None, ""
+    return True, ""
+
+
+def _property(expected: ExpectProperty, found: Found) -> tuple[bool | None, str]:
+    """`fails` covers the two ways in which a liveness property fails."""
+    if found.verdict is Verdict.UNDECIDED:
+        return None, clause(found)
+    same = found.verdict.value == expected.verdict
+    if expected.verdict == "fails":
+        same = found.verdict in VIOLATED
+    if not same or expected.steps is None:
+        return same, clause(found)
+    if not found.shortest and found.steps is not None and found.steps >= expected.steps:
+        return None, clause(found)  # the shortest trace may or may not have the expected length
+    return expected.steps == found.steps, clause(found)
+
+
+def _occurs(found: Found) -> tuple[bool | None, str]:
+    if found.verdict is Verdict.UNDECIDED:
+        return None, clause(found)
+    return found.verdict in VIOLATED, clause(found)
+
+
+def clause(found: Found) -> str:
+    """What came: `P fails in 3 steps`, `P holds`, `no deadlock`, `range after 2 steps`."""
+    if found.kind == found.name:
+        if found.verdict in VIOLATED:
+            return f"{found.name} after {_steps(found)}"
+        return (
+            f"no {found.name}" if found.verdict is Verdict.HOLDS else f"{found.name} is undecided"
+        )
+    if found.verdict in VIOLATED and found.steps is not None:
+        return f"{found.name} {found.verdict.value} in {_steps(found)}"
+    if found.verdict is Verdict.UNDECIDED:
+        return f"{found.name} is undecided"
+    return f"{found.name} {found.verdict.value}"
+
+
+def _steps(found: Found) -> str:
+    return "1 step" if found.steps == 1 else f"{found.steps} steps"

@@ -1,0 +1,202 @@
+"""The results of a proof: the status of each line, solver queries, and counterexamples."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Literal
+
+from attrs import field
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.failure import Failure
+from modelcheck.model.model import Model
+from modelcheck.model.proof import (
+    Argument,
+    Proof,
+)
+from modelcheck.model.values import State
+from modelcheck.model.variables import Variable
+from modelcheck.results.outcome import Found
+from modelcheck.results.query_subject import Subject
+from modelcheck.results.rank import Unmet
+from modelcheck.results.trace import Trace
+
+
+class Standing(Enum):
+    """Of an argument. Only PROVED is success."""
+
+    PROVED = "proved"
+    VIOLATED = "violated"
+    """A reachable state or step contradicts a goal, or has a runtime error."""
+    NOT_INDUCTIVE = "not inductive"
+    """A state that the goals and lemmas allow, and a step from it that breaks one of them."""
+    UNKNOWN = "unknown"
+    CONDITIONAL = "conditional"
+    """Of a line only: it went through, but the absence of runtime errors was not proved."""
+
+
+@frozen
+class Query:
+    """One question to the solver.
+
+    about     the states or steps that are asked about
+    name      the goal or lemma that must hold afterwards
+    line      which of its lines, from 0
+    answer    "proved" (no counterexample exists), "counterexample", "unknown"
+    reason    of "unknown": why
+    """
+
+    about: Subject
+    name: str
+    line: int
+    answer: Literal["proved", "counterexample", "unknown"]
+    seconds: float = field(default=0.0, eq=False)
+    reason: str | None = None
+
+
+class Reach(Enum):
+    """Whether the search reaches the first state of a counterexample to induction."""
+
+    REACHABLE = "reachable"
+    NOT_IN_SCOPE = "not in this scope"
+    UNKNOWN = "unknown"
+
+
+@frozen
+class Suggestion:
+    """A lemma that is proved for any size, and helps after a counterexample to induction.
+
+    text    a `lemma` declaration, as the file would have it
+    proves  whether the argument goes through with it; else it only rules the first state out
+    """
+
+    text: str
+    proves: bool
+
+
+@frozen
+class Counterexample:
+    """To induction, in a finite instance; or a run from an initial state.
+
+    instance  the sizes and values of what the proof generalises: ("Node", "2")
+    model     the closed model that the trace's states belong to
+    trace     for an invariant: states that satisfy goals and lemmas, the last one excepted; if it
+              begins in an initial state and `initial` is set, it is a run
+    name      the goal or lemma that fails
+    line      which of its lines, from 0
+    reach     whether the first state is reachable in this instance
+    witness   then a run to the first state, followed by the trace
+    unmet     of a rank: the condition that the trace fails
+    found     of a liveness property that is false, and of a runtime error: the details
+    action    of a runtime error in a counterexample to induction: the action that has it
+    nearest   where no lemma is suggested: a reachable state that differs least from the first
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    model: Model = field(repr=False)
+    trace: Trace = field(repr=False)
+    name: str
+    line: int
+    initial: bool
+    reach: Reach
+    witness: Trace | None = field(default=None, repr=False)
+    suggestion: Suggestion | None = None
+    unmet: Unmet | None = None
+    found: Found | None = None
+    nearest: State | None = None
+    action: str | None = None
+
+    @property
+    def failure(self) -> Failure | None:
+        """The runtime error that ends the trace; None if it is a property that fails."""
+        return None if self.found is None else self.found.failure
+
+
+@frozen
+class RejectedInstance:
+    """An instance that a proof claims to cover, in which a variable has no valid initial value.
+
+    instance  the sizes and values of what the proof generalises: ("SEATS", "4")
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    variable: Variable
+
+
+@frozen
+class Searched:
+    """An instance in which the search found no run that breaks a goal or a lemma.
+
+    complete  whether it visited every state, for every value of the open sets and maps
+    """
+
+    instance: tuple[tuple[str, str], ...]
+    states: int
+    complete: bool
+
+
+@frozen
+class Concluded:
+    """What came of one argument.
+
+    queries          in the order in which they were answered
+    found            of `pdr`: the lemma that it is proved with, as a declaration
+    reason           of UNKNOWN, and of a proof that an axiom has emptied: why, a clause
+    searched         the instances in which no run was found that breaks a goal or a lemma
+    searched_larger  whether that search went on to the largest instances that are tried
+    rejected         of the absence of runtime errors: an initial value that does not fit its type
+    """
+
+    argument: Argument
+    standing: Standing
+    queries: tuple[Query, ...]
+    counterexample: Counterexample | None = None
+    found: str | None = None
+    reason: str | None = None
+    searched: tuple[Searched, ...] = ()
+    searched_larger: bool = False
+    rejected: RejectedInstance | None = None
+
+
+@frozen
+class Proved:
+    """What came of a proof.
+
+    concluded       the results of the written lines
+    runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
+    alive           the smallest instance in which the axioms hold and a step can be taken; None if
+                    none was found, and then the proof is not `proved`
+    stopped         what ended the work early, as a clause: the time was up, or an interruption
+    """
+
+    proof: Proof
+    concluded: tuple[Concluded, ...]
+    runtime_errors: Concluded
+    alive: tuple[tuple[str, str], ...] | None
+    seconds: float = field(default=0.0, eq=False)
+    stopped: str | None = None
+
+    @property
+    def lines(self) -> tuple[Concluded, ...]:
+        """The results of all lines, the implicit one last."""
+        return (*self.concluded, self.runtime_errors)
+
+    @property
+    def standing(self) -> Standing:
+        """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
+        standings = {each.standing for each in self.lines}
+        for failed in (Standing.VIOLATED, Standing.NOT_INDUCTIVE):
+            if failed in standings:
+                return failed
+        is_complete = self.alive is not None and self.stopped is None
+        return (
+            Standing.PROVED if is_complete and standings == {Standing.PROVED} else Standing.UNKNOWN
+        )
+
+
+class Interrupted(KeyboardInterrupt):
+    """Ctrl-C during a proof. `proved` is what had come of it by then."""
+
+    def __init__(self, proved: Proved) -> None:
+        super().__init__()
+        self.proved = proved
