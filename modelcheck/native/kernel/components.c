@@ -1,211 +1,326 @@
-/* Fair strongly connected components: where a run can stay for ever without being unfair.
+/* Fair strongly connected components: the sets of states in which a fair run can stay for ever.
 
-   A depth-first search finds the components, with one number a state (Pearce 2016).  Edges are not
-   stored: a state is stepped when it is visited, and again if its component has other states.
+   A depth-first search finds the components, with one number per state (Pearce 2016).  Edges are
+   not stored: a state is expanded when it is visited, and again if its component has other states.
 
-   An instance is a fair action with the arguments for which fairness is asked.  After Emerson and
-   Lei 1987, a component is unfair if a weak instance is always enabled in it and never taken.  If a
-   strong one is sometimes enabled and never taken, the states that do not enable it are left for
-   another round, which Python starts.
+   An instance is a fair action together with the arguments for which fairness is required.
+   Following Emerson and Lei 1987, a component is unfair if a weakly fair instance is always enabled
+   in it and never taken.  If a strongly fair instance is sometimes enabled and never taken, the
+   states that do not enable it are left for another round, which Python starts.  In both cases the
+   instance is called starved.
 
-   With symmetry every step also renames members.  A spanning tree of the component translates each
-   state's names to those of its root, in which instances are then named.  Every other step closes a
-   loop that renames the root's members.  A run may repeat these loops, so instances that they take
-   to each other are starved together or not at all (Emerson and Sistla 1997). */
+   Under symmetry reduction every step also renames members.  A spanning tree of the component
+   translates each state's names to those of the root, and instances are identified by the root's
+   names.  Every step outside the tree closes a loop that permutes the root's members.  A run may
+   repeat these loops, so instances that the loops map to each other are starved together or not at
+   all (Emerson and Sistla 1997). */
 #include "passes.h"
 
-extern const u64 KEY_WORDS, HAS_STRONG; /* the longest arguments of an instance; any is strong */
+extern const u64 KEY_WORDS;  /* the size of the longest key: the arguments of an instance */
+extern const u64 HAS_STRONG; /* true if any action is strongly fair */
 
-u64 rename_instance(u64 action, u64 *key, const u8 *names); /* returns the words of the key */
+/* Defined by the model: renames the key of an instance in place, and returns its size in words. */
+u64 rename_instance(u64 action, u64 *key, const u8 *names);
 
-/* Why a state is stepped. */
+/* The phases: why a state is being expanded. */
 enum {
-  SWEEP, /* to pass its pending obligations on */
-  VISIT, /* to put its successors on the stack `unvisited` */
-  SEEK,  /* that stack was full: to find one successor that has not been visited */
-  CHECK, /* to see what its component enables and takes */
-  SIFT,  /* to see whether it enables a starved strong instance */
+  SWEEP, /* to propagate its pending obligations */
+  VISIT, /* to push its successors onto the stack `unvisited` */
+  SEEK,  /* to find one unvisited successor, because that stack was full */
+  CHECK, /* to find the instances that its component enables and takes */
+  SIFT,  /* to see whether it enables a starved strongly fair instance */
 };
 
+/* A state on the path of the depth-first search. */
 struct frame {
   u32 state;
   u32 unvisited : 28; /* how many successors it has on the stack `unvisited` */
-  u32 seeks : 1;    /* there may be more than these */
-  u32 inner : 1;    /* it reaches an earlier state, so it is not the root of its component */
-  u32 fair : 1;     /* some instance is enabled */
-  u32 loops : 1;    /* a step leads to another state with the same representative */
+  u32 seeks : 1;      /* it may have unvisited successors that are not on that stack */
+  u32 inner : 1;      /* it reaches an earlier state, so it is not the root of its component */
+  u32 fair : 1;       /* it enables some instance */
+  u32 loops : 1;      /* a step leads to another state with the same representative */
 };
 
-/* One temporal line for one choice of its names. */
+/* One line of a temporal property, for one choice of values for its quantified names. */
 typedef struct {
-  u64 *pending, *goal;  /* sets of states */
-  u64 arity, *members;  /* those that the choice names */
-  u64 *renamed;         /* the number of the obligation, by the new names as digits */
+  u64 *pending; /* the states in which the goal is still to be reached */
+  u64 *goal;    /* the states that satisfy the goal */
+  u64 arity;    /* the number of members in the choice */
+  u64 *members;
+  u64 *renamed; /* the number of the renamed obligation, indexed by the new names as digits */
 } Obligation;
 
+/* The state of the search for fair components, or of one thread of `sweep`. */
 typedef struct {
   Store *store;
   u64 phase;
-  /* Sets of states, `words` words each. */
-  u64 words, *allowed, *roots; /* where the search stays, and where it starts */
-  u64 *must;                   /* if given, a component must meet it */
-  u64 *fair, *left;            /* results; `left` is for the next round */
-  /* The search.  A mark is 0, a number (counted up) or the label of a component (counted down). */
+
+  /* Sets of states, of `words` words each. */
+  u64 words;
+  u64 *allowed; /* the search stays within these states */
+  u64 *roots;   /* the search starts from these states */
+  u64 *must;    /* if not null, only components that intersect this set count */
+  u64 *fair;    /* result: the states of fair components */
+  u64 *left;    /* result: the states that are left for the next round */
+
+  /* The depth-first search.  A state's mark is 0 before its visit, then a visit number, and finally
+     the label of its component.  Visit numbers count up and labels count down, so a step into a
+     finished component never lowers a mark. */
   u32 *marks;
-  u64 order, label, root_word;
+  u64 order;     /* the next visit number */
+  u64 label;     /* the label of the latest component */
+  u64 root_word; /* the word of `roots` in which to look for the next root */
   struct frame *frames;
-  u32 *stack; /* finished states without a component; it grows down, towards the frames */
-  u32 *unvisited;
-  u64 depth, unvisited_count, unvisited_capacity, stacked;
-  /* The state that is being stepped. */
+  u32 *stack;     /* finished states without a component; it grows down, towards the frames */
+  u32 *unvisited; /* a stack of successors that wait for their visit */
+  u64 depth;      /* the number of frames */
+  u64 unvisited_count, unvisited_capacity;
+  u64 stacked; /* the number of states on `stack` */
+
+  /* The state that is being expanded. */
   const u64 *source, *stored;
   u64 *buffer, *out, *counts;
   u8 *hits;
-  u64 index, waiting, sees_fair;
-  u8 *names; /* by which each waiting successor became a representative */
-  i64 instance, *takers; /* who takes the next successor, and each waiting one; or -1 */
-  i64 child;
-  /* The component on top of the stack, and how many of its states have been stepped. */
-  u64 size, at;
-  /* Instances get numbers as they come up.  An entry: the action plus 1, the number, the key. */
-  u64 *table, instances, instance_capacity, crowded;
-  u64 *strong, *enabled, *always, *sometimes, *taken; /* sets of instances */
-  /* With MEMBERS: the states of the spanning tree as a queue and a set, and each one's translation. */
-  u32 *tree;
-  u64 tree_size, *in_tree;
-  u8 *to_root;
+  u64 index;
+  u64 waiting;   /* the number of successors in `out` that wait to be looked up */
+  u64 sees_fair; /* true if the state enables some instance */
+  u8 *names;     /* for each waiting successor, the renaming to its representative */
+  i64 instance;  /* the instance that produces the next successor, or -1 */
+  i64 *takers;   /* the instance that produced each waiting successor, or -1 */
+  i64 child;     /* an unvisited successor that is not on the stack `unvisited`, or -1 */
+
+  /* The component on top of `stack`. */
+  u64 size;
+  u64 at; /* how many of its states have been expanded in this phase */
+
+  /* A hash table that numbers instances as they occur.  It has 2 * instance_capacity entries, each
+     of which holds the action plus 1, the number, and the key. */
+  u64 *table;
+  u64 instances, instance_capacity;
+  u64 crowded; /* true if an instance did not fit */
+
+  /* Sets of instances. */
+  u64 *strong;                     /* strongly fair */
+  u64 *enabled;                    /* enabled in the current state */
+  u64 *always, *sometimes, *taken; /* always enabled, ever enabled, and taken in the component */
+
+  /* With MEMBERS: the spanning tree of the component. */
+  u32 *tree; /* its states, as a queue */
+  u64 tree_size;
+  u64 *in_tree;            /* its states, as a set */
+  u8 *to_root;             /* for each state, the translation of its names to the root's */
   u8 *loop_table, **loops; /* see `add_loop` */
   u64 loop_count;
+
   /* For `sweep`. */
   Obligation **obligations;
-  u64 obligation_count, *pending, pending_count; /* `pending` are pending in the state that is stepped */
-  u64 *dirty, down;                        /* the states to be stepped, and in which direction */
+  u64 obligation_count;
+  u64 *pending; /* the numbers of the obligations that are pending in the current state */
+  u64 pending_count;
+  u64 *dirty; /* the states that must be expanded */
+  u64 down;   /* true to sweep from the last state to the first */
 } Components;
 
-static INLINE void add(u64 *set, u64 index) { set[index / 64] |= 1ull << index % 64; }
-static INLINE struct frame *top(const Components *c) { return c->frames + c->depth - 1; }
-static INLINE u32 *stack_top(const Components *c) { return c->stack - c->stacked; }
+/* Adds an index to a set that no other thread uses. */
+static INLINE void add(u64 *set, u64 index) {
+  set[index / 64] |= 1ull << index % 64;
+}
 
-/* --- instances --- */
+static INLINE struct frame *top(const Components *c) {
+  ASSERT(c->depth > 0);
+  return c->frames + c->depth - 1;
+}
 
+static INLINE u32 *stack_top(const Components *c) {
+  return c->stack - c->stacked;
+}
+
+static INLINE void push_unvisited(Components *c, u32 state) {
+  ASSERT(c->unvisited_count < c->unvisited_capacity);
+  u32 *place = c->unvisited + c->unvisited_count;
+  c->unvisited_count++;
+  *place = state;
+}
+
+static INLINE u32 pop_unvisited(Components *c) {
+  ASSERT(c->unvisited_count > 0);
+  c->unvisited_count--;
+  return c->unvisited[c->unvisited_count];
+}
+
+/* --- Instances --- */
+
+/* Returns the number of an instance, and assigns one if the instance is new.  If the table is full,
+   sets `crowded` and returns -1. */
 static NOINLINE i64 number_of(Components *c, u64 action, u64 strong, const u64 *key, u64 words) {
+  ASSERT(words <= KEY_WORDS);
   for (u64 at = hash_words(action * K3, key, words);; at++) {
     u64 *entry = c->table + (at & (2 * c->instance_capacity - 1)) * (2 + KEY_WORDS);
     u64 differs = entry[0] ^ (action + 1);
-    for (u64 i = 0; i < words; i++) differs |= entry[2 + i] ^ key[i];
+    for (u64 i = 0; i < words; i++) {
+      differs |= entry[2 + i] ^ key[i];
+    }
     if (!differs) return entry[1];
     if (entry[0]) continue;
-    if ((c->crowded = c->instances == c->instance_capacity)) return -1;
+    c->crowded = c->instances == c->instance_capacity;
+    if (c->crowded) return -1;
     entry[0] = action + 1;
     copy(entry + 2, key, words);
     if (strong) add(c->strong, c->instances);
-    return entry[1] = c->instances++;
+    u64 number = c->instances;
+    c->instances = number + 1;
+    entry[1] = number;
+    return number;
   }
 }
 
+/* Returns the number of an instance after a renaming, as `number_of` does. */
 static NOINLINE i64 renamed_number(Components *c, u64 action, u64 strong, const u64 *key, u64 words,
                                    const u8 *names) {
   u64 renamed[KEY_WORDS + 1];
   zero(renamed, KEY_WORDS + 1);
   copy(renamed, key, words);
-  return number_of(c, action, strong, renamed, rename_instance(action, renamed, names));
+  u64 renamed_words = rename_instance(action, renamed, names);
+  return number_of(c, action, strong, renamed, renamed_words);
 }
 
-/* The model calls this before `emit` if a fair action changes more than ghost variables. */
+/* Records that an instance is enabled and produces the next successor.  The model calls this before
+   `emit` if a fair action changes more than ghost variables. */
 extern INLINE void fair(Components *c, u64 action, u64 strong, const u64 *key, u64 words) {
   c->sees_fair = true;
   if (c->phase < CHECK) return;
-  c->instance = MEMBERS ? renamed_number(c, action, strong, key, words, c->to_root + c->index * MEMBERS)
-                        : number_of(c, action, strong, key, words);
+  c->instance = MEMBERS
+                    ? renamed_number(c, action, strong, key, words, c->to_root + c->index * MEMBERS)
+                    : number_of(c, action, strong, key, words);
   if (c->instance >= 0) add(c->enabled, c->instance);
 }
 
-/* Whether a strong (or a weak) instance of the set is never taken. */
+/* Returns whether the set has an instance that is never taken in the component.  Only strongly fair
+   instances count if `strong`, and otherwise only weakly fair ones. */
 static bool starves(const Components *c, const u64 *set, bool strong) {
-  for (u64 i = 0; i < c->instance_capacity / 64; i++)
+  for (u64 i = 0; i < c->instance_capacity / 64; i++) {
     if (set[i] & ~c->taken[i] & (strong ? c->strong[i] : ~c->strong[i])) return true;
+  }
   return false;
 }
 
-/* --- the renamings within a component --- */
+/* --- The renamings within a component --- */
 
-static void add_to_tree(Components *c, u64 index, const u8 *to_root) {
-  add(c->in_tree, c->tree[c->tree_size++] = index);
+static void add_to_tree(Components *c, u32 index, const u8 *to_root) {
+  u32 *place = c->tree + c->tree_size;
+  c->tree_size++;
+  *place = index;
+  add(c->in_tree, index);
   __builtin_memcpy(c->to_root + index * MEMBERS, to_root, MEMBERS);
 }
 
+/* Discards the previous tree and its loops, and starts a tree at a state of the new component. */
 static void begin_tree(Components *c) {
   u8 names[MOST_MEMBERS];
-  while (c->tree_size) c->in_tree[c->tree[--c->tree_size] / 64] = 0;
-  while (c->loop_count) c->loops[--c->loop_count][MEMBERS] = false;
+  while (c->tree_size) {
+    c->tree_size--;
+    c->in_tree[c->tree[c->tree_size] / 64] = 0;
+  }
+  while (c->loop_count) {
+    c->loop_count--;
+    c->loops[c->loop_count][MEMBERS] = false;
+  }
   identity(names);
   add_to_tree(c, *stack_top(c), names);
 }
 
-/* Keeps few renamings that generate the same as all (Sims's filter).  Entry (i, j) of the table
-   moves no member below i, and takes j to i.  Its last byte says whether it is in use. */
+/* Adds the renaming of a loop to a small set that generates the same group as all loops so far
+   (Sims's filter).  Entry (i, j) of `loop_table` fixes every member below i, and maps j to i.  Its
+   last byte says whether it is in use.  `loops` lists the entries in use.  Overwrites `names`. */
 static void add_loop(Components *c, u8 *names) {
   for (u64 i = 0; i < MEMBERS; i++) {
     if (names[i] == i) continue;
     u8 *entry = c->loop_table + (i * MEMBERS + names[i]) * (MEMBERS + 1);
     if (!entry[MEMBERS]) {
-      for (u64 m = 0; m < MEMBERS; m++) entry[names[m]] = m;
-      (c->loops[c->loop_count++] = entry)[MEMBERS] = true;
+      for (u64 m = 0; m < MEMBERS; m++) {
+        entry[names[m]] = m;
+      }
+      u8 **place = c->loops + c->loop_count;
+      c->loop_count++;
+      *place = entry;
+      entry[MEMBERS] = true;
       return;
     }
-    for (u64 m = i; m < MEMBERS; m++) names[m] = entry[names[m]];
+    for (u64 m = i; m < MEMBERS; m++) {
+      names[m] = entry[names[m]];
+    }
+    ASSERT(names[i] == i);
   }
 }
 
+/* Handles a step within the component, which renames members by `names`.  The step either extends
+   the spanning tree or closes a loop. */
 static void follow_renaming(Components *c, u64 successor, const u8 *names) {
-  u8 to_root[MOST_MEMBERS], loop[MOST_MEMBERS];
-  for (u64 m = 0; m < MEMBERS; m++) to_root[names[m]] = c->to_root[c->index * MEMBERS + m];
-  if (!has(c->in_tree, successor)) return add_to_tree(c, successor, to_root);
-  for (u64 m = 0; m < MEMBERS; m++) loop[c->to_root[successor * MEMBERS + m]] = to_root[m];
+  u8 to_root[MOST_MEMBERS];
+  u8 loop[MOST_MEMBERS];
+  for (u64 m = 0; m < MEMBERS; m++) {
+    to_root[names[m]] = c->to_root[c->index * MEMBERS + m];
+  }
+  if (!has(c->in_tree, successor)) {
+    add_to_tree(c, successor, to_root);
+    return;
+  }
+  for (u64 m = 0; m < MEMBERS; m++) {
+    loop[c->to_root[successor * MEMBERS + m]] = to_root[m];
+  }
   add_loop(c, loop);
 }
 
-/* An instance is taken if any renamed one is, and always enabled only if all of them are. */
+/* Closes `taken` and `always` under the renamings of the loops.  An instance is taken if any of its
+   images is, and always enabled only if all of its images are. */
 static void close_under_loops(Components *c) {
-  for (bool changed = c->loop_count; changed;) {
+  bool changed = c->loop_count > 0;
+  while (changed) {
     changed = false;
     for (u64 at = 0; at < 2 * c->instance_capacity; at++) {
-      u64 *entry = c->table + at * (2 + KEY_WORDS), one = entry[1];
-      if (!entry[0] || !(has(c->taken, one) || has(c->always, one))) continue;
+      u64 *entry = c->table + at * (2 + KEY_WORDS);
+      u64 instance = entry[1];
+      if (!entry[0] || !(has(c->taken, instance) || has(c->always, instance))) continue;
       for (u64 i = 0; i < c->loop_count; i++) {
-        i64 other = renamed_number(c, entry[0] - 1, has(c->strong, one), entry + 2, KEY_WORDS, c->loops[i]);
-        if (other < 0) return;
-        bool takes = has(c->taken, one) && !has(c->taken, other);
-        bool disables = has(c->always, one) && !has(c->always, other);
-        if (takes) add(c->taken, other);
-        if (disables) c->always[one / 64] ^= 1ull << one % 64;
+        i64 image = renamed_number(c, entry[0] - 1, has(c->strong, instance), entry + 2, KEY_WORDS,
+                                   c->loops[i]);
+        if (image < 0) return;
+        bool takes = has(c->taken, instance) && !has(c->taken, image);
+        bool disables = has(c->always, instance) && !has(c->always, image);
+        if (takes) add(c->taken, image);
+        if (disables) c->always[instance / 64] ^= 1ull << instance % 64;
         changed |= takes || disables;
       }
     }
   }
 }
 
-/* --- successors --- */
+/* --- Successors --- */
 
-/* Release: whoever sees that the successor is dirty sees why. */
-static INLINE void pass_on(Components *c, u64 successor, const u8 *names) {
+/* Makes the pending obligations of the current state pending in a successor, unless the successor
+   satisfies their goals. */
+static INLINE void propagate_obligations(Components *c, u64 successor, const u8 *names) {
   for (u64 i = 0; i < c->pending_count; i++) {
     const Obligation *each = c->obligations[c->pending[i]];
     if (MEMBERS && each->arity) {
       u64 digits = 0;
-      for (u64 k = 0; k < each->arity; k++) digits = digits * MEMBERS + names[each->members[k]];
+      for (u64 k = 0; k < each->arity; k++) {
+        digits = digits * MEMBERS + names[each->members[k]];
+      }
       each = c->obligations[each->renamed[digits]];
     }
     if (has(each->goal, successor)) continue;
     if (successor <= c->index && !has(c->roots, c->index)) add_shared(c->roots, c->index);
     if (has(each->pending, successor)) continue;
     add_shared(each->pending, successor);
+    /* The release pairs with the acquire in `sweep`: a thread that clears the dirty bit also sees
+       the pending bit. */
     __atomic_fetch_or(c->dirty + successor / 64, 1ull << successor % 64, __ATOMIC_RELEASE);
-    if (c->unvisited_count < c->unvisited_capacity) c->unvisited[c->unvisited_count++] = successor;
+    if (c->unvisited_count < c->unvisited_capacity) push_unvisited(c, successor);
   }
 }
 
-/* The state on top of the path has a step to one with this mark. */
+/* Records that the last state on the path has a step to a state with this mark. */
 static void lower_to(Components *c, u32 mark) {
   struct frame *frame = top(c);
   if (mark >= c->marks[frame->state]) return;
@@ -213,26 +328,35 @@ static void lower_to(Components *c, u32 mark) {
   frame->inner = true;
 }
 
+/* Keeps an unvisited successor for a later visit.  If the stack is full, only one such successor is
+   kept, and the others are found by expanding the state again (SEEK). */
 static void remember(Components *c, u32 successor) {
   if (c->phase == VISIT && c->unvisited_count < c->unvisited_capacity) {
-    c->unvisited[c->unvisited_count++] = successor;
+    push_unvisited(c, successor);
     top(c)->unvisited++;
   } else {
     c->child = successor;
   }
 }
 
+/* Looks up the waiting successors, and handles each as the phase requires.  Returns the start of
+   the emptied buffer. */
 static NOINLINE u64 *look_up_successors(Components *c) {
+  ASSERT(c->waiting <= TOGETHER);
   u32 found[TOGETHER];
   for (u64 i = 0; i < c->waiting; i++) {
     found[i] = lookup(c->store, c->out + i * WORDS);
-    if (c->phase == SWEEP) pass_on(c, found[i], c->names + i * MEMBERS);
-    else __builtin_prefetch(c->marks + found[i]);
+    ASSERT(found[i] != (u32)-1); /* the finished search has stored every successor */
+    if (c->phase == SWEEP) {
+      propagate_obligations(c, found[i], c->names + i * MEMBERS);
+    } else {
+      __builtin_prefetch(c->marks + found[i]);
+    }
   }
   for (u64 i = 0; i < c->waiting && c->phase != SWEEP; i++) {
     u32 mark = c->marks[found[i]];
     if (c->phase == CHECK) {
-      if (mark != c->label) continue;
+      if (mark != c->label) continue; /* the step leaves the component */
       if (c->takers[i] >= 0) add(c->taken, c->takers[i]);
       if (MEMBERS) follow_renaming(c, found[i], c->names + i * MEMBERS);
     } else if (mark) {
@@ -246,37 +370,56 @@ static NOINLINE u64 *look_up_successors(Components *c) {
   return c->out;
 }
 
+/* Queues the successor at `out` for lookup, and returns where the model builds the next one. */
 u64 *emit(Components *c, u64 *out) {
   if (c->phase == SIFT || equal(out, c->source, WORDS)) return out;
   to_stored(c->store, out, c->source, c->stored, c->names + c->waiting * MEMBERS);
   __builtin_prefetch(home_line(c->store, hash(out, STORED_WORDS)));
-  c->takers[c->waiting++] = c->instance;
+  i64 instance = c->instance;
+  i64 *taker = c->takers + c->waiting;
+  c->waiting++;
+  *taker = instance;
   c->instance = -1;
   return c->waiting < TOGETHER ? out + WORDS : look_up_successors(c);
 }
 
+/* Expands the state with this index, for the purpose that `phase` gives. */
 static NOINLINE void step_state(Components *c, u64 index) {
+  ASSERT(c->waiting == 0);
   c->sees_fair = false;
-  c->instance = c->child = -1;
+  c->child = -1;
+  c->instance = -1;
   if (c->phase >= CHECK) zero(c->enabled, c->instance_capacity / 64);
-  c->source = from_stored(c->store, c->stored = stored_at(c->store, c->index = index), c->buffer);
+  c->index = index;
+  c->stored = stored_at(c->store, index);
+  c->source = from_stored(c->store, c->stored, c->buffer);
   step(c->source, c, c->out, c->hits, c->counts);
   look_up_successors(c);
 }
 
-/* --- pending obligations --- */
+/* --- Pending obligations --- */
 
-/* A pass that spreads all obligations at once from the dirty states, until they meet their goals.
-   It also finds the roots for the depth-first search: a run can stay for ever only where no
-   instance is enabled, or in a loop, and every loop has a step to an index that is not greater. */
+/* A pass that propagates all obligations at once from the dirty states until they meet their goals.
+
+   It also finds the roots for the depth-first search.  A run can stay for ever only in a state that
+   enables no instance, or in a cycle, and every cycle has a step to a lower or equal index. */
 u64 sweep(Components *c, u64 first, u64 end) {
   while (c->unvisited_count || first < end) {
-    u64 index = c->unvisited_count ? c->unvisited[--c->unvisited_count] : c->down ? --end : first++;
+    u64 index;
+    if (c->unvisited_count) {
+      index = pop_unvisited(c);
+    } else if (c->down) {
+      end--;
+      index = end;
+    } else {
+      index = first;
+      first++;
+    }
     if (!has(c->dirty, index)) continue;
     if (LOAD(&c->store->stop, RELAXED)) return STOPPED;
     __atomic_fetch_and(c->dirty + index / 64, ~(1ull << index % 64), __ATOMIC_ACQUIRE);
     c->pending_count = 0;
-    for (u64 i = 0; i < c->obligation_count; i++) {
+    for (u64 i = 0; i < c->obligation_count; i++) { /* filters without a branch */
       c->pending[c->pending_count] = i;
       c->pending_count += has(c->obligations[i]->pending, index);
     }
@@ -286,30 +429,44 @@ u64 sweep(Components *c, u64 first, u64 end) {
   return DONE;
 }
 
-/* --- whether a component is fair, one state at a time --- */
+/* --- Deciding whether a component is fair, one state at a time --- */
 
+/* Pops the component off the stack, and resumes the depth-first search. */
 static void close_component(Components *c, bool is_fair) {
-  for (u64 i = 0; is_fair && i < c->size; i++) add(c->fair, stack_top(c)[i]);
+  ASSERT(c->size <= c->stacked);
+  for (u64 i = 0; is_fair && i < c->size; i++) {
+    add(c->fair, stack_top(c)[i]);
+  }
   c->stacked -= c->size;
   c->phase = VISIT;
 }
 
-/* If the instances outgrow their room, Python doubles it and sets `at` to 0. */
+/* Expands the next state of the component in phase CHECK, and decides the component as soon as
+   possible.  If the instances exceed their capacity, Python doubles it and resets `at` to 0. */
 static void check_state(Components *c) {
+  ASSERT(c->at < c->size);
   u64 words = c->instance_capacity / 64;
   for (u64 i = 0; c->at == 0 && i < words; i++) {
     c->always[i] = ~0ull;
-    c->sometimes[i] = c->taken[i] = 0;
+    c->taken[i] = 0;
+    c->sometimes[i] = 0;
   }
   if (MEMBERS && c->at == 0) begin_tree(c);
-  step_state(c, (MEMBERS ? c->tree : stack_top(c))[c->at++]);
+  /* With MEMBERS, states are taken in tree order, so that each has its translation already. */
+  ASSERT(!MEMBERS || c->at < c->tree_size);
+  const u32 *states = MEMBERS ? c->tree : stack_top(c);
+  u64 at = c->at;
+  c->at = at + 1;
+  step_state(c, states[at]);
   for (u64 i = 0; i < words; i++) {
     c->always[i] &= c->enabled[i];
     c->sometimes[i] |= c->enabled[i];
   }
   if (MEMBERS && c->at == c->size) close_under_loops(c);
   if (c->crowded) return;
-  bool starves_weak = starves(c, c->always, false); /* once false, it stays false */
+  /* `always` only shrinks and `taken` only grows, so once this is false it stays false.  Without
+     strong fairness, the remaining states then need not be expanded. */
+  bool starves_weak = starves(c, c->always, false);
   if (c->at < c->size && (starves_weak || HAS_STRONG)) return;
   if (!starves_weak && starves(c, c->sometimes, true)) {
     c->phase = SIFT;
@@ -319,28 +476,42 @@ static void check_state(Components *c) {
   }
 }
 
+/* Expands the next state of the component in phase SIFT, and leaves it for the next round unless
+   it enables a starved strongly fair instance. */
 static void sift_state(Components *c) {
-  u32 index = stack_top(c)[c->at++];
+  ASSERT(c->at < c->size);
+  u64 at = c->at;
+  c->at = at + 1;
+  u32 index = stack_top(c)[at];
   step_state(c, index);
   if (!starves(c, c->enabled, true)) add(c->left, index);
   if (c->at == c->size) close_component(c, false);
 }
 
-/* --- the depth-first search --- */
+/* --- The depth-first search --- */
 
-static void enter(Components *c, u32 index) { c->frames[c->depth++] = (struct frame){.state = index}; }
+/* Appends an unvisited state to the path. */
+static void enter(Components *c, u32 index) {
+  ASSERT(c->marks[index] == 0);
+  struct frame *frame = c->frames + c->depth;
+  c->depth++;
+  *frame = (struct frame){.state = index};
+}
 
+/* Starts a path at the next unvisited root, and returns false if there is none. */
 static bool enter_next_root(Components *c) {
-  for (; c->root_word < c->words; c->root_word++)
+  for (; c->root_word < c->words; c->root_word++) {
     for (u64 bits = c->roots[c->root_word] & c->allowed[c->root_word]; bits; bits &= bits - 1) {
       u64 index = 64 * c->root_word + lowest_bit(bits);
       if (c->marks[index]) continue;
       enter(c, index);
       return true;
     }
+  }
   return false;
 }
 
+/* Expands the last state on the path, in phase VISIT or SEEK. */
 static void visit(Components *c, struct frame *frame, u64 phase) {
   c->phase = phase;
   step_state(c, frame->state);
@@ -349,11 +520,15 @@ static void visit(Components *c, struct frame *frame, u64 phase) {
   if (frame->seeks) enter(c, c->child);
 }
 
+/* Removes the last state from the path.  If it is the root of a component, labels the component and
+   starts to decide whether it is fair. */
 static void leave(Components *c) {
-  struct frame frame = c->frames[--c->depth];
+  c->depth--;
+  struct frame frame = c->frames[c->depth];
   u32 mark = c->marks[frame.state];
   c->stacked++;
   u32 *states = stack_top(c);
+  ASSERT((void *)states >= (void *)(c->frames + c->depth)); /* the two stacks share their memory */
   states[0] = frame.state;
   if (frame.inner) {
     lower_to(c, mark);
@@ -371,16 +546,22 @@ static void leave(Components *c) {
   if (!wanted || (c->size == 1 && !frame.loops)) close_component(c, wanted && !frame.fair);
 }
 
+/* Performs one step of the depth-first search. */
 static void advance(Components *c) {
   struct frame *frame = top(c);
   if (!c->marks[frame->state]) {
-    c->marks[frame->state] = c->order++;
+    u64 number = c->order;
+    c->order = number + 1;
+    c->marks[frame->state] = number;
     visit(c, frame, VISIT);
   } else if (frame->unvisited) {
     frame->unvisited--;
-    u32 child = c->unvisited[--c->unvisited_count];
-    if (c->marks[child]) lower_to(c, c->marks[child]);
-    else enter(c, child);
+    u32 child = pop_unvisited(c);
+    if (c->marks[child]) { /* it was visited while it waited */
+      lower_to(c, c->marks[child]);
+    } else {
+      enter(c, child);
+    }
   } else if (frame->seeks) {
     visit(c, frame, SEEK);
   } else {
@@ -388,19 +569,30 @@ static void advance(Components *c) {
   }
 }
 
+/* Runs one round of the search, which adds states to `fair` and `left`.  Returns DONE, STOPPED, or
+   NEED_CAPACITY if the table of instances is full. */
 u64 components(Components *c) {
   while (!c->crowded) {
     if (LOAD(&c->store->stop, RELAXED)) return STOPPED;
-    if (c->phase == CHECK) check_state(c);
-    else if (c->phase == SIFT) sift_state(c);
-    else if (c->depth || enter_next_root(c)) advance(c);
-    else return DONE;
+    if (c->phase == CHECK) {
+      check_state(c);
+    } else if (c->phase == SIFT) {
+      sift_state(c);
+    } else if (c->depth || enter_next_root(c)) {
+      advance(c);
+    } else {
+      ASSERT(c->stacked == 0 && c->unvisited_count == 0);
+      return DONE;
+    }
   }
   return NEED_CAPACITY;
 }
 
-/* Makes the states that are left for the next round unvisited. */
+/* Marks the states that are left for the next round as unvisited. */
 void forget(Components *c) {
-  for (u64 word = 0; word < c->words; word++)
-    for (u64 bits = c->left[word]; bits; bits &= bits - 1) c->marks[64 * word + lowest_bit(bits)] = 0;
+  for (u64 word = 0; word < c->words; word++) {
+    for (u64 bits = c->left[word]; bits; bits &= bits - 1) {
+      c->marks[64 * word + lowest_bit(bits)] = 0;
+    }
+  }
 }

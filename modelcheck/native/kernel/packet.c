@@ -1,64 +1,109 @@
-/* Packs states into few bytes, for files and the network.  It needs no model.
+/* Encodes states compactly, for checkpoints and the network.  This part needs no model.
 
-   A packet begins with 32 bits: twice the number of its states, plus 1 if they are sorted.  Sorted
-   states have one word; each is its difference from the one before, 7 bits a byte.  Other states
-   keep their order, and list the bytes in which they differ from the one before: a byte of flags
-   for eight words, then for each word that differs a byte of flags and the changes. */
+   A packet begins with a 32-bit header: twice the number of states, plus 1 if they are sorted.
+
+   Sorted states have one word.  Each is encoded as its difference from the previous state, in a
+   variable-length integer with 7 bits per byte.
+
+   Other states keep their order.  Each is encoded as its exclusive or with the previous state,
+   without the zero bytes: one byte of flags for every eight words, then for each word that differs
+   one byte of flags and the bytes that differ. */
 #include "kernel.h"
 
-enum { DIGIT_BITS = 11, DIGITS = 2048, FEW = 64, HEADER_BYTES = 4 };
+enum {
+  DIGIT_BITS = 11, /* the width of a digit of the radix sort */
+  DIGITS = 2048,   /* the number of values of such a digit */
+  FEW = 64,        /* up to this many states are not worth sorting */
+  HEADER_BYTES = 4,
+};
 
-/* Radix sort, lowest digit first, over the bits that vary.  Returns the array with the result. */
+/* Sorts `from` with `to` as scratch space, and returns whichever of the two holds the result.  This
+   is a radix sort, lowest digit first, that skips the bits in which all states agree. */
 static u64 *sorted(u64 *from, u64 *to, u64 count) {
   u64 varies = 0;
-  for (u64 i = 0; i < count; i++) varies |= from[i] ^ *from;
+  for (u64 i = 0; i < count; i++) {
+    varies |= from[i] ^ *from;
+  }
   while (varies) {
-    u64 shift = lowest_bit(varies), *swap = from;
+    u64 shift = lowest_bit(varies);
     u32 starts[DIGITS] = {0};
     varies &= ~((DIGITS - 1ull) << shift);
-    for (u64 i = 0; i < count; i++) starts[from[i] >> shift & (DIGITS - 1)]++;
-    for (u32 digit = 0, sum = 0; digit < DIGITS; digit++) {
-      sum += starts[digit];
-      starts[digit] = sum - starts[digit];
+    for (u64 i = 0; i < count; i++) {
+      starts[from[i] >> shift & (DIGITS - 1)]++;
     }
-    for (u64 i = 0; i < count; i++) to[starts[from[i] >> shift & (DIGITS - 1)]++] = from[i];
-    from = to, to = swap;
+    u32 sum = 0;
+    for (u32 digit = 0; digit < DIGITS; digit++) {
+      u32 occurrences = starts[digit];
+      starts[digit] = sum;
+      sum += occurrences;
+    }
+    for (u64 i = 0; i < count; i++) {
+      u64 state = from[i];
+      u64 digit = state >> shift & (DIGITS - 1);
+      u32 position = starts[digit];
+      starts[digit] = position + 1;
+      to[position] = state;
+    }
+    u64 *result = to;
+    to = from;
+    from = result;
   }
   return from;
 }
 
-static u64 drop_repetitions(u64 *states, u64 count) {
+/* Removes duplicates from a sorted array that is not empty, and returns its new length. */
+static u64 drop_duplicates(u64 *states, u64 count) {
   u64 kept = 1;
-  for (u64 i = 1, before = *states; i < count; before = states[i++]) {
+  u64 previous = *states;
+  for (u64 i = 1; i < count; i++) {
+    ASSERT(previous <= states[i]);
     states[kept] = states[i];
-    kept += states[i] != before;
+    kept += states[i] != previous;
+    previous = states[i];
   }
   return kept;
 }
 
+/* Encodes sorted one-word states, and returns the end of the output. */
 static u8 *put_differences(const u64 *states, u64 count, u8 *out) {
-  for (u64 i = 0, before = 0; i < count; before = states[i++]) {
-    u64 rest = states[i] - before;
-    for (; rest > 127; rest >>= 7) *out++ = rest | 128;
-    *out++ = rest;
+  u64 previous = 0;
+  for (u64 i = 0; i < count; i++) {
+    u64 rest = states[i] - previous;
+    for (; rest > 127; rest >>= 7) {
+      *out = rest | 128;
+      out++;
+    }
+    *out = rest;
+    out++;
+    previous = states[i];
   }
   return out;
 }
 
+/* Encodes states in their given order, and returns the end of the output. */
 static u8 *put_changes(const u64 *states, u64 count, u64 words, u8 *out) {
   for (u64 at = 0; at < count * words; at += words) {
     u8 *word_flags = out;
     for (u64 i = 0; i < words; i++) {
-      if (i % 8 == 0) *(word_flags = out++) = 0;
-      u64 change = states[at + i] ^ (at ? states[at + i - words] : 0), flags = 0;
+      if (i % 8 == 0) {
+        word_flags = out;
+        out++;
+        *word_flags = 0;
+      }
+      u64 change = states[at + i] ^ (at ? states[at + i - words] : 0);
       if (!change) continue;
       *word_flags |= 1 << i % 8;
-      u8 *byte_flags = out++;
+      u8 *byte_flags = out;
+      out++;
+      u64 flags = 0;
 #pragma GCC unroll 8
-      for (u64 byte = 0; byte < 8; byte++, change >>= 8) { /* without a branch */
-        bool differs = (*out = change) != 0;
+      for (u64 byte = 0; byte < 8; byte++) {
+        u8 changed_bits = change;
+        bool differs = changed_bits != 0;
+        *out = changed_bits;
         flags |= differs << byte;
-        out += differs;
+        out += differs; /* drops zero bytes without a branch */
+        change >>= 8;
       }
       *byte_flags = flags;
     }
@@ -66,42 +111,72 @@ static u8 *put_changes(const u64 *states, u64 count, u64 words, u8 *out) {
   return out;
 }
 
-/* Returns the bytes, at most 10 for each word and 16 more.  With `scratch`, which is as large as
-   `states`, order and repetitions do not matter, and both arrays are overwritten. */
+/* Encodes states as a packet, and returns its size: at most 10 bytes for each word, plus 16.
+
+   `scratch` is null or as large as `states`.  If it is given, the packet may reorder the states and
+   drop duplicates, and both arrays are overwritten. */
 u64 pack(u64 *states, u64 count, u64 words, u64 *scratch, u8 *out) {
+  ASSERT(count >> 31 == 0);
   bool sorts = scratch && words == 1 && count > FEW;
-  if (sorts) count = drop_repetitions(states = sorted(states, scratch, count), count);
+  if (sorts) {
+    states = sorted(states, scratch, count);
+    count = drop_duplicates(states, count);
+  }
   u32 header = 2 * count + sorts;
   __builtin_memcpy(out, &header, HEADER_BYTES);
   if (sorts) return put_differences(states, count, out + HEADER_BYTES) - out;
   return put_changes(states, count, words, out + HEADER_BYTES) - out;
 }
 
+/* Decodes the output of `put_differences`. */
 static void get_differences(const u8 *in, u64 count, u64 *out) {
-  for (u64 i = 0, state = 0; i < count; out[i++] = state) {
+  u64 state = 0;
+  for (u64 i = 0; i < count; i++) {
     u64 shift = 0;
-    do state += (*in & 127ull) << shift, shift += 7;
-    while (*in++ & 128);
+    u8 byte;
+    do {
+      byte = *in;
+      state += (byte & 127ull) << shift;
+      shift += 7;
+      in++;
+    } while (byte & 128);
+    out[i] = state;
   }
 }
 
+/* Decodes the output of `put_changes`. */
 static void get_changes(const u8 *in, u64 count, u64 words, u64 *out) {
   for (u64 at = 0; at < count * words; at += words) {
-    for (u64 i = 0, word_flags = 0; i < words; i++) {
-      if (i % 8 == 0) word_flags = *in++;
+    u64 word_flags = 0;
+    for (u64 i = 0; i < words; i++) {
+      if (i % 8 == 0) {
+        word_flags = *in;
+        in++;
+      }
       u64 word = at ? out[at + i - words] : 0;
-      for (u64 flags = word_flags >> i % 8 & 1 ? *in++ : 0; flags; flags &= flags - 1)
-        word ^= (u64)*in++ << 8 * lowest_bit(flags);
+      u64 flags = 0;
+      if (word_flags >> i % 8 & 1) {
+        flags = *in;
+        in++;
+      }
+      for (; flags; flags &= flags - 1) {
+        word ^= (u64)*in << 8 * lowest_bit(flags);
+        in++;
+      }
       out[at + i] = word;
     }
   }
 }
 
-/* Returns the number of states. */
+/* Decodes a packet into `out`, and returns the number of states. */
 u64 unpack(const u8 *in, u64 words, u64 *out) {
   u32 header;
   __builtin_memcpy(&header, in, HEADER_BYTES);
-  if (header % 2) get_differences(in + HEADER_BYTES, header / 2, out);
-  else get_changes(in + HEADER_BYTES, header / 2, words, out);
+  if (header % 2) {
+    ASSERT(words == 1);
+    get_differences(in + HEADER_BYTES, header / 2, out);
+  } else {
+    get_changes(in + HEADER_BYTES, header / 2, words, out);
+  }
   return header / 2;
 }

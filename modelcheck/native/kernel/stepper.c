@@ -1,79 +1,120 @@
-/* Steps by name, for traces.
+/* Steps with their actions and arguments, for building traces.
 
-   Detailed code of a model fills in a record for every step and every failure, and calls `note`
-   instead of `emit`.  Here the records are listed, filtered (to replay a random run), or used to
-   mark the states that lie on a shortest path. */
+   The detailed code of a model fills in a record for every step and every failure, and calls `note`
+   instead of `emit`.  This part lists the records, filters them (to replay a random run), or uses
+   them to mark the states that lie on a shortest path. */
 #define DETAILED
 #include "kernel.h"
 
 extern const u64 RECORD_WORDS, ENTRY_WORDS, PROPERTIES, PROCESSES;
 
-enum { TAKEN, NOT_TAKEN, STEP_PROPERTY }; /* the kinds of records that are steps: see record.py */
-struct record { i64 what, action, kind, site, process, bound, result, property; u64 arguments[]; };
+/* The kinds of records that describe steps.  native/record.py has all kinds, and the fields. */
+enum { TAKEN, NOT_TAKEN, STEP_PROPERTY };
 
+struct record {
+  i64 what, action, kind, site, process, bound, result, property;
+  u64 arguments[];
+};
+
+/* The detailed variants of the model's functions: see kernel.h. */
 bool accept(u64 *state, u8 *hits, struct record *, void *context);
 void check_properties(const u64 *state, u8 *hits, struct record *, void *context);
 u64 *step(const u64 *state, void *context, u64 *out, u8 *hits, u64 *counts, struct record *);
 
-/* All that is given must match; -1 and null match anything. */
+/* Selects records.  A record must meet every condition; -1 and null match anything. */
 typedef struct {
-  u64 whats;           /* a bit for each kind of record */
-  i64 position, taken; /* among the steps that are taken; how many there were so far */
-  i64 kind, hit;       /* of the failure; an event that the step itself reports */
-  u64 *label;          /* its length, the action, the arguments */
-  u64 work;            /* records seen and states stepped: a cost that is the same everywhere */
+  u64 whats;    /* one bit for each kind of record that is wanted */
+  i64 position; /* the record's position among the steps that are taken */
+  i64 taken;    /* not a condition: the number of taken steps so far */
+  i64 kind;     /* the kind of failure */
+  i64 hit;      /* an event that the step itself reports */
+  u64 *label;   /* the label's length, the action, and the arguments */
+  u64 work;     /* not a condition: records seen plus states expanded, a deterministic cost */
 } Filter;
 
+/* Goal tests, which other parts of the kernel define. */
 typedef u64 (*StateTest)(void *data, const u64 *state, u64 index);
 typedef u64 (*StepTest)(void *data, const u64 *state, const u64 *after);
 
-/* The states of a level from which a shortest path leads to the goal.  Each has a row of costs for
-   the rest of the path: [1 + p] if process p acts next, [0] the least of these, and the last if the
-   path ends here.  A change of the acting process costs more than any number of faults. */
+/* The states of one level from which a shortest path leads to the goal.
+
+   Each has a row of PROCESSES + 2 costs for the rest of the path.  Entry 1 + p is the cost if
+   process p acts next, entry 0 is the least of these, and the last entry is the cost if the path
+   ends here.  A context switch costs more than any number of faults. */
 typedef struct {
   Store *store;
-  u64 *faults, *collective; /* of each action: its cost; whether it counts as the last process */
-  u64 process;              /* for `find_mark` */
-  /* The goal, as far as this level can show it: events (or -1) and tests (or null). */
+  u64 *faults;     /* the cost of each action */
+  u64 *collective; /* for each action, whether it is attributed to the last process number */
+  u64 process;     /* the acting process, which `find_mark` renames */
+
+  /* The goal, as far as it can be reached in this level.  The events, or -1, are those reported by
+     checking a state, by expanding it, and by a single step.  The tests may be null. */
   i64 checking, expanding, stepping;
   StateTest state_test;
   StepTest step_test;
   void *state_data, *step_data;
-  /* The next level, by indices or else by states, and a hash table of its rows' numbers plus 1. */
-  u64 next_count, *next_indices, *next_states, *next_rows, *table, mask;
-  u64 count, *indices, *rows; /* the result */
+
+  /* The marked states of the next level: their indices or, if that is null, the states. */
+  u64 next_count, *next_indices, *next_states, *next_rows;
+  u64 *table; /* a hash table of their row numbers plus 1 */
+  u64 mask;   /* the size of that table minus 1 */
+
+  /* The result: the marked states of this level. */
+  u64 count, *indices, *rows;
 } Marks;
 
+/* The context of the model's detailed code.  At most one of `filter` and `marks` is set. */
 typedef struct {
   u64 *state, *out, *counts;
   u8 *hits;
   struct record *record;
-  u64 *list, count, capacity; /* an entry: a record, the state after it, the hits of the properties */
-  Filter *filter;         /* at most one of these two */
+  u64 *list; /* each entry has a record, the state after it, and the hits of the properties */
+  u64 count; /* may exceed `capacity`, which tells Python how long a list it needs */
+  u64 capacity;
+  Filter *filter;
   Marks *marks;
 } Stepper;
 
 static NOINLINE void step_state(Stepper *s, const u64 *state) {
+  ASSERT(!s->filter || !s->marks);
   step(state, s, s->out, s->hits, s->counts, s->record);
 }
 
-/* Whether the event has been reported since the last time that this was asked. */
+/* Returns whether the event has been reported, and clears it.  The event -1 is never reported. */
 static bool take_hit(Stepper *s, i64 event) {
   if (event < 0 || !s->hits[event]) return false;
   s->hits[event] = 0;
   return true;
 }
 
-/* --- listing --- */
+/* --- Listing records --- */
 
-void list_steps(Stepper *s) { step_state(s, s->state); }
-void list_checked(Stepper *s) { check_properties(s->state, s->hits, s->record, s); }
-u64 list_init(Stepper *s) { return accept(s->state, s->hits, s->record, s); }
-u64 is_inside(Stepper *s) { return inside(s->state); }
+/* Lists the records of all steps from `s->state`. */
+void list_steps(Stepper *s) {
+  step_state(s, s->state);
+}
 
+/* Lists the records of checking the properties of `s->state`. */
+void list_checked(Stepper *s) {
+  check_properties(s->state, s->hits, s->record, s);
+}
+
+/* Lists the records of evaluating `init`, and returns whether `s->state` is an initial state. */
+u64 list_init(Stepper *s) {
+  return accept(s->state, s->hits, s->record, s);
+}
+
+/* Returns whether `s->state` satisfies the constraint. */
+u64 is_inside(Stepper *s) {
+  return inside(s->state);
+}
+
+/* Appends a record to the list, or only counts it if the list is full. */
 static void append(Stepper *s, const struct record *record, const u64 *after) {
-  if (s->count++ >= s->capacity) return;
-  u64 *entry = s->list + (s->count - 1) * ENTRY_WORDS;
+  u64 position = s->count;
+  s->count = position + 1;
+  if (position >= s->capacity) return;
+  u64 *entry = s->list + position * ENTRY_WORDS;
   copy(entry, (const u64 *)record, RECORD_WORDS);
   if (after) copy(entry + RECORD_WORDS, after, WORDS);
   if (s->filter) return;
@@ -81,20 +122,25 @@ static void append(Stepper *s, const struct record *record, const u64 *after) {
   __builtin_memset(s->hits, 0, PROPERTIES);
 }
 
-/* --- replaying --- */
+/* --- Replaying --- */
 
+/* Returns whether a record passes the filter, and updates the filter's counters. */
 static bool passes(Stepper *s, Filter *f, const struct record *record) {
   i64 position = f->taken;
   f->taken += record->what == TAKEN;
   f->work++;
-  return f->whats >> record->what & 1 && (f->position < 0 || f->position == position) &&
-         (f->kind < 0 || f->kind == record->kind) && (f->hit < 0 || take_hit(s, f->hit)) &&
-         (!f->label || (f->label[1] == (u64)record->action &&
-                        equal(f->label + 2, record->arguments, f->label[0] - 1)));
+  if (!(f->whats >> record->what & 1)) return false;
+  if (f->position >= 0 && f->position != position) return false;
+  if (f->kind >= 0 && f->kind != record->kind) return false;
+  if (f->hit >= 0 && !take_hit(s, f->hit)) return false;
+  if (!f->label) return true;
+  return f->label[1] == (u64)record->action &&
+         equal(f->label + 2, record->arguments, f->label[0] - 1);
 }
 
-/* Lists the steps that pass, and returns whether stepping reports the event.  If there is an event,
-   the first word of each entry says whether judging the successor reports it. */
+/* Lists the steps that pass the filter, and returns whether expanding the state reports the event.
+   Unless the event is -1, the first word of each entry is replaced by whether checking the
+   successor reports the event. */
 u64 expand(Stepper *s, i64 event) {
   if (!inside(s->state)) return false;
   s->filter->work++;
@@ -108,33 +154,42 @@ u64 expand(Stepper *s, i64 event) {
   return hit;
 }
 
-/* Takes those of the labelled steps that are possible, until the event is reported.  Logs the
-   number of each and the state after it, and returns how many they are. */
+/* Takes the steps with the given labels in order, skipping those that are not enabled, until the
+   event is reported.  Logs the number of each taken label and the state after the step, and returns
+   how many steps were taken. */
 u64 replay(Stepper *s, u64 event, u64 *labels, u64 count, u64 *log) {
   u64 taken = 0;
-  for (u64 i = 0; i < count && !s->hits[event] && inside(s->state); i++, labels += 1 + *labels) {
+  for (u64 i = 0; i < count && !s->hits[event] && inside(s->state); i++) {
     s->filter->label = labels;
     s->filter->work++;
     s->count = 0;
     step_state(s, s->state);
-    if (s->hits[event] || !s->count) continue;
-    u64 *entry = log + taken++ * (WORDS + 1);
-    entry[0] = i;
-    copy(entry + 1, s->list + RECORD_WORDS, WORDS);
-    copy(s->state, entry + 1, WORDS);
-    list_checked(s);
+    if (!s->hits[event] && s->count) {
+      u64 *entry = log + taken * (WORDS + 1);
+      taken++;
+      entry[0] = i;
+      copy(entry + 1, s->list + RECORD_WORDS, WORDS);
+      copy(s->state, entry + 1, WORDS);
+      list_checked(s);
+    }
+    labels += 1 + *labels;
   }
   return taken;
 }
 
-/* --- marking shortest paths --- */
+/* --- Marking shortest paths --- */
 
+/* A context switch costs 2^CHANGE_BIT.  A cost of 2^NO_PATH_BIT means that there is no path. */
 enum { CHANGE_BIT = 32, NO_PATH_BIT = 62 };
 
+/* Returns the marked state of the next level that has this row. */
 static INLINE const u64 *next_state(const Marks *m, u64 row, u64 *buffer) {
-  return m->next_indices ? state_at(m->store, m->next_indices[row], buffer) : m->next_states + row * WORDS;
+  ASSERT(row < m->next_count);
+  return m->next_indices ? state_at(m->store, m->next_indices[row], buffer)
+                         : m->next_states + row * WORDS;
 }
 
+/* Returns the slot of `m->table` that has the state's row, or the empty slot where it belongs. */
 static u64 *slot_of(const Marks *m, const u64 *state) {
   u64 buffer[WORDS + 1];
   for (u64 at = hash(state, WORDS) >> 8;; at++) {
@@ -143,13 +198,17 @@ static u64 *slot_of(const Marks *m, const u64 *state) {
   }
 }
 
+/* Fills the empty hash table with the marked states of the next level. */
 void index_marks(Marks *m) {
+  ASSERT(m->next_count <= m->mask); /* a slot stays empty, so every probe ends */
   u64 buffer[WORDS + 1];
-  for (u64 row = 0; row < m->next_count; row++)
+  for (u64 row = 0; row < m->next_count; row++) {
     *slot_of(m, next_state(m, row, buffer)) = row + 1;
+  }
 }
 
-/* The row of a state in the next level, or -1.  Gives `process` the name that it has there. */
+/* Returns the row of a state in the next level, or -1.  Under symmetry reduction, it also changes
+   `m->process` to the number that the process has in the state's representative. */
 NOINLINE i64 find_mark(Marks *m, const u64 *state) {
   if (!MEMBERS) return *slot_of(m, state) - 1;
   u64 stored[WORDS + 1];
@@ -160,18 +219,20 @@ NOINLINE i64 find_mark(Marks *m, const u64 *state) {
   return *slot_of(m, stored) - 1;
 }
 
-/* Lowers the costs of the state that is being stepped by what this step offers. */
+/* Lowers the costs of the state that is being expanded, if this step gives a cheaper path. */
 static void relax(Stepper *s, const struct record *record, const u64 *state, const u64 *after) {
   Marks *m = s->marks;
   m->process = m->collective[record->action] ? PROCESSES - 1 : record->process;
-  u64 column = 1 + m->process, rest = 0;
+  u64 column = 1 + m->process; /* before `find_mark` renames the process */
+  u64 rest = 0;                /* the cost after this step: 0 if the step itself is the goal */
   if (!take_hit(s, m->stepping)) {
     if (record->what != TAKEN) return;
     if (!m->step_test || !m->step_test(m->step_data, state, after)) {
       i64 found = find_mark(m, after);
       if (found < 0) return;
       const u64 *next = m->next_rows + found * (PROCESSES + 2);
-      rest = min(min(next[1 + m->process], next[PROCESSES + 1]), next[0] + (1ull << CHANGE_BIT));
+      u64 without_switch = min(next[1 + m->process], next[PROCESSES + 1]);
+      rest = min(without_switch, next[0] + (1ull << CHANGE_BIT));
     }
   }
   u64 *row = m->rows + m->count * (PROCESSES + 2);
@@ -179,25 +240,34 @@ static void relax(Stepper *s, const struct record *record, const u64 *state, con
   row[0] = min(row[0], row[column]);
 }
 
-/* Marks some states of a level.  The result must have room for all of them. */
+/* Marks those of the states with indices first .. end - 1 that are a goal or have a step to one or
+   to a marked state.  The result's arrays must have capacity for the whole range. */
 void mark(Stepper *s, u64 first, u64 end) {
   Marks *m = s->marks;
-  bool steps = m->next_count || m->expanding >= 0 || m->stepping >= 0 || m->step_test;
+  bool needs_steps = m->next_count || m->expanding >= 0 || m->stepping >= 0 || m->step_test;
   m->count = 0;
   for (u64 index = first; index < end; index++) {
     const u64 *state = state_at(m->store, index, s->state);
     u64 *row = m->rows + m->count * (PROCESSES + 2);
-    for (u64 i = 0; i < PROCESSES + 2; i++) row[i] = 1ull << NO_PATH_BIT;
+    for (u64 i = 0; i < PROCESSES + 2; i++) {
+      row[i] = 1ull << NO_PATH_BIT;
+    }
     zero(s->hits, HIT_WORDS);
     if (m->checking >= 0) check_properties(state, s->hits, s->record, s);
-    if (steps && inside(state)) step_state(s, state);
+    if (needs_steps && inside(state)) step_state(s, state);
     bool is_goal = take_hit(s, m->checking) || take_hit(s, m->expanding) ||
                    (m->state_test && m->state_test(m->state_data, state, index));
     if (is_goal) row[PROCESSES + 1] = 0;
-    if (is_goal || row[0] < 1ull << NO_PATH_BIT) m->indices[m->count++] = index;
+    if (is_goal || row[0] < 1ull << NO_PATH_BIT) {
+      u64 *place = m->indices + m->count;
+      m->count++;
+      *place = index;
+    }
   }
 }
 
+/* Receives a record from the model's detailed code.  For a step, `state` is its source and `after`
+   its successor.  Returns where the model builds the next successor. */
 NOINLINE u64 *note(Stepper *s, const struct record *record, u64 *after, const u64 *state) {
   if (ARRIVES && record->what == TAKEN) arrive(after);
   if (s->marks) {

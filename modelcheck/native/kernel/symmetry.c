@@ -1,16 +1,18 @@
-/* Symmetry reduction: the one representative of all states that differ by a renaming of members.
+/* Symmetry reduction: one representative for all states that differ by a renaming of members.
 
    This is canonical labelling by individualisation and refinement (McKay 1981).  Members are sorted
    into cells by what the state says about them.  Two members are twins if exchanging them leaves
-   the state as it is.  If every cell consists of twins, the order of the members is a renaming: a
-   leaf.  Otherwise each member of a cell is put first in turn, and the least leaf wins.
+   the state unchanged.  If every cell consists of twins, the order of the members defines a
+   renaming, which is a leaf of the search tree.  Otherwise each member of a cell is put first in
+   turn.  The leaf that gives the least state determines the representative.
 
-   No decision depends on a member's name, so renamed states have the same leaves.  A collision of
-   hashes only leaves a cell larger: it costs time, and never changes which states count as one. */
+   No decision depends on a member's name, so renamed states have the same leaves.  A hash collision
+   only leaves a cell larger: it costs time, and never changes which states are identified. */
 #include "kernel.h"
 
-/* From the model.  `own` gives each member the exact bits of what it alone has.  If there
-   is more (LINKED), `links` adds a hash of that to each member, seeing only the others' colours. */
+/* Defined by the model.  `own` gives each member a key with the exact bits of the data that belongs
+   to that member alone.  If the state has other data about members (LINKED), `links` adds a hash of
+   that data to each key, in which other members appear only by their colours. */
 extern const u64 LINKED;
 void own(const u64 *state, u64 *keys);
 void links(const u64 *state, const u8 *colours, u64 *keys);
@@ -18,79 +20,117 @@ void rename_state(const u64 *state, u64 *out, const u8 *names);
 
 enum { KEPT_LEAVES = 128 };
 
-/* Members in a row.  A cell that begins at i ends before ends[i]. */
-struct cells { u8 order[MOST_MEMBERS], ends[MOST_MEMBERS]; };
-struct leaf { u64 hash; u8 names[MOST_MEMBERS], path[MOST_MEMBERS]; };
+/* An ordered partition of the members.  The cell that begins at order[i] ends before
+   order[ends[i]]. */
+struct cells {
+  u8 order[MOST_MEMBERS];
+  u8 ends[MOST_MEMBERS];
+};
 
+/* A leaf of the search tree. */
+struct leaf {
+  u64 hash; /* of the renamed state */
+  u8 names[MOST_MEMBERS];
+  u8 path[MOST_MEMBERS]; /* the member that was put first at each depth */
+};
+
+/* The search for the canonical labelling of one state. */
 struct labelling {
   const Group *group;
   const u64 *state;
-  u64 *image, *other, *least; /* room for three states */
-  u8 twin[MOST_MEMBERS], twins[MOST_MEMBERS]; /* a member's first twin; how many that one has */
-  /* At each depth: the member that was put first, and its twins in the cell, itself included. */
-  u8 path[MOST_MEMBERS], ways[MOST_MEMBERS];
-  /* Of the least leaf.  At each depth, so many members lead to an equal one. */
+  u64 *image, *other, *least; /* buffers for three states */
+  u8 twin[MOST_MEMBERS];      /* the first twin of each member */
+  u8 twins[MOST_MEMBERS];     /* for such a first twin, the size of its class; otherwise 0 */
+
+  /* The current branch, by depth. */
+  u8 path[MOST_MEMBERS];         /* the member that was put first */
+  u8 multiplicity[MOST_MEMBERS]; /* the number of its twins in the cell, including itself */
+
+  /* The least leaf so far. */
   struct cells cells;
-  u8 equal_ways[MOST_MEMBERS];
-  u64 depth, least_leaf, leaf_count;
-  struct leaf leaves[KEPT_LEAVES + 1]; /* the last is kept for the least */
+  u8 equal_branches[MOST_MEMBERS]; /* at each depth, how many members lead to an equal leaf */
+  u64 depth;
+  u64 least_leaf; /* its position in `leaves` */
+
+  u64 leaf_count;
+  struct leaf leaves[KEPT_LEAVES + 1]; /* the last entry is reserved for the least leaf */
 };
 
+/* Compares two states lexicographically. */
 static INLINE bool less(const u64 *a, const u64 *b) {
   u64 i = 0;
-  while (i + 1 < WORDS && a[i] == b[i]) i++;
+  while (i + 1 < WORDS && a[i] == b[i]) {
+    i++;
+  }
   return a[i] < b[i];
 }
 
-/* --- cells --- */
+/* --- Cells --- */
 
-/* Splits the cells by keys, and counts them.  A successor of a representative is nearly sorted. */
+/* Sorts each cell by key, splits it where the keys differ, and returns the number of cells.  It
+   uses insertion sort, because a successor of a representative is nearly sorted. */
 static INLINE u64 split(struct cells *c, const u64 *keys) {
   u64 count = 0;
   for (u64 first = 0; first < MEMBERS;) {
     u64 end = c->ends[first];
+    ASSERT(first < end && end <= MEMBERS);
     for (u64 i = first + 1; i < end; i++) {
-      u64 member = c->order[i], at = i;
-      for (; at > first && keys[c->order[at - 1]] > keys[member]; at--) c->order[at] = c->order[at - 1];
+      u64 member = c->order[i];
+      u64 at = i;
+      for (; at > first && keys[c->order[at - 1]] > keys[member]; at--) {
+        c->order[at] = c->order[at - 1];
+      }
       c->order[at] = member;
     }
     for (u64 i = first + 1; i <= end; i++) {
       if (i < end && keys[c->order[i]] == keys[c->order[first]]) continue;
-      first = c->ends[first] = i;
+      c->ends[first] = i;
+      first = c->ends[first];
       count++;
     }
   }
   return count;
 }
 
+/* Performs one round of colour refinement, and returns the number of cells.  A member's colour is
+   the position of its cell. */
 static NOINLINE u64 refine(const u64 *state, struct cells *c) {
   u64 keys[MOST_MEMBERS];
   u8 colours[MOST_MEMBERS];
-  for (u64 first = 0; first < MEMBERS; first = c->ends[first])
-    for (u64 i = first; i < c->ends[first]; i++) colours[c->order[i]] = first;
+  for (u64 first = 0; first < MEMBERS; first = c->ends[first]) {
+    for (u64 i = first; i < c->ends[first]; i++) {
+      colours[c->order[i]] = first;
+    }
+  }
   zero(keys, MEMBERS);
   if (!SAME_HASH) links(state, colours, keys);
   return split(c, keys);
 }
 
-/* The renaming that puts the members in this order; false if it changes nothing. */
+/* Writes the renaming that puts the members in the order of the cells.  Returns false if that is
+   the identity. */
 static INLINE bool name_in_order(const Group *group, const struct cells *c, u8 *names) {
-  for (u64 i = 0; i < MEMBERS; i++) names[c->order[i]] = group->order[i];
+  for (u64 i = 0; i < MEMBERS; i++) {
+    names[c->order[i]] = group->order[i];
+  }
   return __builtin_memcmp(c->order, group->order, MEMBERS);
 }
 
-/* --- twins --- */
+/* --- Twins --- */
 
-/* Whether the state stays as it is if each of the members takes the name of the next. */
+/* Returns whether the state is unchanged when each of these members takes the name of the next. */
 static NOINLINE bool may_rotate(struct labelling *l, const u8 *members, u64 count) {
   u8 names[MOST_MEMBERS];
   identity(names);
-  for (u64 i = 0; i < count; i++) names[members[i]] = members[i + 1 < count ? i + 1 : 0];
+  for (u64 i = 0; i < count; i++) {
+    names[members[i]] = members[i + 1 < count ? i + 1 : 0];
+  }
   rename_state(l->state, l->image, names);
   return equal(l->state, l->image, WORDS);
 }
 
-/* One exchange and one rotation generate all permutations of a cell. */
+/* Returns whether every cell consists of twins.  Two tests per cell suffice, because one exchange
+   and one rotation generate all permutations. */
 static bool are_all_twins(struct labelling *l, const struct cells *c) {
   for (u64 first = 0; first < MEMBERS; first = c->ends[first]) {
     u64 count = c->ends[first] - first;
@@ -100,26 +140,39 @@ static bool are_all_twins(struct labelling *l, const struct cells *c) {
   return true;
 }
 
+/* Fills in `twin` and `twins`.  Being twins is an equivalence, so a member is compared only with
+   the first member of each class in its cell. */
 static void find_twins(struct labelling *l, const struct cells *c) {
-  for (u64 first = 0; first < MEMBERS; first = c->ends[first])
+  for (u64 first = 0; first < MEMBERS; first = c->ends[first]) {
     for (u64 i = first; i < c->ends[first]; i++) {
-      const u8 *member = c->order + i, *twin = c->order + first;
-      while (twin < member && !(l->twins[*twin] && may_rotate(l, (u8[]){*twin, *member}, 2))) twin++;
+      const u8 *member = c->order + i;
+      const u8 *twin = c->order + first;
+      while (twin < member && !(l->twins[*twin] && may_rotate(l, (u8[]){*twin, *member}, 2))) {
+        twin++;
+      }
       l->twins[*member] = 0;
-      l->twins[l->twin[*member] = *twin]++;
+      u8 first_twin = *twin;
+      l->twin[*member] = first_twin;
+      l->twins[first_twin]++;
     }
+  }
 }
 
-/* How many twins a member has among some others. */
+/* Counts the twins of a member among order[first] .. order[end - 1]. */
 static u64 twins_among(const struct labelling *l, const u8 *order, u64 first, u64 end, u64 member) {
   u64 count = 0;
-  while (first < end) count += l->twin[order[first++]] == l->twin[member];
+  for (u64 i = first; i < end; i++) {
+    count += l->twin[order[i]] == l->twin[member];
+  }
   return count;
 }
 
-/* --- the tree of choices.  Each function returns the depth at which to go on. --- */
+/* --- The search tree --- */
 
-/* If an earlier leaf is equal, the branch in which the two part is a copy of an earlier one. */
+/* Compares a new leaf with the earlier ones, and returns the depth at which the search continues.
+
+   If an earlier leaf gives the same state, the current branch is a symmetric copy of the earlier
+   one from the depth at which their paths fork, so the rest of it is skipped. */
 static u64 reach_leaf(struct labelling *l, const struct cells *c, u64 depth) {
   struct leaf leaf;
   name_in_order(l->group, c, leaf.names);
@@ -130,20 +183,26 @@ static u64 reach_leaf(struct labelling *l, const struct cells *c, u64 depth) {
     rename_state(l->state, l->other, old->names);
     if (!equal(l->image, l->other, WORDS)) continue;
     u64 fork = 0;
-    while (old->path[fork] == l->path[fork]) fork++;
-    if (fork < l->depth && !__builtin_memcmp(old->path, l->leaves[l->least_leaf].path, fork + 1))
-      l->equal_ways[fork] += l->ways[fork];
+    while (old->path[fork] == l->path[fork]) {
+      fork++;
+    }
+    ASSERT(fork < depth);
+    if (fork < l->depth && !__builtin_memcmp(old->path, l->leaves[l->least_leaf].path, fork + 1)) {
+      l->equal_branches[fork] += l->multiplicity[fork];
+    }
     return fork;
   }
-  u64 buffer = SAME_HASH ? 1 : KEPT_LEAVES, at = min(l->leaf_count, buffer);
+  u64 capacity = SAME_HASH ? 1 : KEPT_LEAVES;
+  u64 at = min(l->leaf_count, capacity);
   bool is_least = !l->leaf_count || less(l->image, l->least);
   if (is_least) {
     copy(l->least, l->image, WORDS);
-    __builtin_memcpy(l->equal_ways, l->ways, l->depth = depth);
+    l->depth = depth;
+    __builtin_memcpy(l->equal_branches, l->multiplicity, depth);
     l->cells = *c;
     l->least_leaf = at;
   }
-  if (is_least || at < buffer) {
+  if (is_least || at < capacity) {
     __builtin_memcpy(leaf.path, l->path, depth);
     l->leaves[at] = leaf;
     l->leaf_count = at + 1;
@@ -151,33 +210,53 @@ static u64 reach_leaf(struct labelling *l, const struct cells *c, u64 depth) {
   return depth;
 }
 
+/* Searches the subtree below these cells, and returns the depth at which the search continues. */
 static u64 branch(struct labelling *l, struct cells *c, u64 depth) {
-  for (u64 before = 0, count; (count = refine(l->state, c)) > before && count < MEMBERS;) before = count;
+  ASSERT(depth < MEMBERS);
+  /* Refine until no cell splits, or every cell has one member. */
+  u64 previous_count = 0;
+  for (;;) {
+    u64 count = refine(l->state, c);
+    if (count <= previous_count || count >= MEMBERS) break;
+    previous_count = count;
+  }
   if (!depth) find_twins(l, c);
-  for (u64 first = 0, end; first < MEMBERS; first = end) {
+
+  /* Branch on the first cell that does not consist of twins, once for each class of twins. */
+  u64 end;
+  for (u64 first = 0; first < MEMBERS; first = end) {
     end = c->ends[first];
     if (twins_among(l, c->order, first, end, c->order[first]) == end - first) continue;
     for (u64 i = first; i < end; i++) {
       if (twins_among(l, c->order, first, i, c->order[i])) continue;
       struct cells next = *c;
-      l->path[depth] = next.order[first] = c->order[i];
-      l->ways[depth] = twins_among(l, c->order, i, end, c->order[i]);
+      u8 member = c->order[i];
+      next.order[first] = member;
+      l->path[depth] = member;
+      l->multiplicity[depth] = twins_among(l, c->order, i, end, c->order[i]);
       next.order[i] = c->order[first];
       next.ends[first] = first + 1;
       next.ends[first + 1] = end;
-      u64 go_on = branch(l, &next, depth + 1);
-      if (go_on < depth) return go_on;
+      u64 resume_depth = branch(l, &next, depth + 1);
+      if (resume_depth < depth) return resume_depth;
     }
     return depth;
   }
   return reach_leaf(l, c, depth);
 }
 
-/* Finds the cells of the least leaf.  Nearly every state has only one leaf. */
+/* Sets `l->cells` to the cells of the least leaf.  Nearly every state has only one leaf, which the
+   early returns find without a search. */
 static NOINLINE void label(struct labelling *l, const Group *group, const u64 *state) {
-  u64 buffer[3][WORDS + 1], keys[MOST_MEMBERS];
-  l->group = group, l->state = state, l->depth = l->leaf_count = 0;
-  l->image = buffer[0], l->other = buffer[1], l->least = buffer[2];
+  u64 buffers[3][WORDS + 1];
+  u64 keys[MOST_MEMBERS];
+  l->group = group;
+  l->state = state;
+  l->leaf_count = 0;
+  l->depth = 0;
+  l->image = buffers[0];
+  l->other = buffers[1];
+  l->least = buffers[2];
   __builtin_memcpy(l->cells.order, group->order, MEMBERS);
   __builtin_memcpy(l->cells.ends, group->ends, MEMBERS);
   own(state, keys);
@@ -187,15 +266,19 @@ static NOINLINE void label(struct labelling *l, const Group *group, const u64 *s
   branch(l, &root, 0);
 }
 
-/* --- the functions of a Group --- */
+/* --- The functions of a Group --- */
 
+/* Replaces the state by its representative: see Canonical in kernel.h.  For a small group, trying
+   every renaming is faster than labelling. */
 void canonical(const Group *group, u64 *state, u8 *names) {
-  u64 image[WORDS + 1], given[WORDS + 1];
+  u64 image[WORDS + 1];
+  u64 given[WORDS + 1];
   if (group->listed) {
     copy(given, state, WORDS);
     given[WORDS] = 0;
     identity(names);
-    for (const u8 *each = group->list; each < group->list + group->listed * MEMBERS; each += MEMBERS) {
+    for (const u8 *each = group->list; each < group->list + group->listed * MEMBERS;
+         each += MEMBERS) {
       rename_state(given, image, each);
       if (!less(image, state)) continue;
       copy(state, image, WORDS);
@@ -210,27 +293,39 @@ void canonical(const Group *group, u64 *state, u8 *names) {
   copy(state, image, WORDS);
 }
 
-/* Exactly, by a number below 2^32. */
+/* Divides a count in place by one of its divisors, which must be below 2^32.  The top word of a
+   count is 0 here: it is headroom for sums. */
 static void divide(u64 *number, u64 by) {
-  for (u64 i = COUNT_WORDS - 1, rest = 0; by > 1 && i--;) {
-    u64 high = rest << 32 | number[i] >> 32, low = high % by << 32 | (u32)number[i];
+  ASSERT(by >> 32 == 0 && number[COUNT_WORDS - 1] == 0);
+  u64 i = COUNT_WORDS - 1;
+  u64 rest = 0;
+  while (by > 1 && i > 0) { /* long division in half words, so that nothing exceeds 64 bits */
+    i--;
+    u64 high = rest << 32 | number[i] >> 32;
+    u64 low = high % by << 32 | (u32)number[i];
     number[i] = high / by << 32 | low / by;
     rest = low % by;
   }
+  ASSERT(rest == 0);
 }
 
-/* Collects small divisors in `by`, since a division is slow. */
+/* Returns the divisor that is still to be applied to `number`, after adding the factor `more` to
+   the divisor `by`.  Division is slow, so it is put off until the product would reach 2^32. */
 static INLINE u64 divide_later(u64 *number, u64 by, u64 more) {
   if (by * more >> 32 == 0) return by * more;
   divide(number, by);
   return more;
 }
 
-/* The size of the group, divided by the number of renamings that leave the state as it is. */
+/* Computes the size of the state's orbit and its twins: see Orbit in kernel.h.  The size is that of
+   the group, divided by the number of renamings that leave the state unchanged. */
 void orbit(const Group *group, const u64 *state, u64 *size, u64 *twins) {
-  u64 image[WORDS + 1], by = 1;
+  u64 image[WORDS + 1];
+  u64 by = 1;
   copy(size, group->size, COUNT_WORDS);
-  for (u64 i = 0; i < MEMBERS; i++) twins[i] = group->listed > 0;
+  for (u64 i = 0; i < MEMBERS; i++) {
+    twins[i] = group->listed > 0; /* in a small group, every member is treated as its own class */
+  }
   for (u64 i = 0; i < group->listed; i++) {
     rename_state(state, image, group->list + i * MEMBERS);
     by += equal(state, image, WORDS);
@@ -238,10 +333,15 @@ void orbit(const Group *group, const u64 *state, u64 *size, u64 *twins) {
   if (!group->listed) {
     struct labelling l;
     label(&l, group, state);
-    for (u64 i = 0; i < l.depth; i++) by = divide_later(size, by, l.equal_ways[i]);
+    for (u64 i = 0; i < l.depth; i++) {
+      by = divide_later(size, by, l.equal_branches[i]);
+    }
     for (u64 first = 0; first < MEMBERS; first = l.cells.ends[first]) {
-      u64 count = twins[l.cells.order[first]] = l.cells.ends[first] - first;
-      while (count > 1) by = divide_later(size, by, count--);
+      u64 count = l.cells.ends[first] - first;
+      twins[l.cells.order[first]] = count;
+      for (u64 factor = count; factor > 1; factor--) { /* the twins permute in count! ways */
+        by = divide_later(size, by, factor);
+      }
     }
   }
   divide(size, by);
