@@ -16,6 +16,7 @@ from modelcheck.native import jit
 from modelcheck.native.kernel import abi, build
 
 ROOT = Path(__file__).resolve().parents[4]
+CLANG_FORMAT = "clang-format-14"
 
 needs_clang = pytest.mark.skipif(not shutil.which(build.CLANG), reason=f"needs {build.CLANG}")
 
@@ -49,6 +50,15 @@ def test_python_sees_structs_and_enums_as_the_compiler_does() -> None:
         command = [build.CLANG, "-fsyntax-only", "-w", "-x", "c", "-"]
         subprocess.run(command, input=text, text=True, cwd=abi.FOLDER, check=True)
     assert checked == abi._STRUCTS.keys()
+
+
+@pytest.mark.skipif(not shutil.which(CLANG_FORMAT), reason=f"needs {CLANG_FORMAT}")
+def test_the_source_is_formatted() -> None:
+    paths = sorted(abi.FOLDER.glob("*.[ch]"))
+    subprocess.run([CLANG_FORMAT, "--dry-run", "--Werror", *paths], check=True)
+    # The formatter is told to leave the text of comments alone, so their width is checked here.
+    lines = [line for path in paths for line in path.read_text("utf-8").splitlines()]
+    assert not [line for line in lines if len(line) > 100]
 
 
 def test_a_misspelt_field_is_an_error() -> None:

@@ -1,4 +1,4 @@
-"""AddressSanitizer, UBSan and ThreadSanitizer find nothing in the kernel but what is planted."""
+"""The sanitizers and the kernel's assertions report planted faults, and nothing else."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ pytestmark = [
 
 
 def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    flags = f"-O1 -fsanitize={SANITIZERS[sanitizer]} -fno-sanitize-recover=all"
+    flags = f"-O1 -DASSERTIONS -fsanitize={SANITIZERS[sanitizer]} -fno-sanitize-recover=all"
     library = subprocess.check_output(["gcc", f"-print-file-name=lib{sanitizer}.so"], text=True)
     # Older sanitizers do not start under the address randomisation of newer systems.
     python = ["setarch", "-R", "env", f"LD_PRELOAD={library.strip()}", sys.executable]
@@ -71,11 +71,37 @@ def test_the_kernel_is_clean(sanitizer: str, everything: bool) -> None:
             "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS); job->padding[0]++;",
             "data race",
         ),
+        # One violation of each numbered invariant of search.c.
+        (
+            "asan",
+            "copy(stored_at(store, t->next), state, STORED_WORDS);",
+            "",
+            "assertion failed: DIRECT || is_in_arena(store, value)",
+        ),
+        (
+            "asan",
+            "zero(t->recent, cache_words());",
+            "",
+            "assertion failed: t->abandoned != NEED_CAPACITY || is_cache_empty(t)",
+        ),
+        (
+            "asan",
+            "check_new_states(t); /* (3) */",
+            "",
+            "assertion failed: t->checked == t->next",
+        ),
+        (
+            "asan",
+            "copy(counts, t->saved_counts, ACTIONS * COUNT_WORDS);",
+            "",
+            "assertion failed: equal(t->counts, t->saved_counts",
+        ),
     ],
 )
 def test_a_planted_fault_is_reported(
     sanitizer: str, right: str, wrong: str, report: str, tmp_path: Path
 ) -> None:
+    assert right in (FOLDER / "search.c").read_text("utf-8")
     for path in FOLDER.glob("*.[ch]"):
         (tmp_path / path.name).write_text(path.read_text("utf-8").replace(right, wrong), "utf-8")
     assert report in drive(sanitizer, f"--source={tmp_path}", *SOME, *CORPUS).stderr
