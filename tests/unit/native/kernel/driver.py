@@ -112,9 +112,7 @@ def main() -> None:
 
     with tempfile.TemporaryDirectory() as scratch:
         for name, value in {
-            "kernel.link.compile_ir": compiler(
-                options.source, options.cflags.split(), Path(scratch)
-            ),
+            "link.compile_ir": compiler(options.source, options.cflags.split(), Path(scratch)),
             "memory.Region.of": region,
             "search.prepare.Tuning": partial(Tuning, buffer=8, block=16, segment=256, lines=4),
             "search.store.Store._room_for_table": lambda _: 1 << 14,
@@ -125,8 +123,8 @@ def main() -> None:
             "search.packets.PACKET_WORDS": 200,
             "search.marks._CHUNK_WORDS": 200,
             "cluster.part.OUTBOX_WORDS": 400,
-            "graph.passes._FEW": 64,
-            "graph.passes.CHUNK": 100,
+            "passes.passes._FEW": 64,
+            "passes.passes.CHUNK": 100,
         }.items():
             patch(f"modelcheck.native.{name}", value).start()
         for name in options.files:
