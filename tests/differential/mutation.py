@@ -1,4 +1,4 @@
-"""Mistakes made on purpose: an operation of an engine is turned into a wrong one. Is it noticed?"""
+"""Engine mutants: replace one operation of an engine by a wrong one, and see if a test notices."""
 
 from __future__ import annotations
 
@@ -66,7 +66,10 @@ def how_noticed(mutant: Mutant, compare: Callable[[], None], seconds: int) -> st
         # A mistake may end in a loop or a crash: whatever happens, happens here.
         faulthandler.disable()
         signal.signal(signal.SIGALRM, signal.SIG_DFL)
-        signal.alarm(seconds)
+        signal.signal(signal.SIGPROF, signal.SIG_DFL)
+        # The limit is on CPU time, so that a busy machine cannot make a mutant count as noticed.
+        signal.setitimer(signal.ITIMER_PROF, seconds)
+        signal.alarm(60 * seconds)  # for a mutant that blocks without computing
         quiet = os.open(os.devnull, os.O_WRONLY)
         os.dup2(quiet, 2)
         code = 0
@@ -80,5 +83,5 @@ def how_noticed(mutant: Mutant, compare: Callable[[], None], seconds: int) -> st
         os._exit(code)
     _, status = os.waitpid(child, 0)
     if os.WIFSIGNALED(status):
-        return "no answer" if os.WTERMSIG(status) == signal.SIGALRM else "a crash"
+        return "no answer" if os.WTERMSIG(status) in (signal.SIGPROF, signal.SIGALRM) else "a crash"
     return [None, "a difference", "an error"][os.WEXITSTATUS(status)]

@@ -18,6 +18,7 @@ from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.formulas.algebra import formula, negated
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.order import ordered
+from tests.seeds import NewSeeds
 from tests.unit.solver.tokens import opened
 
 FILE = """\
@@ -113,13 +114,12 @@ def is_decided(seed: int) -> bool | None:
     return is_refuted(wrong)
 
 
-@pytest.mark.parametrize(
-    "seeds",
-    [
-        pytest.param(range(30), marks=pytest.mark.slow),
-        pytest.param(range(30, 250), marks=pytest.mark.full),
-    ],
-)
-def test_what_happens_is_never_refuted_and_what_does_not_mostly_is(seeds: range) -> None:
-    decided = [is_decided(seed) for seed in seeds]
+@pytest.mark.slow
+def test_what_happens_is_never_refuted_and_what_does_not_mostly_is() -> None:
+    decided = [is_decided(seed) for seed in range(30)]
     assert decided.count(True) > 2 * decided.count(False)
+
+
+def test_what_happens_in_new_drawn_terms_is_never_refuted(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        is_decided(seed)  # It asserts that nothing true is refuted.

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.seeds import NewSeeds
+
 from .nested import agree
 
 BATCH = 5
@@ -15,7 +17,6 @@ def test_models_of_nested_values_agree(first):
         agree(seed)
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("first", range(60, 300, BATCH))
-def test_so_do_many(first):
-    test_models_of_nested_values_agree(first)
+def test_new_models_of_nested_values_agree(new_seeds: NewSeeds):
+    for seed in new_seeds:
+        agree(seed)

@@ -14,6 +14,7 @@ from modelcheck.diagnose.replay import follow
 from modelcheck.report.markdown import index, pages
 from modelcheck.report.recorded import read, write
 from modelcheck.report.trace.table import table
+from tests import corpus
 
 from .mechanisms import ROOT, load, outcome
 from .test_protocols import FILES, failures
@@ -22,9 +23,10 @@ pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each che
 
 KEPT = ROOT / "counterexamples"
 RECORDS = sorted(KEPT.rglob("*.json"))
+RECORDED = corpus.sweep_names(sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
 
 
-@pytest.mark.slow
+@pytest.mark.always_in("full")
 def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else() -> None:
     checks = [(file, check) for file in FILES for check in load(file)]
     failing = {(f, c) for f in FILES for c, name in failures(f) if outcome(f, c)[name].trace}
@@ -33,7 +35,9 @@ def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else() ->
     assert set(RECORDS) == {KEPT / file / f"{check}.json" for file, check in shown}
 
 
-@pytest.mark.parametrize("file", sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize("file", RECORDED)
 def test_a_recorded_run_can_be_taken_and_shows_what_it_was_recorded_for(file: str) -> None:
     for path in sorted((KEPT / file).glob("*.json")):
         recorded = read(path.read_text("utf-8"))
@@ -46,7 +50,9 @@ def test_the_index_lists_what_is_there() -> None:
     assert (KEPT / INDEX).read_text("utf-8") == index(known)
 
 
-@pytest.mark.parametrize("file", sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize("file", RECORDED)
 def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)  # pages name the file as it is called from here
     about = load(file).about
@@ -61,7 +67,8 @@ def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.M
             assert path.with_name(name).read_text("utf-8") == text, again
 
 
-@pytest.mark.parametrize("file", sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize("file", RECORDED)
 def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:
     for path in sorted((KEPT / file).glob("*.json")):
         found = outcome(file, path.stem)

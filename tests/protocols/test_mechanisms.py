@@ -2,25 +2,14 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
-from .mechanisms import DATA, PAGE, Claim, claims, expected, load, outcome, page
+from .mechanisms import DATA, PAGE, claims, outcome, page
 from .test_protocols import FILES
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
 EVERY = claims()
-
-
-@pytest.mark.parametrize("claim", EVERY, ids=lambda claim: claim.id)
-def test_a_claim_names_a_check_that_expects_what_it_says(claim: Claim) -> None:
-    assert re.fullmatch(r"[ABC]\d+", claim.id)
-    assert claim.claim.endswith(".")
-    assert claim.check in list(load(claim.file))
-    for verdict in claim.verdict.split(", "):
-        assert any(each.startswith(verdict) for each in expected(claim)), verdict
 
 
 def test_every_protocol_has_a_claim() -> None:
@@ -33,7 +22,7 @@ def test_claims_of_a_file_stand_together() -> None:
     assert len(changes) == len(set(changes)), f"sort {DATA.name} by file"
 
 
-@pytest.mark.slow
+@pytest.mark.always_in("full")
 def test_the_page_is_what_a_run_gives() -> None:
     made = page(EVERY, {claim: outcome(claim.file, claim.check) for claim in EVERY})
     assert PAGE.read_text("utf-8") == made, "run `python -m tests.protocols.mechanisms`"

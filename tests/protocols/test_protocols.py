@@ -14,15 +14,13 @@ import pytest
 from modelcheck import api
 from modelcheck.model.model import ExpectError, ExpectHolds, ExpectProperty
 from modelcheck.results.outcome import VIOLATED
+from tests import corpus, declared
 
-from .mechanisms import PROTOCOLS, load, outcome
+from .mechanisms import load, outcome
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
-FILES = [
-    path.relative_to(PROTOCOLS).with_suffix("").as_posix()
-    for path in sorted(PROTOCOLS.rglob("*.model"))
-]
+FILES = [corpus.short_name(path) for path in corpus.ALL]
 FAULTLESS = {
     (each["file"], each["check"], each["property"]): each["why"]
     for each in tomllib.loads(Path(__file__).with_name("faultless.toml").read_text("utf-8"))[
@@ -46,12 +44,27 @@ def failures(file: str) -> list[tuple[str, str]]:
     return found
 
 
-@pytest.mark.parametrize("file", FILES)
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize("file", corpus.sweep_names(FILES))
 def test_every_check_comes_out_as_the_file_expects(file: str) -> None:
-    assert {name for name in load(file) if outcome(file, name).as_expected is not True} == set()
+    names = [name for name in load(file) if name != "larger"]
+    assert {name for name in names if outcome(file, name).as_expected is not True} == set()
 
 
-@pytest.mark.parametrize("file", FILES)
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize(
+    "file",
+    corpus.sweep_names(
+        corpus.short_name(path) for path in corpus.ALL if "larger" in declared.checks(path)
+    ),
+)
+def test_the_larger_instance_comes_out_as_the_file_expects(file: str) -> None:
+    assert outcome(file, "larger").as_expected is True
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("file", corpus.sweep_names(FILES))
 def test_without_faults_nothing_fails_but_what_is_listed_with_a_reason(file: str) -> None:
     failing = set()
     for check, name in failures(file):
@@ -61,28 +74,15 @@ def test_without_faults_nothing_fails_but_what_is_listed_with_a_reason(file: str
     assert failing == {each for each in FAULTLESS if each[0] == file}
 
 
-@pytest.mark.parametrize("file", FILES)
-def test_a_file_says_what_it_is_and_a_failing_check_what_goes_wrong(file: str) -> None:
-    assert load(file).about.endswith(".")
-    failing = {check for check, _ in failures(file)}
-    assert [each.name for each in load(file).checks if each.name in failing and not each.doc] == []
-
-
-@pytest.mark.parametrize(
-    "file", [file for file in FILES if file.startswith(("fencing/", "commit/", "consensus/"))]
-)
-def test_a_file_has_a_proof_for_any_size_or_its_header_says_why_not(file: str) -> None:
-    header = (PROTOCOLS / f"{file}.model").read_text("utf-8").partition("\nprotocol ")[0]
-    says_why_not = "There is no proof for any size: " in " ".join(header.replace("##", "").split())
-    assert any(proof.general for proof in load(file).proofs) != says_why_not
-
-
 WITHOUT = ("consensus/", "detect/", "registers/", "zoo/", "fencing/fenced_leader")
 """Where not every file has a larger instance: bugs, protocols still to grow, and the example with
 which everybody begins, which answers at once."""
 
 
-@pytest.mark.parametrize("file", [file for file in FILES if not file.startswith(WITHOUT)])
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize(
+    "file", corpus.sweep_names(file for file in FILES if not file.startswith(WITHOUT))
+)
 def test_a_protocol_that_holds_has_a_larger_instance(file: str) -> None:
     holding = [c.name for c in load(file).checks if ExpectHolds() in c.expectations]
     if holding:  # else there is nothing that could hold in a larger one

@@ -27,6 +27,7 @@ ENGLISH, CHINESE = (
 HAN = re.compile(r"[\u4e00-\u9fff]")
 
 
+@pytest.mark.always_in("full")
 @pytest.mark.parametrize("station", ENGLISH, ids=lambda station: station.number)
 def test_a_station_shows_a_run_and_its_change_comes_out_as_expected(station: Station) -> None:
     if station.run.startswith("matrix "):
@@ -37,7 +38,7 @@ def test_a_station_shows_a_run_and_its_change_comes_out_as_expected(station: Sta
     output(station.then)
 
 
-@pytest.mark.slow
+@pytest.mark.always_in("full")
 def test_the_pages_and_pictures_are_what_a_run_gives(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
     made = documents()

@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 from attrs import frozen
 
+pytestmark = pytest.mark.always_in("quick")
+
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "modelcheck"
 

@@ -16,8 +16,6 @@ from modelcheck.results.reasons import NotWithinSteps, Undecided
 
 from .written import load
 
-pytestmark = pytest.mark.each
-
 TEXT = """
 type Box(n: int)
 type Tiny(n: 0..1)

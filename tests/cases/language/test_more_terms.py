@@ -48,7 +48,6 @@ def box(term: str = "true", update: str = "s.role := Idle", expected: str = "hol
     return BOX.format(term=term, update=update, expected=expected)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "term", [*TRUE.strip().split("\n"), "if 1\n == 2\n then false\n else true"]
 )
@@ -60,7 +59,6 @@ def test_a_tie_is_undefined() -> None:
     comes_out(box("(max v in s.votes by v.ballot).ballot == 2", expected="undefined"))
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("theirs", "ours"),
     [

@@ -77,7 +77,6 @@ check c
 OWN_TURN = "and s.turn == n"
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("fairness", "guard", "expected"),
     [

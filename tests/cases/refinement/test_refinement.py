@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -12,6 +9,7 @@ from attrs import frozen
 
 import modelcheck
 from modelcheck import Verdict
+from tests import command
 
 ROOT = Path(__file__).resolve().parents[3]
 TWO_PHASE = ROOT / "protocols/commit/two_phase.model"
@@ -236,12 +234,6 @@ def concrete_lanes(path: Path, check: str) -> list[str]:
 
 
 def trace(path: Path, check: str, name: str) -> str:
-    done = subprocess.run(
-        [sys.executable, "-m", "modelcheck", "trace", str(path), check, name],
-        capture_output=True,
-        encoding="utf-8",
-        env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
-        timeout=60,
-    )
-    assert done.returncode in (0, 1), done.stderr
-    return done.stdout
+    ran = command.run("trace", str(path), check, name)
+    assert ran.code in (0, 1), ran.err
+    return ran.out

@@ -71,7 +71,6 @@ def concrete(folder: Path, guard: str, *, stores_a_pair: bool = False) -> api.Fi
     return api.load_file(folder / "concrete.model")
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("name", GUARDS)
 def test_the_refinement_holds_exactly_if_the_guard_allows_both_steps(
     name: str, tmp_path: Path

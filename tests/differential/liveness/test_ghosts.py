@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
@@ -24,10 +25,13 @@ from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.population import model as generated
+from tests.seeds import NewSeeds
 from tests.unit.reference.build import eq, lit, put, read
 
 from .check_lasso import complaint
 from .random_graph import model_of, random_formula, random_graph
+
+pytestmark = pytest.mark.always_in("ci")
 
 CASES = Path(__file__).resolve().parents[2] / "cases"
 GHOST_TYPE = Range(0, 2)
@@ -76,7 +80,8 @@ def graph_model(seed: int) -> Model:
     return evolve(model, properties=(*model.properties, possible))
 
 
-def compare_on_graphs(seeds: range, engine: str) -> None:
+def compare_on_graphs(seeds: Iterable[int], engine: str) -> Counter[str]:
+    """Compare graphs with and without a ghost, and count the verdicts that occur."""
     seen = Counter[str]()
     for seed in seeds:
         plain = Check("random", graph_model(seed), (ExpectHolds(),))
@@ -89,36 +94,25 @@ def compare_on_graphs(seeds: range, engine: str) -> None:
             if found.kind == "liveness" and found.verdict is not Verdict.HOLDS:
                 (obligation,) = watched.model.property(found.name).obligations
                 assert complaint(watched.model, obligation, found) is None, seed
+    return seen
+
+
+@pytest.mark.parametrize(
+    ("engine", "seeds"), [("referee", range(100)), ("native", range(12))], ids=str
+)
+def test_a_ghost_changes_no_verdict_of_a_random_graph(engine: str, seeds: range) -> None:
+    seen = compare_on_graphs(seeds, engine)
     assert all(seen[f"liveness {each}"] for each in ("holds", "blocks", "livelocks")), seen
     assert seen["deadlock holds"] and seen["deadlock fails"], seen
 
 
-@pytest.mark.each
-@pytest.mark.parametrize(
-    ("engine", "seeds"),
-    [
-        ("referee", range(100)),
-        ("native", range(12)),
-        pytest.param("referee", range(100, 3000), marks=pytest.mark.full),
-        pytest.param("native", range(12, 300), marks=pytest.mark.full),
-    ],
-    ids=str,
-)
-def test_a_ghost_changes_no_verdict_of_a_random_graph(engine: str, seeds: range) -> None:
-    compare_on_graphs(seeds, engine)
+@pytest.mark.parametrize("engine", ["referee", "native"])
+def test_a_ghost_changes_no_verdict_of_new_random_graphs(engine: str, new_seeds: NewSeeds) -> None:
+    compare_on_graphs(new_seeds, engine)
 
 
-@pytest.mark.each
-@pytest.mark.parametrize(
-    ("engine", "seeds"),
-    [
-        ("referee", range(1, 11)),
-        pytest.param("referee", range(11, 200), marks=pytest.mark.full),
-        pytest.param("native", range(1, 60), marks=pytest.mark.full),
-    ],
-    ids=str,
-)
-def test_a_ghost_changes_no_verdict_of_a_generated_model(engine: str, seeds: range) -> None:
+def compare_on_models(seeds: Iterable[int], engine: str) -> int:
+    """Compare generated models with and without a ghost; return how many were small enough."""
     compared = 0
     for seed in seeds:
         plain = fixed(load(generated(seed).files).checks()[0])
@@ -132,7 +126,16 @@ def test_a_ghost_changes_no_verdict_of_a_generated_model(engine: str, seeds: ran
         ours = api.check(watched, engine=engine, keep_going=True, threads=1)
         assert verdicts(ours) == verdicts(right), seed
         compared += 1
-    assert compared >= len(seeds) // 4
+    return compared
+
+
+def test_a_ghost_changes_no_verdict_of_a_generated_model() -> None:
+    assert compare_on_models(range(1, 11), "referee") >= 2
+
+
+@pytest.mark.parametrize("engine", ["referee", "native"])
+def test_a_ghost_changes_no_verdict_of_new_models(engine: str, new_seeds: NewSeeds) -> None:
+    compare_on_models(new_seeds, engine)
 
 
 # --- the other engines, and what is explained --------------------------------------------
@@ -142,7 +145,6 @@ def waiting(name: str) -> Check:
     return api.load_file(CASES / "ghost_hides_deadlock.model")[name]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(("name", "deadlocks"), [("watched", True), ("progress", False)])
 def test_bounded_search_and_simulation_see_the_deadlock(name: str, deadlocks: bool) -> None:
     bounded = api.bounded(waiting(name), 3)

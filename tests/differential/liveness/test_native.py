@@ -19,14 +19,13 @@ from modelcheck.native.settings import SearchSettings
 from modelcheck.native.shape import SANITY
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import TraceTooLong
+from tests.seeds import NewSeeds
 
 from .brute_force import BruteForce
 from .check_lasso import complaint
 from .random_graph import Formula, RandomGraph, model_of, random_formula, random_graph
 
 BATCHES, MODELS, FORMULAS = 4, 12, 8
-FULL_BATCHES, FULL_MODELS = 20, 100
-"""Under `--full`, 2,000 models."""
 
 
 def random_case(seed: int, formulas: int) -> tuple[RandomGraph, list[Formula], Check]:
@@ -73,11 +72,9 @@ def test_random_graphs(batch: int) -> None:
     compare_all(range(batch * MODELS, (batch + 1) * MODELS), FORMULAS, brute=True)
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("batch", range(FULL_BATCHES))
-def test_many_random_graphs(batch: int) -> None:
-    first = 1_000 + batch * FULL_MODELS
-    compare_all(range(first, first + FULL_MODELS), 2, brute=False)
+def test_new_random_graphs(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        compare(seed, 2, brute=False)
 
 
 @pytest.mark.parametrize("seed", range(200, 206))

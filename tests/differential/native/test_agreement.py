@@ -8,15 +8,16 @@ import pytest
 
 from modelcheck import api
 from modelcheck.native.search.prepare import FOR_LONG_SEARCHES
+from tests import corpus
 from tests.fuzz.generate.drawn import draft
+from tests.seeds import NewSeeds
 
 from .agreement import WRITTEN, compare
 
 ROOT = Path(__file__).resolve().parents[3]
-FILES = sorted(
+OTHER_FILES = sorted(
     path
     for pattern in (
-        "protocols/*/*.model",
         "specs/*.model",
         "tests/differential/calibration/*.model",
         "benchmarks/models/*.model",
@@ -24,6 +25,7 @@ FILES = sorted(
     )
     for path in ROOT.glob(pattern)
 )
+FILES = corpus.sweep([*corpus.ALL, *OTHER_FILES], id=corpus.short_name)
 
 _QUICK_FILE, _FULL_FILE = 20, 150
 _QUICK_DRAFT, _FULL_DRAFT = 8, 25
@@ -31,11 +33,8 @@ _QUICK_CHECKS, _FULL_CHECKS = 2, 4
 """Of the many instances of a file only the first."""
 
 
-def _name(path: Path) -> str:
-    return f"{path.parent.name}/{path.stem}"
-
-
-@pytest.mark.parametrize("path", FILES, ids=_name)
+@pytest.mark.slow
+@pytest.mark.parametrize("path", FILES)
 def test_the_models_of_this_repository_agree(path):
     file = api.load(path)
     for name in list(file)[:_QUICK_CHECKS]:
@@ -43,7 +42,7 @@ def test_the_models_of_this_repository_agree(path):
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("path", FILES, ids=_name)
+@pytest.mark.parametrize("path", FILES)
 def test_the_models_of_this_repository_agree_in_many_states(path):
     file = api.load(path)
     for name in list(file)[:_FULL_CHECKS]:
@@ -56,10 +55,8 @@ def test_generated_models_agree(block):
         _agrees(seed, _QUICK_DRAFT)
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("block", range(20))
-def test_many_generated_models_agree(block):
-    for seed in range(1 + 100 * block, 101 + 100 * block):
+def test_new_generated_models_agree(new_seeds: NewSeeds):
+    for seed in new_seeds:
         _agrees(seed, _FULL_DRAFT)
 
 
@@ -69,10 +66,8 @@ def test_optimised_code_agrees():
         _agrees(seed, _QUICK_DRAFT, level=3)
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("block", range(5))
-def test_much_optimised_code_agrees(block):
-    for seed in range(2001 + 20 * block, 2021 + 20 * block):
+def test_optimised_code_of_new_generated_models_agrees(new_seeds: NewSeeds):
+    for seed in new_seeds:
         _agrees(seed, _FULL_DRAFT, level=3)
 
 

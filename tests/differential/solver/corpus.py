@@ -6,6 +6,7 @@ from collections.abc import Callable
 from functools import cache
 from pathlib import Path
 
+from tests.corpus import ALL, sweep
 from tests.differential.native import corpus
 from tests.differential.native.small import model
 
@@ -13,10 +14,9 @@ from . import values
 from .agreement import Specimen, walked
 
 ROOT = Path(__file__).resolve().parents[3]
-FILES = sorted(
+FILES = sweep(
     path
-    for pattern in ("protocols/*/*.model", "tests/differential/calibration/*.model")
-    for path in ROOT.glob(pattern)
+    for path in [*ALL, *sorted(ROOT.glob("tests/differential/calibration/*.model"))]
     if path.stem != "raft"  # its messages have so many values that the formulas take minutes
 )
 

@@ -292,8 +292,8 @@ MUTANTS = [
     Mutant(subtypes, "_holds_as_many", _always(True), "sets"),
     Mutant(bounds, "judge", _nothing, "rest"),
     Mutant(bounds, "_judge_forms", _nothing, "values"),
-    Mutant(bounds, "_judge_members", _nothing, "sets"),
-    Mutant(bounds, "_judge_size", _nothing, "sets"),
+    Mutant(bounds, "judge_elements", _nothing, "sets"),
+    Mutant(bounds, "judge_size", _nothing, "sets"),
     # Where an evaluation is
     Mutant(PathCondition, "fail", _nothing, "rest"),
     Mutant(PathCondition, "fail", _no_path, "rest", "wherever it is"),
@@ -409,7 +409,7 @@ MUTANTS = [
     Mutant(next_state, "_changed_bag", _operand(3, lambda condition: True), "around", "always"),
     Mutant(next_state, "_judge", _nothing, "rest"),
     Mutant(next_state, "_leaves", _result(_without_last), "rest"),
-    Mutant(next_state, "_source", _attribute(0, "operator", lambda operator: ":="), "rest"),
+    Mutant(next_state, "_judge_value", _attribute(2, "operator", lambda operator: ":="), "rest"),
     # Steps
     Mutant(system, "_begins", _always(True), "rest"),
     Mutant(system, "in_domain", _always(True), "mixed"),

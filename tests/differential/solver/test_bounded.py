@@ -25,6 +25,7 @@ from modelcheck.solver import bounded
 from modelcheck.solver.queries import Settings
 from modelcheck.source import Source
 from tests.fuzz.generate.drawn import draft
+from tests.seeds import NewSeeds
 from tests.unit.solver.test_deadlines import FILE as SLOW
 from tests.unit.solver.tokens import opened
 
@@ -34,7 +35,7 @@ MOST_STEPS = 4
 HARD = ("two_sinks", "zab")
 """Their fourth step takes the solver minutes, and a question may run out of time."""
 FIRST = 1
-QUICK_MODELS, FULL_MODELS, IN_A_TEST = 6, 1_000, 20
+QUICK_MODELS = 6
 
 
 def searched(check: Check, steps: int) -> Outcome:
@@ -63,7 +64,7 @@ def of_draft(seed: int) -> None:
         raise AssertionError(f"seed {seed}: {different}") from different
 
 
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", FILES)
 def test_the_first_check_of_a_file(path: Path) -> None:
     file = api.load(path)
     for name in list(file)[:1]:
@@ -71,7 +72,7 @@ def test_the_first_check_of_a_file(path: Path) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", FILES)
 def test_the_first_checks_of_a_file(path: Path) -> None:
     file = api.load(path)
     for name in list(file)[:3]:
@@ -83,10 +84,8 @@ def test_generated_models(seed: int) -> None:
     of_draft(seed)
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("first", range(FIRST, FIRST + FULL_MODELS, IN_A_TEST))
-def test_many_generated_models(first: int) -> None:
-    for seed in range(first, first + IN_A_TEST):
+def test_new_generated_models(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
         of_draft(seed)
 
 
@@ -196,12 +195,14 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
     assert outcome.as_expected is None
 
 
+@pytest.mark.always_in("ci")
 def test_the_time_may_be_up() -> None:
     found = bounded.search(counter("long"), 5, Settings(), seconds=0.0)
     assert stop_texts(found.limits) == ("seconds: 0",)
     assert found.steps == -1
 
 
+@pytest.mark.always_in("ci")
 def test_the_time_counts_for_building_the_formulas_too() -> None:
     check = opened(SLOW.format(top=5, method="induction") + "check c\n  N = 5\n  expect holds\n")[
         "c"

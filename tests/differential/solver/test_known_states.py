@@ -12,68 +12,83 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.model import Model
-from modelcheck.solver.formulas.symbols import Unsupported
 from tests.differential.native.small import model
 from tests.fuzz.generate.drawn import draft
+from tests.seeds import NewSeeds
 
 from .agreement import Disagreement, Specimen, walked
 from .corpus import FILES, SOURCES, specimen
 
 FIRST = 1
-QUICK_MODELS, FULL_MODELS, IN_A_TEST = 5, 200, 10
+QUICK_MODELS = 5
+
+WITH_HISTORY = {
+    "causal_store",
+    "lease_transfer",
+    "linear_reads",
+    "processor_caches",
+    "quorum_register",
+    "quorums",
+    "register_from_log",
+    "replicated_register",
+    "snapshot_isolation",
+    "unfinished_proposal",
+}
+"""The files that are not compared, because the solver does not encode histories of calls."""
 
 
 def compare(made: Model, most: int) -> None:
-    if made.history is None:
-        walked(made, most).compare()
+    assert made.history is None
+    walked(made, most).compare()
 
 
-def of_draft(seed: int, most: int) -> None:
-    """Compare the model of this seed, as it was drafted."""
-    made = draft(seed)
-    try:
-        if made is not None:
+def compare_file(path: Path, checks: int, most: int) -> None:
+    """Compare the first checks of a file. A construct without a formula fails the test."""
+    file = api.load(path)
+    for name in list(file)[:checks]:
+        made = file[name].model
+        assert (made.history is not None) == (path.stem in WITH_HISTORY)
+        if made.history is None:
             compare(made, most)
+
+
+def of_draft(seed: int, most: int) -> bool:
+    """Compare the model of this seed; False if there is none, or if it has a history."""
+    made = draft(seed)
+    if made is None or made.history is not None:
+        return False
+    try:
+        compare(made, most)
     except Disagreement as different:
         raise Disagreement(f"seed {seed}: {different}") from different
+    return True
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("name", SOURCES)
 def test_every_operation(name: str) -> None:
     specimen(name).compare()
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", FILES)
 def test_the_first_check_of_a_file(path: Path) -> None:
-    file = api.load(path)
-    for name in list(file)[:1]:
-        try:
-            compare(file[name].model, 4)
-        except Unsupported as unsupported:
-            pytest.skip(f"no formula for {unsupported.what}")
+    compare_file(path, checks=1, most=4)
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", FILES)
 def test_the_first_checks_of_a_file(path: Path) -> None:
-    file = api.load(path)
-    for name in list(file)[:3]:
-        try:
-            compare(file[name].model, 12)
-        except Unsupported:
-            continue
+    compare_file(path, checks=3, most=12)
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + QUICK_MODELS))
 def test_generated_models(seed: int) -> None:
-    of_draft(seed, 6)
+    assert of_draft(seed, 6), "this seed no longer gives a model that can be compared"
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("first", range(FIRST, FIRST + FULL_MODELS, IN_A_TEST))
-def test_many_generated_models(first: int) -> None:
-    for seed in range(first, first + IN_A_TEST):
+def test_new_generated_models(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
         of_draft(seed, 12)
 
 

@@ -1,7 +1,6 @@
-"""A mistake in the encoding is noticed: each operation is mutated in turn.
+"""Engine mutants: a mistake planted in any one operation of the encoding is noticed.
 
-Each mutant is tried on the one specimen that is said to notice it; a third of them,
-unless it is a full run.
+Each mutant is tried on the one small model that it names.
 """
 
 from __future__ import annotations
@@ -14,12 +13,8 @@ from .mutants import MUTANTS, Mutant, is_caught
 
 
 @pytest.mark.skipif(not hasattr(os, "fork"), reason="a mutant may crash: it needs a process")
-@pytest.mark.parametrize(
-    "mutant",
-    [
-        pytest.param(mutant, marks=[pytest.mark.full] if number % 3 else [], id=mutant.title)
-        for number, mutant in enumerate(MUTANTS)
-    ],
-)
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.title)
 def test_a_mutant_is_noticed(mutant: Mutant) -> None:
     assert is_caught(mutant, mutant.caught) is not None

@@ -62,7 +62,6 @@ def swaps(
     return api.load_source(api.decode("swaps.model", text.encode()))["c"]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("claim", ["linearizable", "sequentially consistent"])
 @pytest.mark.parametrize(
     ("clients", "more", "sorts"),

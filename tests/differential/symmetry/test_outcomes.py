@@ -10,17 +10,25 @@ from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.native.lower import claims
 from tests.outcomes import NEVER, compare
+from tests.seeds import NewSeeds
 
 from .systems import system
 from .test_orbits import check_of
 
-FULL = [pytest.mark.full]
 
-
-@pytest.mark.parametrize("seed", [pytest.param(n, marks=FULL * (n >= 12)) for n in range(100)])
-def test_random_systems(seed: int) -> None:
+def compare_system(seed: int) -> None:
     check = api.load_source(api.decode("drawn.model", system(seed).encode()))["c"]
     compare(check, NEVER, threads=(1,))
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_random_systems(seed: int) -> None:
+    compare_system(seed)
+
+
+def test_new_random_systems(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        compare_system(seed)
 
 
 TOKEN = """

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
-from modelcheck.api import decode
 from modelcheck.parse.formatter import format_text
 from modelcheck.parse.parser import parse
 from modelcheck.source import Source
@@ -14,23 +11,11 @@ from modelcheck.source import Source
 from .chance import Chance
 from .population import model
 
-ROOT = Path(__file__).resolve().parents[3]
-FILES = sorted(
-    path
-    for folder in ("specs", "protocols", "counterexamples", "benchmarks", "tests")
-    for path in (ROOT / folder).rglob("*.model")
-)
-
 
 def _check(source: Source) -> None:
     once = Source(source.path, format_text(source))
     assert parse(once) == parse(source)
     assert format_text(once) == once.text
-
-
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.relative_to(ROOT).as_posix())
-def test_files_of_the_repository_keep_their_tree_and_come_to_rest(path):
-    _check(decode(path.as_posix(), path.read_bytes()))
 
 
 @pytest.mark.parametrize("seed", range(1, 21))

@@ -6,9 +6,12 @@ import hashlib
 import os
 import subprocess
 import sys
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
+
+from tests.seeds import NewSeeds
 
 from .agreement import complaints
 from .loading import load
@@ -45,24 +48,22 @@ def digest(seed: int) -> str:
 
 @pytest.mark.parametrize("block", range(5))
 def test_outcomes_agree_with_a_plain_search(block):
-    _agree(range(1 + 10 * block, 11 + 10 * block))
+    assert _agree(range(1 + 10 * block, 11 + 10 * block)) >= 5
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("block", range(6))
-def test_outcomes_of_many_models_agree_with_a_plain_search(block):
-    _agree(range(1 + 100 * block, 101 + 100 * block))
+def test_outcomes_of_new_models_agree_with_a_plain_search(new_seeds: NewSeeds):
+    _agree(new_seeds)
 
 
-def _agree(seeds: range) -> None:
-    """Compare those that a plain search comes to the end of."""
+def _agree(seeds: Iterable[int]) -> int:
+    """Compare the checks that a plain search can finish, and return their number."""
     compared = 0
     for seed in seeds:
         for check in load(model(seed).files).checks():
             if size_of(check.model, MOST_STATES, MOST_STEPS) is not None:
                 compared += 1
                 assert list(complaints(check)) == [], (seed, check.name)
-    assert compared >= len(seeds) / 2
+    return compared
 
 
 def test_outcomes_do_not_depend_on_the_hash_seed():

@@ -8,6 +8,8 @@ from contextlib import AbstractContextManager
 
 import pytest
 
+from tests.seeds import NewSeeds
+
 from .comparison import compare, compare_seed
 from .faults import FAULTS
 from .protocols import draw
@@ -16,28 +18,30 @@ SAMPLE = range(1, 36)
 """The seeds that every run of CI tries."""
 
 
-def _compare_all(seeds: range, *, whole_pipeline: bool) -> None:
+def _compare(seed: int, *, whole_pipeline: bool) -> Counter[str]:
+    result = compare_seed(seed, whole_pipeline=whole_pipeline)
+    assert not result.findings, f"see `python -m tests.fuzz.prover {seed} {seed}`"
+    return result.counts
+
+
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+def test_no_proved_goal_of_the_sample_is_false() -> None:
     counts = Counter[str]()
-    for seed in seeds:
-        result = compare_seed(seed, whole_pipeline=whole_pipeline)
-        assert not result.findings, f"see `python -m tests.fuzz.prover {seed} {seed}`"
-        counts += result.counts
+    for seed in SAMPLE:
+        counts += _compare(seed, whole_pipeline=False)
     # A generator that drifts towards rejected, unprovable or only true goals would test nothing.
-    assert counts["protocols"] >= 0.8 * len(seeds)
+    assert counts["protocols"] >= 0.8 * len(SAMPLE)
     assert counts["goals proved"] >= 0.2 * counts["goals"]
     assert counts["measured goals false or erroneous"] >= 0.2 * counts["measured goals"]
 
 
-@pytest.mark.slow
-def test_no_proved_goal_of_the_sample_is_false() -> None:
-    _compare_all(SAMPLE, whole_pipeline=False)
+def test_no_proved_goal_of_new_protocols_is_false(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        _compare(seed, whole_pipeline=True)
 
 
-@pytest.mark.full
-def test_no_proved_goal_of_a_larger_sample_is_false() -> None:
-    _compare_all(range(SAMPLE.stop, SAMPLE.stop + 160), whole_pipeline=True)
-
-
+@pytest.mark.always_in("ci")
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.__name__)
 def test_the_sample_notices_an_unsound_encoding(

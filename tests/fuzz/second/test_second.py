@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 import pytest
+
+from tests.seeds import NewSeeds
 
 from .compare import by_python, differences, small
 from .shrink import shrunk
@@ -10,7 +14,7 @@ from .shrink import shrunk
 BATCH = 5
 
 
-def agree(seeds: range) -> None:
+def agree(seeds: Iterable[int]) -> None:
     """Of each of these protocols; of the first that differs, what is left when it is reduced."""
     for seed in seeds:
         protocol, right = small(seed)
@@ -26,7 +30,5 @@ def test_a_drawn_protocol_does_what_its_python_program_does(first: int) -> None:
     agree(range(first, first + BATCH))
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("first", range(100, 1000, BATCH))
-def test_so_do_many(first: int) -> None:
-    agree(range(first, first + BATCH))
+def test_new_drawn_protocols_do_what_their_python_programs_do(new_seeds: NewSeeds) -> None:
+    agree(new_seeds)

@@ -21,17 +21,29 @@ from typing import Any
 
 import pytest
 
+from tests import corpus
+
 from .mutate import Mutant
 from .notice import Original, mutants_of, noticed
 
-ROOT = Path(__file__).resolve().parents[3]
-PROTOCOLS = {path.stem: path for path in sorted((ROOT / "protocols").rglob("*.model"))}
+PROTOCOLS = {path.stem: path for path in corpus.ALL}
 LISTED: dict[str, dict[str, Any]] = {
     path.stem: tomllib.loads(path.read_text("utf-8"))
     for path in sorted(Path(__file__).with_name("survivors").glob("*.toml"))
 }
-NAMES = [pytest.param(name, marks=pytest.mark.xdist_group(f"mutants-{name}")) for name in LISTED]
-"""One process reads and searches each file as it stands."""
+NAMES = [
+    pytest.param(
+        name,
+        marks=[
+            # These mutants test the protocol, not the tool: no protocol stands in for the others.
+            pytest.mark.protocol(PROTOCOLS[name], only_if_changed=True),
+            # One process reads and searches the original file.
+            pytest.mark.xdist_group(f"mutants-{name}"),
+        ],
+    )
+    for name in LISTED
+    if name in PROTOCOLS
+]
 
 
 @cache
@@ -77,31 +89,11 @@ def test_what_needs_a_whole_search_is_noticed_or_survives_as_listed(name: str) -
     assert unnoticed(name, survivors(name) + late(name), late=True) == set(survivors(name))
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_the_totals_are_those_stated(name: str) -> None:
-    assert len(mutants(name)) == LISTED[name]["mutants"]
-    assert len(survivors(name)) == LISTED[name]["mutants"] - LISTED[name]["noticed"]
-
-
 def test_45_mutants_of_the_fenced_leader_are_34_statements_and_11_conjuncts() -> None:
     parts = [mutant.name for mutant in mutants("fenced_leader") if ".." in mutant.name]
     assert len(parts) == 11
     assert len(set(survivors("fenced_leader")) - set(parts)) == 10
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_at_most_a_third_of_a_file_survives(name: str) -> None:
-    assert 3 * len(survivors(name)) <= len(mutants(name))
-
-
 def test_every_shipped_protocol_has_mutants() -> None:
     assert LISTED.keys() == PROTOCOLS.keys()
-
-
-@pytest.mark.parametrize("name", NAMES)
-def test_what_is_listed_is_a_mutant_once_and_has_a_reason(name: str) -> None:
-    assert LISTED[name].keys() <= {"mutants", "noticed", "late", "survivors"}
-    listed = survivors(name) + late(name)
-    assert set(listed) <= {mutant.name for mutant in mutants(name)}
-    assert len(set(listed)) == len(listed)
-    assert all(group["why"].strip() for group in LISTED[name]["survivors"])

@@ -17,7 +17,6 @@ PAGE = (Path(__file__).resolve().parents[3] / "docs" / "parts.md").read_text("ut
 EXAMPLES = re.findall(r"^```model\n(.*?)^```$", PAGE, re.M | re.S)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("text", EXAMPLES, ids=lambda text: text.split()[1])
 def test_an_example_holds_and_fails_as_it_expects(text: str, tmp_path: Path) -> None:
     (path := tmp_path / "example.model").write_text(text, "utf-8")

@@ -11,7 +11,9 @@ from urllib.parse import quote, urlsplit
 
 import pytest
 
-pytestmark = pytest.mark.xdist_group("live")
+from tests import corpus
+
+pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("live")]
 
 ROOT = Path(__file__).resolve().parents[3]
 LEADER = (ROOT / "protocols/fencing/fenced_leader.model").read_text("utf-8")
@@ -57,7 +59,6 @@ def get(address: str, path: str, **headers: str) -> tuple[int, str]:
         return answer.status, answer.read().decode()
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("path", "headers", "status"),
     [
@@ -76,7 +77,6 @@ def test_it_answers_only_its_own_page_about_its_own_files(address, path, headers
     assert get(address, path, **headers)[0] == status
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("query", "said"),
     [
@@ -125,7 +125,7 @@ def test_the_page_follows_its_file(tab, address, model):
 @pytest.mark.full
 def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
     tab.goto(address.partition("run?")[0])
-    assert tab.locator("article").count() == 1 + len(list(ROOT.glob("protocols/*/*.model")))
+    assert tab.locator("article").count() == 1 + len(corpus.ALL)
     tab.click("article:has-text('exactly_once_matrix') >> text='matrix'")
     tab.click('[value="Spark,false,Transactional"]')
     tab.click("text=Explore this run")

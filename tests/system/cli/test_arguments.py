@@ -9,6 +9,8 @@ from click.testing import CliRunner, Result
 
 from modelcheck.cli import program
 
+pytestmark = pytest.mark.always_in("ci")
+
 PROTOCOL = """\
 protocol Lock
 
@@ -53,7 +55,6 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write("locks/a.model", LOCKS)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("line", "path", "advice"),
     [
@@ -125,7 +126,6 @@ def test_list_reads_every_argument_as_a_path() -> None:
     assert "leases/b.model" in call("list locks leases").output
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("command", ["check", "check --emit layout", "record", "prove --bounded 2"])
 def test_a_protocol_without_checks_is_an_error(command: str) -> None:
     write("hollow/a.model", PROTOCOL)

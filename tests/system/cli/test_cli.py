@@ -7,12 +7,12 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 from textwrap import dedent
 
 import pytest
-from attrs import frozen
+
+from tests.command import Ran, run
 
 COUNTER = dedent(
     """\
@@ -54,13 +54,6 @@ TOO_FAR = COUNTER.replace("fails in 3 steps", "fails in 2 steps")
 BROKEN = COUNTER.replace("centre.ticks <= 2", "centre.tikcs <= 2")
 
 
-@frozen
-class Ran:
-    code: int
-    out: str
-    err: str
-
-
 @pytest.fixture
 def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     for name, text in (("counter", COUNTER), ("too_far", TOO_FAR), ("broken", BROKEN)):
@@ -70,7 +63,7 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def run(*arguments: str, input: str | None = None, **environment: str) -> Ran:
+def run_in_a_process(*arguments: str, input: str | None = None, **environment: str) -> Ran:
     done = subprocess.run(
         [sys.executable, "-m", "modelcheck", *arguments],
         input=input,
@@ -308,7 +301,7 @@ def test_colour_changes_nothing_but_the_colour(here: Path) -> None:
 def test_what_an_ascii_terminal_cannot_show_is_escaped(here: Path) -> None:
     text = COUNTER.replace("<= 2", "<= zwei # größer")
     (here / "umlaut.model").write_text(text, encoding="utf-8")
-    ran = run("check", "umlaut.model", PYTHONIOENCODING="ascii", PYTHONUTF8="0")
+    ran = run_in_a_process("check", "umlaut.model", PYTHONIOENCODING="ascii", PYTHONUTF8="0")
     assert ran.code == 2
     assert "gr\\xf6\\xdfer" in ran.out
     assert "Traceback" not in ran.err
@@ -451,7 +444,7 @@ def test_a_reader_that_goes_away_is_no_error(here: Path) -> None:
 @POSIX
 @pytest.mark.usefixtures("interruptible")
 def test_an_interruption_keeps_what_was_finished(here: Path) -> None:
-    big = COUNTER.replace("0..3", "0..3000000").replace("MAX = 3", "MAX = 3000000")
+    big = COUNTER.replace("0..3", "0..2000000000").replace("MAX = 3", "MAX = 2000000000")
     big = big.replace("centre.ticks <= 2", "centre.ticks >= 0")
     (here / "big.model").write_text(big, encoding="utf-8")
     process = subprocess.Popen(
@@ -462,7 +455,6 @@ def test_an_interruption_keeps_what_was_finished(here: Path) -> None:
     )
     assert process.stdout is not None
     first = process.stdout.readline()
-    time.sleep(0.3)
     process.send_signal(signal.SIGINT)
     _, errors = process.communicate(timeout=60)
     assert process.returncode == 130

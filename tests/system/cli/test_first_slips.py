@@ -15,7 +15,6 @@ FAULT = "fault pause\n  store.token := 0\n"
 USES = 'protocol P\nimport "lease.model" (Lease)\nsort N\nuse Lease(Holder = N, TERM = 2) as l\n'
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("text", "more", "said"),
     [

@@ -16,7 +16,7 @@ from modelcheck.driver.nearest_enabled import nearest_from
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 
-pytestmark = pytest.mark.each
+pytestmark = pytest.mark.always_in("ci")
 
 CUT = """\
 protocol Cut

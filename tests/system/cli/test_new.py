@@ -62,7 +62,6 @@ def test_every_starter_is_offered_and_is_short() -> None:
         assert starter in run("new --help")[1]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("stem", "name"),
     [("job-lock", "JobLock"), ("my_DB.v2", "MyDBV2"), ("2pc", "Lock"), ("锁", "Lock"),
@@ -88,7 +87,6 @@ def test_a_file_that_cannot_be_written_is_refused() -> None:
     assert code == 2 and "error[unwritable-file]" in output
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("call", "said"),
     [
@@ -125,7 +123,6 @@ def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
     assert [run(each)[0] for each in proposed(output)] == [0, 0, 0]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "call",
     ["mine.model", "mine blind_write", ".", "mine --states 5", "mine --without cleans_up",

@@ -72,7 +72,6 @@ def test_a_violation_in_a_smaller_instance_is_told_and_leaves_the_exit_code() ->
     assert "instance holds" not in out
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "more",
     [
@@ -142,7 +141,6 @@ def test_an_interruption_is_no_reason_to_shrink(stopped: Outcome) -> None:
     assert not shrink.is_too_large(evolve(stopped, limits=(INTERRUPTION,)))
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("limits", "took", "most"),
     [(Limits(seconds=2), 2, 2), (Limits(memory=99), 2, 10), (Limits(memory=99), 9999, 60)],

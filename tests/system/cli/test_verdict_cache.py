@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, cache, shipped
+from modelcheck import api, cache
 from modelcheck.analysis.fingerprint import Content
 from modelcheck.driver import search, verdict_cache
 from modelcheck.model.limits import Limits
@@ -17,6 +17,7 @@ from modelcheck.report import json_output, violation
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests import corpus
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -62,7 +63,6 @@ def shown(outcome: Outcome) -> tuple[object, ...]:
     return json.dumps(record), [violation.report(outcome, each, width=100) for each in traced]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("old", "new", "kept"),
     [
@@ -97,7 +97,6 @@ def test_nothing_is_searched_twice_also_where_a_collection_has_to_grow(
     assert [each.as_expected for each in run(COUNTER, tmp_path)] == [True, True]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "how",
     [
@@ -123,7 +122,6 @@ def test_another_version_is_another_search(tmp_path: Path, monkeypatch: pytest.M
     assert not any(each.stats.cached for each in run(COUNTER, tmp_path))
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "how", [{"limits": Limits(seconds=0)}, {"limits": Limits(memory=1)}, {"progress": bool}]
 )
@@ -177,7 +175,10 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
     [
         "registers/register_from_log",
         pytest.param("commit/two_phase", marks=pytest.mark.slow),
-        *(pytest.param(str(each), marks=pytest.mark.full) for each in shipped.protocols()[::8]),
+        *(
+            pytest.param(each, marks=pytest.mark.full)
+            for each in map(corpus.short_name, corpus.COVERING)
+        ),
     ],
 )
 def test_a_protocol_with_a_new_comment_is_shown_as_if_it_were_searched(

@@ -111,7 +111,6 @@ def test_a_save_is_noticed_where_the_clock_of_the_disk_is_coarse(tmp_path: Path)
     assert len(stamps) == 2
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("call", [["nowhere.model"], ["fencing/fenced_leader", "--format", "json"]])
 def test_a_wrong_call_ends_at_once(call: list[str]) -> None:
     with pytest.raises(SystemExit, match="2"):

@@ -65,7 +65,6 @@ def chapters(pages: tuple[Path, ...] = (PAGE, HISTORIES)) -> list[Chapter]:
     return found
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda c: c.title)
 def test_the_examples_of_a_chapter_are_accepted_and_come_out_as_expected(
     chapter: Chapter, tmp_path: Path

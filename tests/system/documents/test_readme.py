@@ -12,12 +12,15 @@ import doctest
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 from attrs import frozen
+
+from tests.command import run_interleaved
 
 ROOT = Path(__file__).resolve().parents[3]
 DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
@@ -87,6 +90,15 @@ def commands() -> list[Command]:
 
 
 def run(command: Command) -> tuple[str, int]:
+    match command.words:
+        case [_, "-m", "modelcheck", *arguments]:
+            ran, output = run_interleaved(*arguments, cwd=ROOT, NO_COLOR="1")
+            return output, ran.code
+        case _:
+            return run_in_a_process(command)
+
+
+def run_in_a_process(command: Command) -> tuple[str, int]:
     environment = {k: v for k, v in os.environ.items() if k not in ("FORCE_COLOR", "PYTHONPATH")}
     environment |= {"NO_COLOR": "1", "COLUMNS": "100", "PYTHONIOENCODING": "utf-8"}
     done = subprocess.run(
@@ -117,21 +129,36 @@ def _plain(line: str) -> str:
     return DURATION.sub("N s", line.rstrip())
 
 
-@pytest.mark.parametrize(
-    "command",
-    [
-        # Commands that share a folder run in their order, in one worker.
-        pytest.param(c, marks=[pytest.mark.xdist_group("build")] if " build/" in c.text else [])
-        for c in commands()
-        if not c.text.startswith(ELSEWHERE)
-    ],
-    ids=lambda c: f"{c.document}:{c.line}",
-)
-def test_a_command_prints_what_the_document_shows(command: Command) -> None:
-    output, code = run(command)
-    assert code == command.code, output
-    if not same(command.output, output):
-        assert output == command.output
+def sessions() -> dict[str, list[Command]]:
+    """The commands by the id of their test.
+
+    Those of a document that use the folder `build/` depend on each other, so they share a test.
+    """
+    found: dict[str, list[Command]] = {}
+    for command in commands():
+        if not command.text.startswith(ELSEWHERE):
+            name = "build/" if " build/" in command.text else command.text
+            found.setdefault(f"{command.document}: {name}", []).append(command)
+    return found
+
+
+SESSIONS = sessions()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("session", SESSIONS.values(), ids=SESSIONS)
+def test_a_command_prints_what_the_document_shows(session: list[Command]) -> None:
+    # What an earlier run has left there, such as a checkpoint, would change the output.
+    for command in session:
+        for path in (ROOT / word for word in command.words if word.startswith("build/")):
+            if path.is_dir():
+                shutil.rmtree(path)
+    for command in session:
+        output, code = run(command)
+        place = f"{command.document}:{command.line}"
+        assert code == command.code, f"{place}\n{output}"
+        if not same(command.output, output):
+            assert output == command.output, place
 
 
 @pytest.mark.parametrize(

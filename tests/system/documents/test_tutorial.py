@@ -19,6 +19,8 @@ from modelcheck.cli import program
 
 from .test_readme import BLOCK, ROOT, same
 
+pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
+
 PAGE = ROOT / "docs" / "tutorial.md"
 FILE = Path("payment.model")
 COMMAND = re.compile(

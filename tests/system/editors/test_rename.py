@@ -9,18 +9,15 @@ from typing import Any
 import attrs
 import pytest
 
-from modelcheck import api, shipped
+from modelcheck import api
 from modelcheck.lsp.index import WORD
 from modelcheck.lsp.rename import NotRenamed, rename
 from modelcheck.lsp.workspace import Workspace
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from tests import corpus
 
-VARIED = ("fenced_leader", "two_phase", "quorum_register", "raft")
-SHIPPED = [
-    pytest.param(path, id=path.stem, marks=() if path.stem in VARIED else pytest.mark.full)
-    for path in sorted(shipped.protocols_directory().rglob("*.model"))
-]
+SHIPPED = corpus.sweep(corpus.ALL)
 
 
 def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
@@ -125,7 +122,6 @@ def renamed(folder: Path, at: str, new: str, text: str = TEXT) -> list[str]:
     return [line.strip() for line in reversed(lines.values())]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("at", "lines"),
     [
@@ -148,7 +144,6 @@ def test_a_rename_changes_exactly_these_lines(tmp_path: Path, at: str, lines: li
     assert renamed(tmp_path, at, "Fresh" if "LIMIT" in at else "fresh") == lines
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("at", "new", "reason"),
     [

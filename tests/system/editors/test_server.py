@@ -22,7 +22,7 @@ from tests.unit.report.diagnostics.documents import MAIN, PAGES, read, spelled, 
 
 from .client import Editor, position
 
-pytestmark = pytest.mark.xdist_group("editor")
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("editor")]
 
 LEADER = (shipped.protocols_directory() / "fencing/fenced_leader.model").read_text("utf-8")
 LIBRARY = "## Twice as much.\nlet double(x: int) = x + x\n"
@@ -178,7 +178,6 @@ def test_an_import_counts_as_the_editor_has_it(editor: Editor, tmp_path: Path) -
         ("without ^fence_on", ["fence_on_takeover: store.fence := t"]),
     ],
 )
-@pytest.mark.each
 def test_hover_has_type_range_and_comment(
     editor: Editor, leader: Path, at: str, parts: list[str]
 ) -> None:
@@ -250,7 +249,6 @@ def test_references_and_rename_reach_files_that_are_not_open(
         ("# store.^", ""),
     ],
 )
-@pytest.mark.each
 def test_completion_works_in_a_line_that_does_not_parse(
     editor: Editor, leader: Path, typed: str, offered: str
 ) -> None:

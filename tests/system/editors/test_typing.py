@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-from pathlib import Path
 
 import pytest
 
@@ -11,6 +10,7 @@ from modelcheck import api, shipped
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.hover import hover
 from modelcheck.lsp.workspace import Workspace
+from tests import corpus
 
 
 @pytest.mark.parametrize(
@@ -19,9 +19,7 @@ from modelcheck.lsp.workspace import Workspace
 def test_a_line_may_end_anywhere(rounds: int) -> None:
     api.allow_deep_recursion()
     chance = random.Random(rounds)
-    paths = sorted(
-        [*shipped.specs_directory().glob("*.model"), *map(Path.absolute, shipped.protocols())]
-    )
+    paths = sorted([*shipped.specs_directory().glob("*.model"), *corpus.ALL])
     for path in chance.choices(paths, k=rounds):
         text = path.read_text("utf-8")
         at = chance.choice([at for at in range(len(text) - 1) if "#" not in _line(text, at)])

@@ -6,10 +6,11 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from xml.etree import ElementTree
 
 import pytest
+
+from tests.command import wait_for_work
 
 
 def test_checks_are_chosen_by_keyword_and_marker(wrong: pytest.Pytester) -> None:
@@ -149,8 +150,8 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
 def test_an_interrupted_search_ends_the_run(project: pytest.Pytester, interruptible: None) -> None:
     project.makefile(
         ".model",
-        long="protocol Long\n\nstate\n  a\n    b: 0..9999999 = 0\n\n"
-        "action up\n  when a.b < 9999999\n  a.b += 1\n\nstops when a.b == 9999999\n\n"
+        long="protocol Long\n\nstate\n  a\n    b: 0..1999999999 = 0\n\n"
+        "action up\n  when a.b < 1999999999\n  a.b += 1\n\nstops when a.b == 1999999999\n\n"
         "check all\n  expect holds\n",
     )
     project.makeconftest(
@@ -170,7 +171,7 @@ def test_an_interrupted_search_ends_the_run(project: pytest.Pytester, interrupti
     for line in run.stdout:
         if "running" in line:
             break
-    time.sleep(0.5)
+    wait_for_work(run, cpu_seconds=0.5)
     run.send_signal(signal.SIGINT)
     output, _ = run.communicate(timeout=60)
     assert run.returncode == pytest.ExitCode.INTERRUPTED, output

@@ -28,7 +28,7 @@ from tests.unit.native.cluster.same import ROOT, timeless
 
 from .nodes import Nodes, kill
 
-pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("ray")]
+pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("ray")]
 
 TWO_PHASE = "benchmarks/models/twophase.model {} --symmetry off"
 CLUSTER = "--cluster auto --hand-over 5000"

@@ -17,7 +17,7 @@ from modelcheck.report import markup
 from modelcheck.text import command_line
 
 pytestmark = [
-    pytest.mark.each,
+    pytest.mark.always_in("ci", cases=6),
     pytest.mark.skipif(os.name == "nt", reason="Windows allows no such names"),
 ]
 

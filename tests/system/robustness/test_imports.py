@@ -16,7 +16,10 @@ from modelcheck.cli import program
 from modelcheck.diagnostics import Refused
 from modelcheck.lsp.workspace import Workspace
 
-pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes")
+pytestmark = [
+    pytest.mark.always_in("ci"),
+    pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes"),
+]
 
 RECORD = Path(__file__).parents[3] / "counterexamples/fencing/tas_epoch/reads_unfenced.json"
 MAIN = 'protocol Peek\n\nimport "{}" (X)\n\nstate\n  box\n    x: X = 0\n'
@@ -49,7 +52,6 @@ def importing(folder: Path, path: str) -> Path:
     return folder / "main.model"
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("path", "error"),
     [
@@ -79,7 +81,6 @@ def test_an_import_of_another_kind_of_file_is_rejected_unread(
     assert shipped.stamp([file])  # as `--watch` and `browse` do
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("path", ["library.model", "alias.model", "alias"])
 def test_an_import_that_leads_to_a_model_file_is_read(folder: Path, path: str) -> None:
     assert api.load_file(importing(folder, path)).path

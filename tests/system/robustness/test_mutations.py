@@ -11,6 +11,7 @@ import pytest
 from modelcheck import api
 from modelcheck.diagnostics import Refused
 from modelcheck.parse.tokens import scan
+from tests.seeds import NewSeeds
 
 from .answers import ids, patience
 
@@ -28,7 +29,6 @@ FILES = sorted(
 )
 BATCH = 100
 """Of mutations in one test, all from one seed: a failure names the seed and the number."""
-QUICK, FULL = 10, 100
 
 STRANGE = [
     "",
@@ -106,11 +106,17 @@ def with_other_words(path: Path, rng: random.Random) -> bytes:
     return text.encode()
 
 
-@pytest.mark.parametrize(
-    "seed",
-    [*range(QUICK), *(pytest.param(i, marks=pytest.mark.full) for i in range(QUICK, FULL))],
-)
+@pytest.mark.parametrize("seed", range(10))
 def test_a_damaged_file_is_read_or_refused(seed: int) -> None:
+    read_damaged_files(seed)
+
+
+def test_newly_damaged_files_are_read_or_rejected(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        read_damaged_files(seed)
+
+
+def read_damaged_files(seed: int) -> None:
     rng = random.Random(seed)
     for number in range(BATCH):
         path = rng.choice(FILES)

@@ -48,6 +48,8 @@ from tests.system.robustness.endless import (
 
 from . import endless
 
+pytestmark = pytest.mark.always_in("ci", cases=6)
+
 ENDLESS = IN_STATES | AFTER_THE_SEARCH
 SHORT = Limits(seconds=0.2)
 _GUARD_SECONDS = 120

@@ -11,7 +11,7 @@ from click.testing import CliRunner, Result
 from modelcheck import api
 from modelcheck.cli import program
 
-pytestmark = pytest.mark.each
+pytestmark = pytest.mark.always_in("ci")
 
 
 def protocol(

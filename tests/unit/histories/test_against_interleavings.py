@@ -7,6 +7,7 @@ from random import Random
 import pytest
 
 from modelcheck.histories.numbering import BEGIN
+from tests.seeds import NewSeeds
 
 from .following import as_followed, first_violated, tracker
 from .histories import random_history, random_program_orders
@@ -17,7 +18,6 @@ from .wing_gong import Event, is_linearizable
 EACH = 300
 """Histories of each of the seven objects."""
 
-MANY = 2_000
 
 REGISTER = OBJECTS[0]
 
@@ -33,7 +33,11 @@ def violated_by_definition(of: Object, history: list[Event]) -> int | None:
     return None
 
 
-def compare(of: Object, seed: int, count: int) -> None:
+def compare(of: Object, seed: int, count: int) -> tuple[int, int, int]:
+    """Compare `count` histories.
+
+    Returns how many were violations, were consistent but not linearizable, and abandon a call.
+    """
     chance, follower = Random(seed), tracker(of, "sequentially consistent")
     strong = tracker(of)
     refused = weaker = abandoned = 0
@@ -47,20 +51,21 @@ def compare(of: Object, seed: int, count: int) -> None:
         refused += wrong is not None
         weaker += wrong is None and not_linearizable is not None
         abandoned += any(event.kind == "abandon" for event in history)
-    assert 0.1 * count <= refused <= 0.8 * count, refused
-    assert weaker >= 0.03 * count, weaker
-    assert abandoned >= 0.2 * count, abandoned
+    return refused, weaker, abandoned
 
 
 @pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
 def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:
-    compare(of, 1, EACH)
+    refused, weaker, abandoned = compare(of, 1, EACH)
+    assert 0.1 * EACH <= refused <= 0.8 * EACH, refused
+    assert weaker >= 0.03 * EACH, weaker
+    assert abandoned >= 0.2 * EACH, abandoned
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
-def test_both_say_the_same_of_many_more(of: Object) -> None:
-    compare(of, 2, MANY)
+def test_both_say_the_same_of_new_histories(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        for of in OBJECTS:
+            compare(of, seed, 30)
 
 
 def operation(caller: int, name: str, *arguments: int, answer: int | None = None) -> list[Event]:

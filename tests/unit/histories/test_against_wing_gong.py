@@ -6,6 +6,8 @@ from random import Random
 
 import pytest
 
+from tests.seeds import NewSeeds
+
 from .following import first_violated, tracker
 from .histories import random_history
 from .objects import OBJECTS, Object
@@ -14,10 +16,9 @@ from .wing_gong import Event, is_linearizable
 EACH = 1_000
 """Histories of each of the seven objects."""
 
-MANY = 5_000
 
-
-def compare(of: Object, seed: int, count: int) -> None:
+def compare(of: Object, seed: int, count: int) -> tuple[int, int]:
+    """Compare `count` histories; return how many were violations, and how many abandon a call."""
     chance, follower = Random(seed), tracker(of)
     refused = abandoned = 0
     for _ in range(count):
@@ -29,19 +30,20 @@ def compare(of: Object, seed: int, count: int) -> None:
             assert not is_linearizable(history[:wrong], of.run, of.first), history
         refused += wrong is not None
         abandoned += any(event.kind == "abandon" for event in history)
-    assert 0.2 * count <= refused <= 0.8 * count, refused
-    assert abandoned >= 0.2 * count, abandoned
+    return refused, abandoned
 
 
 @pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
 def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:
-    compare(of, 1, EACH)
+    refused, abandoned = compare(of, 1, EACH)
+    assert 0.2 * EACH <= refused <= 0.8 * EACH, refused
+    assert abandoned >= 0.2 * EACH, abandoned
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
-def test_both_say_the_same_of_many_more(of: Object) -> None:
-    compare(of, 2, MANY)
+def test_both_say_the_same_of_new_histories(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        for of in OBJECTS:
+            compare(of, seed, 50)
 
 
 def test_of_two_ways_that_differ_in_what_was_abandoned_both_are_kept() -> None:

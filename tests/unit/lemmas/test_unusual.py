@@ -17,6 +17,8 @@ from .files import TICKETS, loaded, small
 from .test_clauses import some_clauses
 from .test_found import PATIENT, is_found, line
 
+pytestmark = pytest.mark.always_in("ci")
+
 
 def alarm(when: str, state: str = "", more: str = "", general: str = "") -> str:
     """A file whose goal holds because a condition never does."""

@@ -12,31 +12,39 @@ from modelcheck.parse.formatter import format_text
 from modelcheck.parse.parser import grammar_text
 from modelcheck.parse.words import RESERVED
 from modelcheck.source import Source
+from tests import corpus
+from tests.lint import lint
 
 from .helpers import CONSTRUCTS, ROOT, tree_of
 
-SHIPPED = sorted(
-    path for folder in ("specs", "protocols") for path in (ROOT / folder).rglob("*.model")
+CANONICAL = [CONSTRUCTS, *sorted((ROOT / "specs").rglob("*.model")), *corpus.ALL]
+"""The files that must be formatted. That implies all that is tested of the others."""
+OTHERS = sorted(
+    path
+    for folder in ("benchmarks", "docs", "modelcheck", "tests")
+    for path in (ROOT / folder).rglob("*.model")
+    if path not in CANONICAL
 )
-MODELS = sorted(path for path in ROOT.rglob("*.model") if ".git" not in path.parts)
 
 
 def formatted(text: str) -> str:
     return format_text(Source("test.model", text))
 
 
-@pytest.mark.parametrize("path", [CONSTRUCTS, *SHIPPED], ids=lambda path: path.name)
-def test_the_files_of_the_library_are_in_canonical_layout(path: Path) -> None:
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+def test_the_files_of_the_library_are_in_canonical_layout() -> None:
+    lint(CANONICAL, is_formatted)
+
+
+def is_formatted(path: Path) -> None:
     text = path.read_text("utf-8")
     assert formatted(text) == text
 
 
-@pytest.mark.parametrize("path", MODELS, ids=lambda path: path.name)
+@pytest.mark.parametrize("path", OTHERS, ids=lambda path: path.name)
 def test_formatting_keeps_the_tree_and_is_done_after_once(path: Path) -> None:
-    try:
-        before = tree_of(path.read_text("utf-8"))
-    except Refused:
-        pytest.skip("a file that is meant to be refused")
+    before = tree_of(path.read_text("utf-8"))
     once = formatted(path.read_text("utf-8"))
     assert tree_of(once) == before
     assert formatted(once) == once

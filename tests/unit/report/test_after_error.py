@@ -9,7 +9,7 @@ from click.testing import CliRunner
 
 from modelcheck.cli import program
 
-pytestmark = pytest.mark.each
+pytestmark = pytest.mark.always_in("ci")
 
 WATCH = """protocol Watch
 

@@ -114,7 +114,6 @@ def test_of_a_queue_only_the_head_is_received():
     assert packets == [(1, 3, None), (2, 8, "the message of step 5 overtook it"), (5, 7, None)]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("file", "check", "zombies"),
     [
@@ -144,7 +143,6 @@ def test_the_operation_without_a_place_is_marked():
     assert [(o.lane, o.answer) for o in picture.operations if not o.placed] == [("Bob", "0")]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("body", ["when idle(i)\n  log.n := 1", "log.n := 1\n  work(i)"])
 def test_a_number_that_picks_a_member_inside_a_let_or_effect_acts(body):
     stepper = ManualStepper(
@@ -191,7 +189,6 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
 # --- what is drawn from it ---
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(("steps", "rows"), [(40, 41), (41, 12), (1001, 12)])
 def test_a_long_quiet_stretch_is_folded(steps, rows):
     drawn = svg(found_in(of_text(relay(steps, 3))), "")

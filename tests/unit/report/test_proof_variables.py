@@ -18,6 +18,8 @@ from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
+pytestmark = pytest.mark.always_in("ci")
+
 TEXT = """\
 protocol Noted
 
@@ -54,7 +56,6 @@ def values(outcome: Outcome, name: str = "Small") -> list[object]:
     return [each.state.get("past.noted", "hidden") for each in positions]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "search",
     [
@@ -101,7 +102,6 @@ def test_a_collection_may_outgrow_the_first_capacity_of_a_search() -> None:
     assert values(api.check(file["c"], engine="referee"))[-1] == (0, 1, 2, 3, 4)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(("most", "last"), [(5, 5), (4, "hidden")])
 def test_it_is_hidden_if_an_update_has_a_runtime_error(most: int, last: object) -> None:
     check = noted(f"proof noted: 0..{most} = 0", "past.noted += 1")["c"]
@@ -125,7 +125,6 @@ def test_a_record_leaves_it_out_and_is_replayed() -> None:
     follow(outcome.check, recorded.read(text).runs[0], api.check)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("modifier", "reader"),
     [("proof", "in a lemma"), ("ghost", "in a property"), ("", "in a guard or a property")],

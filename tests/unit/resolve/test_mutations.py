@@ -8,18 +8,16 @@ import re
 import pytest
 
 import modelcheck
-from modelcheck.shipped import protocols_directory, specs_directory
+from modelcheck.shipped import specs_directory
+from tests import corpus
+from tests.seeds import NewSeeds
 
 from .files import opened
 
-QUICK, FULL = 300, 10_000
+BATCH = 300
 TOKEN = re.compile(r"[A-Za-z_][A-Za-z0-9_]*|\d+|\n[ ]*|[ ]+|[^\sA-Za-z0-9_]")
 
-GOOD = sorted(
-    path
-    for directory in (protocols_directory(), specs_directory())
-    for path in directory.rglob("*.model")
-)
+GOOD = sorted([*corpus.ALL, *specs_directory().rglob("*.model")])
 
 
 def tokens(text: str) -> list[str]:
@@ -60,7 +58,8 @@ def load_and_close(text: str, path: str) -> str:
     return "loaded"
 
 
-def attack(number: int, seed: int) -> None:
+def attack(number: int, seed: int) -> set[str]:
+    """Load `number` mutated files, and return the outcomes that occurred."""
     chooser = random.Random(seed)
     texts = [tokens(path.read_text("utf-8")) for path in GOOD]
     everything = sorted({token for own in texts for token in own})
@@ -73,7 +72,7 @@ def attack(number: int, seed: int) -> None:
             seen.add(load_and_close(text, str(GOOD[which])))
         except Exception as error:
             raise AssertionError(f"{type(error).__name__}: {error}\n{text}") from error
-    assert seen == {"refused", "loaded"}
+    return seen
 
 
 @pytest.mark.slow
@@ -84,10 +83,9 @@ def test_the_good_files_are_loaded() -> None:
 
 @pytest.mark.slow
 def test_a_mutated_file_is_loaded_or_refused() -> None:
-    attack(QUICK, seed=1)
+    assert attack(BATCH, seed=1) == {"refused", "loaded"}
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("seed", range(4))
-def test_many_mutated_files_are_loaded_or_refused(seed: int) -> None:
-    attack(FULL // 4, seed=2 + seed)
+def test_newly_mutated_files_are_loaded_or_rejected(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        attack(BATCH, seed)

@@ -80,6 +80,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
     assert "violated[invariant]: Quiet, after step 5" in after
 
 
+@pytest.mark.always_in("ci")
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
@@ -91,6 +92,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     assert stopped["stopped"] == "it was interrupted"
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("place", ["driver.prove.suggest_lemma", "commands.prove.api.prove"])
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch

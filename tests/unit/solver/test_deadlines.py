@@ -9,6 +9,8 @@ from modelcheck.solver.queries import Settings
 
 from .tokens import opened
 
+pytestmark = pytest.mark.always_in("ci")
+
 FILE = """\
 protocol Slow
 param N: int

@@ -15,6 +15,8 @@ from tests.fuzz.test_drawn_any_size import is_refuted
 
 from .tokens import opened
 
+pytestmark = pytest.mark.always_in("ci")
+
 FILE = """\
 protocol Wrong
 

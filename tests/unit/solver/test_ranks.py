@@ -25,6 +25,7 @@ from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
 from tests.fuzz.ranked import drawn, holds, judged, loaded, proved
+from tests.seeds import NewSeeds
 
 EXAMPLES = Path(__file__).resolve().parents[3] / "docs" / "examples"
 RAISED_BY = {
@@ -289,14 +290,13 @@ STEPS_THAT_FAIL = {
 CASES = FAIRNESS | CLAIMS | RANKS
 
 
-@pytest.mark.each
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("name", CASES)
 def test_a_small_system_comes_to_its_verdict(name: str) -> None:
     text, expected = CASES[name]
     assert came(proved(text)) == expected
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("name", STEPS_THAT_FAIL)
 def test_no_proof_counts_on_a_step_that_fails(name: str) -> None:
     result = proved(STEPS_THAT_FAIL[name])
@@ -308,12 +308,14 @@ def test_a_loop_that_cannot_fail_is_counted_on() -> None:
     assert came(proved(box(ZERO.format("", "for n in Node\n    n.k := 1"), more=EACH))) == "proved"
 
 
+@pytest.mark.always_in("ci")
 def test_a_rank_is_conditional_on_a_capacity_that_only_large_instances_exceed() -> None:
     text = box(ZERO.format("", "box.seen += Node"), more="    seen: set of Node up to 9 = {}")
     result = proved(text)
     assert came(result) == "conditional" and result.standing is not Standing.PROVED
 
 
+@pytest.mark.always_in("ci")
 def test_a_sum_over_an_open_sort_is_no_rank() -> None:
     file = loaded(box(DOWN, "(sum n in box.todo: 1)", more=TODO))
     assert [each.id for each in file.proof_errors()] == ["open-count"]
@@ -331,7 +333,7 @@ strongly fair action take(i in box.offers)
 """
 
 
-@pytest.mark.each
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("number", "next_", "is_proved"),
     [("0..2", "(box.next + 1) mod 3", True), ("int", "box.next + 1", False)],
@@ -369,7 +371,7 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
     assert came(proved(text)) == "proved"
 
 
-@pytest.mark.each
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "error"),
     [
@@ -389,11 +391,13 @@ def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
     assert [each.id for each in refused.value.diagnostics] == [error]
 
 
+@pytest.mark.always_in("ci")
 def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
     file = loaded(box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0"))
     assert proof_instance(file.resolved, "Any", {"Node": 1, "MAX": 70_000})
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("most", [1, 70_000])
 def test_an_instance_in_which_a_choice_has_no_value_is_refused(most: int) -> None:
     text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
@@ -499,12 +503,16 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
 # --- drawn systems -----------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 250), marks=pytest.mark.full)])
 @pytest.mark.slow
-def test_no_drawn_rank_proves_what_the_search_refutes(seeds: range) -> None:
-    results = {seed: judged(seed) for seed in seeds}
-    assert [seed for seed in seeds if results[seed] is False] == []
+def test_no_drawn_rank_proves_what_the_search_refutes() -> None:
+    results = {seed: judged(seed) for seed in range(25)}
+    assert [seed for seed, result in results.items() if result is False] == []
     assert True in results.values()
+
+
+def test_no_new_drawn_rank_proves_what_the_search_refutes(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        assert judged(seed) is not False
 
 
 @pytest.mark.full

@@ -17,6 +17,8 @@ from modelcheck.solver.queries import Settings
 
 from .tokens import opened
 
+pytestmark = pytest.mark.always_in("ci")
+
 FILE = """\
 protocol Errors
 param MAX: int
@@ -176,13 +178,11 @@ PAIRS = {
 }
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_protocol_without_the_error_is_proved(name: str) -> None:
     assert proved(either(PAIRS[name][1], safe=True)).standing is Standing.PROVED
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     kind, text = PAIRS[name]
@@ -194,7 +194,6 @@ def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     assert f"violated[{kind}]" in proof.report(result)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("method", ["induction", "k-induction 2", "k-induction 3", "pdr"])
 @pytest.mark.parametrize("safe", [True, False])
 def test_every_method_excludes_runtime_errors(method: str, safe: bool) -> None:
@@ -239,7 +238,6 @@ def test_a_line_that_fails_is_not_followed_by_a_second_counterexample_to_inducti
     assert result.runtime_errors.counterexample is None
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("variable", "most"),
     [
@@ -262,7 +260,6 @@ def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: 
     assert proved(within).standing is Standing.PROVED
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "start", ["set of Node up to 1 = SOME", "set of Node up to 1 in subset of SOME"]
 )
@@ -285,7 +282,6 @@ def test_the_verdict_names_every_assumption() -> None:
     assert proof.report(result).splitlines()[-1].strip() == f"assuming {'; '.join(expected)}"
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("method", ["induction", "k-induction 2", "pdr"])
 def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> None:
     text = file("", "", method=method).replace("v.on or not v.on", "v.on")

@@ -20,6 +20,8 @@ from modelcheck.solver.rank.prover import Prover
 
 from .tokens import opened
 
+pytestmark = pytest.mark.always_in("ci")
+
 FILE = """\
 protocol Planted
 param MAX: int

@@ -28,12 +28,12 @@ from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.proof import Counterexample, Proved, Reach, Standing
 from modelcheck.solver.queries import Settings
-from tests import declared
+from tests import corpus, declared
 
 ROOT = Path(__file__).resolve().parents[3]
 FILES = sorted(
     path
-    for path in (*ROOT.glob("protocols/*/*.model"), *ROOT.glob("tests/unit/solver/models/*.model"))
+    for path in (*corpus.ALL, *ROOT.glob("tests/unit/solver/models/*.model"))
     if declared.proofs(path)
 )
 SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
@@ -60,16 +60,20 @@ def loaded(path: Path) -> api.File:
     return api.load_file(path)
 
 
+def marks(path: Path, large: tuple[str, ...]) -> list[pytest.MarkDecorator]:
+    """The marks of a sweep, and `full` if the name of the file is in `large`."""
+    return corpus.marks(path) + ([pytest.mark.full] if path.stem in large else [])
+
+
 def proofs(paths: list[Path]) -> list[Any]:
     return [
-        pytest.param(
-            path, name, id=f"{shown(path)}-{name}", marks=[pytest.mark.full] * (path.stem in LONG)
-        )
+        pytest.param(path, name, id=f"{shown(path)}-{name}", marks=marks(path, LONG))
         for path in paths
         for name in declared.proofs(path)
     ]
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(("path", "name"), proofs(SAFE))
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, SETTINGS)
@@ -126,7 +130,7 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "path",
-    [pytest.param(p, marks=[pytest.mark.full] * (p.stem in SLOW + LONG)) for p in SAFE],
+    [pytest.param(p, marks=marks(p, SLOW + LONG)) for p in SAFE],
     ids=shown,
 )
 def test_broken_variants_are_not_proved(path: Path) -> None:

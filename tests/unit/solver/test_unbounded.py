@@ -14,6 +14,8 @@ from modelcheck.solver.queries import Settings
 
 from .tokens import opened
 
+pytestmark = pytest.mark.always_in("ci")
+
 FILE = """\
 protocol Unbounded
 sort Node
@@ -71,13 +73,11 @@ TRUE = {
 }
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("name", TRUE)
 def test_a_true_goal_is_proved_without_bounds(name: str) -> None:
     assert proved(TRUE[name]).standing is Standing.PROVED
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("most", [2, 3, 4, 15, 16, 1000, 1023, 1024])
 def test_a_counter_passes_every_bound(most: int) -> None:
     result = proved(file("x: int = 0", "v.x += 1", f"v.x <= {most}"))
@@ -85,7 +85,6 @@ def test_a_counter_passes_every_bound(most: int) -> None:
     assert result.runtime_errors.standing is Standing.PROVED
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("most", [2, 3, 7, 15])
 def test_a_sequence_passes_every_length(most: int) -> None:
     result = proved(file("x: seq of bool = []", "v.x += true", f"len(v.x) <= {most}"))
@@ -132,7 +131,6 @@ proof Any
 """
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("text", "error"),
     [

@@ -23,7 +23,6 @@ def explain(phrase: str, code: int = 0) -> str:
     return result.output
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("phrase", "topic"),
     [
@@ -101,7 +100,6 @@ def test_whatever_names_a_page_names_one_that_exists() -> None:
     assert named and [each for each in named - set(explanations.ids()) if not find(each)] == []
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("line", "topic"),
     [

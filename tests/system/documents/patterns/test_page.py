@@ -20,7 +20,6 @@ NAMES = {each.heading: each.name for each in TOPICS if each.page == PAGE.name}
 PATTERNS = {NAMES[each.title]: each for each in chapters((PAGE,))}
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("topic", PATTERNS)
 def test_the_checks_of_a_pattern_come_out_as_expected(topic: str, tmp_path: Path) -> None:
     text = PATTERNS[topic].text
@@ -28,7 +27,6 @@ def test_the_checks_of_a_pattern_come_out_as_expected(topic: str, tmp_path: Path
     assert len(checked(PATTERNS[topic], tmp_path)) >= 2
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("topic", "right", "wrong", "check", "expected"),
     [

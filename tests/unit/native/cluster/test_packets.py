@@ -24,7 +24,6 @@ def round_trip(words: list[int], width: int, *, in_order: bool) -> tuple[list[in
     return out[: count * width], len(packet)
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("in_order", [True, False])
 @pytest.mark.parametrize("width", [1, 2, 7, 8, 9, 17, 300])
 def test_states_come_back(width: int, in_order: bool) -> None:
@@ -44,7 +43,6 @@ def test_neighbours_take_a_byte_each() -> None:
     assert round_trip(words, 1, in_order=False)[1] < 5020
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("threads", [1, 2, 5])
 def test_ranges_are_divided_without_loss(threads: int) -> None:
     for size in range(30):

@@ -29,9 +29,10 @@ from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Machines, Outcome
 from modelcheck.results.progress import Snapshot
 from modelcheck.source import Source
-from tests import declared
+from tests import corpus, declared
 from tests.cases.refinement.test_refinement import SEEDED, Seeded
 from tests.outcomes import written_once
+from tests.seeds import NewSeeds
 from tests.unit.native.search.test_outcomes import drawn
 
 from .same import KINDS, ROOT, check_of, said
@@ -89,13 +90,11 @@ def compare(check: Check, parts: InProcess, hand_over: int = 1, **how: Any) -> O
 
 
 def shipped() -> Iterator[Any]:
-    """The second check of every eighth file; the others in a full run."""
-    for number, path in enumerate(sorted(ROOT.glob("protocols/*/*.model"))):
-        for name in (names := declared.checks(path)):
-            few = number % 8 == 0 and name in names[1:2]
-            yield pytest.param(
-                path, name, id=f"{path.stem}-{name}", marks=[pytest.mark.full] * (not few)
-            )
+    """Every shipped check. All but the second of each file are left to the full run."""
+    for path in corpus.ALL:
+        for number, name in enumerate(declared.checks(path)):
+            marks = corpus.marks(path) + ([] if number == 1 else [pytest.mark.full])
+            yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=marks)
 
 
 @pytest.mark.parametrize(("path", "name"), list(shipped()))
@@ -128,10 +127,17 @@ def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
     assert outcome.as_expected and machines(outcome).count == 16
 
 
-@pytest.mark.parametrize(
-    "seed", [1, 2, 3, *(pytest.param(n, marks=pytest.mark.full) for n in range(4, 60))]
-)
+@pytest.mark.parametrize("seed", [1, 2, 3])
 def test_generated_models_with_their_errors(seed: int) -> None:
+    compare_generated(seed)
+
+
+def test_new_generated_models(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        compare_generated(seed)
+
+
+def compare_generated(seed: int) -> None:
     for check in drawn(seed):
         how = SearchSettings(keep_going=True, least=seed % 2 == 0)
         spread = evolve(how, cluster=InProcess(2 + seed % 3), hand_over=1)
@@ -239,7 +245,6 @@ check small
 """
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("mapped", "broken"),
     [("1", None), ("world.q[world.n]", "undefined"), ("world.n", "Consensus")],
@@ -294,6 +299,7 @@ def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path)
     assert parts.calls.count("expand") <= whole.calls.count("expand") + 1 and "read" in parts.calls
 
 
+@pytest.mark.always_in("ci")
 def test_losses_without_end_leave_the_check_unfinished() -> None:
     outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
     assert outcome.as_expected is None and stop_texts(outcome.limits) == (
@@ -301,6 +307,7 @@ def test_losses_without_end_leave_the_check_unfinished() -> None:
     )
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("method", ["go_on", "end_level", "cut_level"])
 def test_a_part_that_hangs_does_not_outlast_the_end(
     method: str, monkeypatch: pytest.MonkeyPatch
@@ -329,6 +336,7 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
     )
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("mapped", "broken"), [("world.q[world.n]", "undefined"), ("world.n", "Consensus")]
 )
@@ -349,6 +357,7 @@ def test_every_finding_outlasts_the_loss_of_its_trace(mapped: str, broken: str) 
     assert said(outcome)["verdict"] == "violated"
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("end", ["interruption", "memory", "no cluster"])
 def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
     class Failing(Losing):
@@ -475,6 +484,7 @@ def test_progress_and_statistics_tell_of_the_machines() -> None:
     assert json_output.check(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
 
 
+@pytest.mark.always_in("ci")
 def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -> None:
     def sent() -> int:
         outcome = api.check(two_phase("n7"), symmetry=False, cluster=InProcess(4), hand_over=5000)

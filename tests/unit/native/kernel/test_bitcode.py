@@ -21,8 +21,8 @@ CLANG_FORMAT = "clang-format-14"
 needs_clang = pytest.mark.skipif(not shutil.which(build.CLANG), reason=f"needs {build.CLANG}")
 
 
+@pytest.mark.always_in("ci")
 @needs_clang
-@pytest.mark.each
 @pytest.mark.parametrize("part", build.PARTS)
 def test_the_bitcode_is_fresh(part: str) -> None:
     shipped = (abi.FOLDER / "bitcode" / f"{part}.bc").read_bytes()
@@ -30,6 +30,7 @@ def test_the_bitcode_is_fresh(part: str) -> None:
     assert fresh, "run: python -m modelcheck.native.kernel.build"
 
 
+@pytest.mark.always_in("ci")
 @needs_clang
 def test_python_sees_structs_and_enums_as_the_compiler_does() -> None:
     checked = set()

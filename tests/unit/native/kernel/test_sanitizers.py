@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from modelcheck.native.kernel.abi import FOLDER
+from tests import corpus
 
 ROOT = Path(__file__).resolve().parents[4]
-CORPUS = sorted(f"{each.parent.name}/{each.stem}" for each in ROOT.glob("protocols/*/*.model"))
 SOME = [
     "fencing/fenced_leader",
     "commit/two_phase",
@@ -25,7 +25,7 @@ SOME = [
 SANITIZERS = {"asan": "address,undefined", "tsan": "thread"}
 
 pytestmark = [
-    pytest.mark.slow,
+    pytest.mark.always_in("full"),
     pytest.mark.skipif(sys.platform != "linux" or not shutil.which("gcc"), reason="needs gcc"),
 ]
 
@@ -48,10 +48,17 @@ def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-@pytest.mark.parametrize("everything", [False, pytest.param(True, marks=pytest.mark.full)])
 @pytest.mark.parametrize("sanitizer", SANITIZERS)
-def test_the_kernel_is_clean(sanitizer: str, everything: bool) -> None:
-    done = drive(sanitizer, *(sorted({*CORPUS} - {*SOME}) if everything else ["--checks=2", *SOME]))
+def test_the_kernel_is_clean(sanitizer: str) -> None:
+    done = drive(sanitizer, "--checks=2", *SOME)
+    assert (done.returncode, done.stderr) == (0, ""), done.stdout
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+@pytest.mark.parametrize("sanitizer", SANITIZERS)
+def test_the_kernel_is_clean_on_a_protocol(sanitizer: str, path: Path) -> None:
+    done = drive(sanitizer, corpus.short_name(path))
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 
@@ -104,4 +111,5 @@ def test_a_planted_fault_is_reported(
     assert right in (FOLDER / "search.c").read_text("utf-8")
     for path in FOLDER.glob("*.[ch]"):
         (tmp_path / path.name).write_text(path.read_text("utf-8").replace(right, wrong), "utf-8")
-    assert report in drive(sanitizer, f"--source={tmp_path}", *SOME, *CORPUS).stderr
+    protocols = map(corpus.short_name, corpus.ALL)
+    assert report in drive(sanitizer, f"--source={tmp_path}", *SOME, *protocols).stderr

@@ -126,6 +126,7 @@ def test_an_interruption_that_nobody_wants_goes_on() -> None:
         api.check(wide(), progress=interrupt)
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_an_interruption_where_nobody_asks_keeps_what_was_told(
     engine: str, monkeypatch: pytest.MonkeyPatch

@@ -29,7 +29,6 @@ def test_past_the_middle_of_a_hypercube_it_is_within_a_factor_of_two(switches: i
     assert 0.5 <= guess.states(sum(sizes)) / 2**switches <= 2
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("levels", [6, 20, 500])
 def test_growth_that_does_not_slow_may_go_on(levels: int) -> None:
     for size in (lambda _: 1, lambda depth: depth + 1, lambda depth: 2**depth):
@@ -56,7 +55,6 @@ def test_a_recorded_search_has_the_levels_of_a_real_one() -> None:
     assert benchmark.collected(row) == row
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("states", "guess", "text"),
     [

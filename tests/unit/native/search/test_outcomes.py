@@ -16,16 +16,15 @@ import pytest
 from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from tests import declared
+from tests import corpus, declared
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.size import begins
 from tests.outcomes import EARLY, NEVER, End, compare
+from tests.seeds import NewSeeds
 
 ROOT = Path(__file__).resolve().parents[4]
-FILES = sorted(
-    [*ROOT.glob("protocols/*/*.model"), *ROOT.glob("tests/differential/calibration/*.model")]
-)
+FILES = [*corpus.ALL, *sorted(ROOT.glob("tests/differential/calibration/*.model"))]
 LARGE = frozenset(
     {
         "two_phase_classic-rm5",
@@ -76,7 +75,6 @@ TOO_LARGE = frozenset({"rm8", "rm9", "rm11", "larger"})
 """Checks that take the referee hours, or more memory than there is."""
 
 QUICK_MODELS = 20
-FULL_MODELS = 500
 FAR: tuple[End, ...] = (({}, Limits(states=300)), ({"keep_going": True}, Limits(states=300)))
 """How far a generated model is searched, of which nobody knows how large it is."""
 MOST_CHECKS, MOST_STATES = 6, 3_000
@@ -87,7 +85,7 @@ def checks(most: int) -> Iterator[Any]:
     for path in FILES:
         for name in [name for name in declared.checks(path) if name not in TOO_LARGE][:most]:
             row = f"{path.stem}-{name}"
-            marks = [pytest.mark.full] if row in LARGE else []
+            marks = corpus.marks(path) + ([pytest.mark.full] if row in LARGE else [])
             yield pytest.param(path, name, id=row, marks=marks)
 
 
@@ -97,7 +95,7 @@ def test_files_of_the_repository(path: Path, name: str) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", corpus.sweep(FILES))
 def test_more_checks_of_each_file_searched_further(path: Path) -> None:
     """To the end where that is near, else as far as the referee comes in a few seconds."""
     file = api.load(path)
@@ -116,10 +114,8 @@ def test_generated_models(seed: int) -> None:
         compare(check, *EARLY[1:], *FAR, threads=(1, 2))
 
 
-@pytest.mark.full
-@pytest.mark.parametrize("block", range(FULL_MODELS // 25))
-def test_many_generated_models(block: int) -> None:
-    for seed in range(1 + 25 * block, 26 + 25 * block):
+def test_new_generated_models(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
         for check in drawn(seed):
             compare(check, *FAR, threads=(1 + seed % 2,))
 

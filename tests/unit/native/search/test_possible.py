@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from collections.abc import Iterable
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ from modelcheck.native.graph import liveness
 from modelcheck.native.passes import possible
 from modelcheck.results.outcome import Verdict
 from modelcheck.source import Source
+from tests.seeds import NewSeeds
 
 CYCLE = Path(__file__).resolve().parents[3] / "cases" / "always_possible_on_a_long_cycle.model"
 BLOCKING = CYCLE.read_text("utf-8").replace(
@@ -35,7 +37,7 @@ def work(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     return counted
 
 
-@pytest.mark.each
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "check", "verdict"),
     [
@@ -54,6 +56,7 @@ def test_each_state_is_stepped_a_few_times(
     assert len(work) == 1 and states - 2 <= work[0] <= 5 * states
 
 
+@pytest.mark.always_in("ci")
 def test_without_memory_for_the_search_the_sweeps_go_on(
     monkeypatch: pytest.MonkeyPatch, work: list[int]
 ) -> None:
@@ -99,12 +102,20 @@ def ancestors(successors: dict[int, set[int]], goal: int) -> set[int]:
     return found
 
 
-@pytest.mark.parametrize(
-    "seeds", [range(3), pytest.param(range(3, 100), marks=pytest.mark.full)], ids=str
-)
+@pytest.mark.always_in("ci")
 def test_the_depth_first_search_finds_exactly_the_states_that_reach_a_goal(
-    seeds: range, monkeypatch: pytest.MonkeyPatch
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    compare_with_ancestors(range(3), monkeypatch)
+
+
+def test_the_depth_first_search_is_right_on_new_graphs(
+    new_seeds: NewSeeds, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    compare_with_ancestors(new_seeds, monkeypatch)
+
+
+def compare_with_ancestors(seeds: Iterable[int], monkeypatch: pytest.MonkeyPatch) -> None:
     size, found, spread_back = 40, list[set[int]](), possible.spread_back
 
     def noting(native, bits, passes) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import _thread
+import cProfile
 import itertools
 import threading
 from collections.abc import Sequence
@@ -383,18 +384,24 @@ def test_a_state_may_have_a_million_successors(tuning: str) -> None:
     assert found.complete
 
 
+def python_calls(profile: cProfile.Profile) -> int:
+    return sum(entry.callcount for entry in profile.getstats())
+
+
 @pytest.mark.slow
-def test_a_counter_to_ten_million_takes_seconds() -> None:
-    found = explored(counter(10_000_000))
+def test_ten_million_levels_are_searched_without_returning_to_python_for_each() -> None:
+    with cProfile.Profile() as profile:
+        found = explored(counter(10_000_000))
     assert found.counts.depth == found.counts.distinct == 10_000_001
-    assert found.seconds < 20
+    assert python_calls(profile) < 1_000_000
 
 
-def test_a_million_initial_states_and_many_combinations_take_seconds() -> None:
+def test_a_million_initial_states_and_many_combinations_are_not_listed_by_python() -> None:
     million = still(Combinations(0, (Choice(0, 20, range(1_000_000)),)), 1, 20)
     assert explored(million).counts.distinct == 1_000_000
     choices = tuple(Choice(8 * (3 - n), 8, range(100)) for n in range(4))
     few = still(Combinations(0, choices), 1, 32, least=99 << 24 | 99 << 16 | 5 << 8)
-    found = explored(few)
+    with cProfile.Profile() as profile:
+        found = explored(few)
     assert found.counts.distinct == 95 * 100
-    assert found.seconds < 20
+    assert python_calls(profile) < 1_000_000  # of 100 million combinations

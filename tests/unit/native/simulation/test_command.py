@@ -14,25 +14,16 @@ from pathlib import Path
 import psutil
 import pytest
 
-from . import texts
+from tests import command
 
-pytestmark = pytest.mark.slow
+from . import texts
 
 FENCED = ["fencing/fenced_leader"]
 
 
-def run(*arguments: str, cwd: Path | None = None) -> tuple[int, str, str]:
-    environment = {k: v for k, v in os.environ.items() if k != "FORCE_COLOR"} | {"NO_COLOR": "1"}
-    done = subprocess.run(
-        [sys.executable, "-m", "modelcheck", "simulate", *arguments],
-        capture_output=True,
-        text=True,
-        cwd=cwd,
-        env=environment,
-        check=False,
-        timeout=120,
-    )
-    return done.returncode, done.stdout, done.stderr
+def run(*arguments: str, cwd: Path = Path()) -> tuple[int, str, str]:
+    ran = command.run("simulate", *arguments, cwd=cwd)
+    return ran.code, ran.out, ran.err
 
 
 @pytest.fixture
@@ -206,7 +197,7 @@ def test_an_interruption_is_honest(format_: str) -> None:
     )  # fmt: skip
     while psutil.Process(process.pid).num_threads() < 3:  # it does not walk yet
         time.sleep(0.05)
-    time.sleep(0.5)
+    command.wait_for_work(process, cpu_seconds=0.5)
     process.send_signal(signal.SIGINT)
     out, error = process.communicate(timeout=60)
     assert process.returncode == 130

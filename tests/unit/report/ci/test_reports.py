@@ -20,7 +20,8 @@ from modelcheck.diagnostics import Label
 from modelcheck.report.ci import cases, github, junit, sarif
 from modelcheck.results.agreement import Disagreement
 from modelcheck.source import Source, Span
-from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR, run
+from tests.command import run
+from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR
 from tests.unit.report.runs import relay
 
 WRONG = COUNTER.replace("expect Small fails in 3 steps", "expect holds")
@@ -81,7 +82,6 @@ def flow_of(result: dict) -> list[dict]:
     return [each["location"] for each in result["codeFlows"][0]["threadFlows"][0]["locations"]]
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     ("text", "call", "code", "tests", "rules"),
     [
@@ -128,7 +128,6 @@ def test_the_schemas_refuse_what_is_wrong(junit_schema, sarif_schema):
     assert not sarif_schema.is_valid(json.loads(wrong))
 
 
-@pytest.mark.each
 @pytest.mark.usefixtures("interruptible")
 @pytest.mark.parametrize(("trouble", "code"), [(ValueError, 70), (MemoryError, 3), (None, 130)])
 def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
@@ -323,7 +322,6 @@ def test_a_quoted_line_is_no_workflow_command():
     assert "## [stop-commands]" in log
 
 
-@pytest.mark.each
 @pytest.mark.parametrize(
     "call",
     [

@@ -77,6 +77,7 @@ def test_the_workflow_annotates_draws_and_fills_its_cache(installs):
     assert os.listdir(yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][1]["with"]["path"])
 
 
+@pytest.mark.always_in("ci")
 def test_no_shell_reads_the_inputs_of_the_action():
     name = "-a $(touch x); `touch x` *.model"
     for each in (name, "b.model"):
@@ -87,6 +88,7 @@ def test_no_shell_reads_the_inputs_of_the_action():
     assert not Path("x").exists()
 
 
+@pytest.mark.always_in("ci")
 def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     """`small` is a check that passes in the first directory, and also the second directory."""
     Path("models/counter.model").write_text(COUNTER)

@@ -72,7 +72,6 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-@pytest.mark.each
 @pytest.mark.parametrize("case", CASES, ids=named)
 def test_a_broken_file_is_refused_as_recorded(case: Case, here: Path, accept: bool) -> None:
     write_files(case.document, here)

@@ -16,6 +16,7 @@ from modelcheck.api import format_source
 from modelcheck.cli import program
 from modelcheck.results.outcome import FoundKind
 from modelcheck.source import Source
+from tests.lint import lint
 
 from .documents import (
     MAIN,
@@ -87,8 +88,19 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-@pytest.mark.parametrize("id", IDS)
-def test_a_page_is_headed_by_its_id(id: str) -> None:
+@pytest.mark.always_in("quick")
+def test_the_pages_follow_the_conventions() -> None:
+    lint(IDS, is_headed_by_its_id)
+    lint(IDS, explains_and_shows_a_repair)
+
+
+def explains_and_shows_a_repair(id: str) -> None:
+    shown = page(id)
+    assert shown.of("model", "good") or shown.of("console")
+    assert len("".join(shown.prose[:1]).split()) >= 12
+
+
+def is_headed_by_its_id(id: str) -> None:
     first, second, third, *_ = (PAGES / f"{id}.md").read_text("utf-8").splitlines()
     assert first.startswith(f"# {id}: "), first
     assert not first.endswith(".")
@@ -156,13 +168,6 @@ def test_the_repaired_example_of_a_page_is_accepted(id: str, here: Path, accept:
         formatted = format_source(Source(MAIN, block.body))
         path = PAGES / f"{id}.md"
         compare_or_accept(path, str(shown), str(shown.replace(block, formatted)), accept)
-
-
-@pytest.mark.parametrize("id", IDS)
-def test_a_page_shows_a_repaired_example(id: str) -> None:
-    shown = page(id)
-    assert shown.of("model", "good") or shown.of("console")
-    assert len("".join(shown.prose[:1]).split()) >= 12
 
 
 # --- one matter, one id --------------------------------------------------------------

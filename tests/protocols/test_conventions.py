@@ -1,0 +1,55 @@
+"""Conventions of the shipped protocols: descriptions, stated totals, claims."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from tests.lint import lint
+
+from .mechanisms import PROTOCOLS, Claim, claims, expected, load
+from .mutants.test_mutants import LISTED, late, mutants, survivors
+from .test_protocols import FILES, failures
+
+pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
+
+
+def test_the_shipped_protocols_follow_the_conventions() -> None:
+    lint(FILES, describes_itself_and_its_failing_checks)
+    provable = [file for file in FILES if file.startswith(("fencing/", "commit/", "consensus/"))]
+    lint(provable, has_a_proof_for_any_size_or_says_why_not)
+    lint(claims(), names_a_check_that_expects_its_verdict)
+    lint(LISTED, lists_its_mutants_correctly)
+
+
+def describes_itself_and_its_failing_checks(file: str) -> None:
+    assert load(file).about.endswith(".")
+    failing = {check for check, _ in failures(file)}
+    assert [each.name for each in load(file).checks if each.name in failing and not each.doc] == []
+
+
+def has_a_proof_for_any_size_or_says_why_not(file: str) -> None:
+    header = (PROTOCOLS / f"{file}.model").read_text("utf-8").partition("\nprotocol ")[0]
+    says_why_not = "There is no proof for any size: " in " ".join(header.replace("##", "").split())
+    assert any(proof.general for proof in load(file).proofs) != says_why_not
+
+
+def names_a_check_that_expects_its_verdict(claim: Claim) -> None:
+    assert re.fullmatch(r"[ABC]\d+", claim.id)
+    assert claim.claim.endswith(".")
+    assert claim.check in list(load(claim.file))
+    for verdict in claim.verdict.split(", "):
+        assert any(each.startswith(verdict) for each in expected(claim)), verdict
+
+
+def lists_its_mutants_correctly(name: str) -> None:
+    stated = LISTED[name]
+    assert stated.keys() <= {"mutants", "noticed", "late", "survivors"}
+    assert len(mutants(name)) == stated["mutants"]
+    assert len(survivors(name)) == stated["mutants"] - stated["noticed"]
+    assert 3 * len(survivors(name)) <= len(mutants(name)), "at most a third may survive"
+    listed = survivors(name) + late(name)
+    assert set(listed) <= {mutant.name for mutant in mutants(name)}
+    assert len(set(listed)) == len(listed)
+    assert all(group["why"].strip() for group in stated["survivors"])
