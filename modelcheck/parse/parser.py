@@ -19,7 +19,6 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any, Final
 
-import attrs
 import lark
 from lark import Lark, Token
 from lark.exceptions import UnexpectedInput
@@ -127,22 +126,18 @@ def _told_before(found: Diagnostic, stopped: situation.Situation, collector: Col
 
 
 def _too_deep(item: t.Node) -> Diagnostic | None:
-    stack: list[tuple[Any, int]] = [(item, 0)]
+    stack = [(item, 0)]
     while stack:
-        part, depth = stack.pop()
-        if isinstance(part, tuple):
-            stack.extend((child, depth) for child in part)
-        elif isinstance(part, t.Node):
-            if depth > DEEPEST_TERM:
-                return Diagnostic(
-                    "too-deep",
-                    f"nested more than {DEEPEST_TERM} levels",
-                    Label(part.span),
-                    notes=("each operator of a long chain is a level",),
-                    help=("name parts of it with `let`",),
-                )
-            fields = attrs.fields(type(part))
-            stack.extend((getattr(part, field.name), depth + 1) for field in fields)
+        node, depth = stack.pop()
+        if depth > DEEPEST_TERM:
+            return Diagnostic(
+                "too-deep",
+                f"nested more than {DEEPEST_TERM} levels",
+                Label(node.span),
+                notes=("each operator of a long chain is a level",),
+                help=("name parts of it with `let`",),
+            )
+        stack.extend((child, depth + 1) for child in t.children(node))
     return None
 
 

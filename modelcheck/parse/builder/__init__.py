@@ -1,8 +1,8 @@
 """Lark's trees to ours.
 
 A walk from the leaves up, without recursion, so that no nesting can exhaust
-Python's stack. Each rule (or alias) of grammar.lark has a method of its name,
-which gets the span and the children: trees already built, `Identifier`s for
+Python's stack. Each rule (or alias) of grammar.lark is either listed in `plain_rules.py` or has a
+method of its name, which gets the span and the children: trees already built, `Identifier`s for
 names, Lark's tokens for the rest, and None where something optional is absent.
 """
 
@@ -14,8 +14,10 @@ from typing import Any, Final, TypeAlias
 from lark import Token, Tree
 
 from modelcheck.parse import tree as t
+from modelcheck.parse.builder.base import present
 from modelcheck.parse.builder.behaviour import Protocol
 from modelcheck.parse.builder.claims import ClaimMaker
+from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES
 from modelcheck.source import Span
 
 __all__ = ["Builder", "Item", "Protocol"]
@@ -45,9 +47,20 @@ class Builder(ClaimMaker):
                 built.pop(id(child)) if isinstance(child, Tree) else self._leaf(child)
                 for child in tree.children
             ]
-            built[id(tree)] = _METHODS[tree.data](self, span, *children)
+            built[id(tree)] = self._apply(tree.data, span, children)
         item: Item = built[id(root)]
         return item
+
+    def _apply(self, rule: str, span: Any, children: list[Any]) -> Any:
+        """The value of one grammar rule. `span` is None only for a rule that matched no text."""
+        if rule in LIST_RULES:
+            return present(tuple(children))
+        if rule not in NODE_RULES:
+            return _METHODS[rule](self, span, *children)
+        node: Any = NODE_RULES[rule]
+        if issubclass(node, t.Declaration):
+            return node(*children, doc=self._doc(span), span=span)
+        return node(*children, span=span)
 
 
 _METHODS: Final[dict[str, Callable[..., Any]]] = {

@@ -27,7 +27,7 @@ def modifier_of(token: Token | None) -> Any:
 
 
 class BehaviourMaker(TermMaker):
-    """A method for each rule of a declaration that says what can happen, and of a statement."""
+    """Methods for the rules of a declaration that says what can happen, and of a statement."""
 
     # --- declarations of names ---------------------------------------------------
 
@@ -58,19 +58,8 @@ class BehaviourMaker(TermMaker):
     def dotted(self, span: Span, *names: t.Identifier | None) -> t.Identifier:
         return t.Identifier(".".join(each.name for each in present(names)), span=span)
 
-    def sort(self, span: Span, names: Names) -> t.Sort:
-        return t.Sort(names, doc=self._doc(span), span=span)
-
-    def uppers(self, span: Span, *names: t.Identifier) -> Names:
-        return names
-
-    lowers = uppers
-
     def union(self, span: Span, name: t.Identifier, *forms: t.Form) -> t.Union:
         return t.Union(name, forms, doc=self._doc(span), span=span)
-
-    def alias(self, span: Span, name: t.Identifier, type: t.TypeRef) -> t.Alias:
-        return t.Alias(name, type, doc=self._doc(span), span=span)
 
     def record(
         self, span: Span, name: t.Identifier, fields: tuple[t.FieldDeclaration, ...]
@@ -79,46 +68,8 @@ class BehaviourMaker(TermMaker):
         form = t.Form(name, fields, span=form_span)
         return t.Union(name, (form,), doc=self._doc(span), span=span)
 
-    def bare_form(self, span: Span, name: t.Identifier) -> t.Form:
-        return t.Form(name, span=span)
-
-    def form_with_fields(
-        self, span: Span, name: t.Identifier, fields: tuple[t.FieldDeclaration, ...]
-    ) -> t.Form:
-        return t.Form(name, fields, span=span)
-
-    def fields(self, span: Span, *fields: t.FieldDeclaration) -> tuple[t.FieldDeclaration, ...]:
-        return fields
-
-    def field(self, span: Span, name: t.Identifier, type: t.TypeRef) -> t.FieldDeclaration:
-        return t.FieldDeclaration(name, type, span=span)
-
-    def let(
-        self,
-        span: Span,
-        name: t.Identifier,
-        parameters: Parameters | None,
-        type: t.TypeRef | None,
-        value: t.Term,
-    ) -> t.Let:
-        return t.Let(name, parameters, type, value, doc=self._doc(span), span=span)
-
-    def head(self, span: Span, *parameters: t.HeadParameter | None) -> Parameters:
-        return present(parameters)
-
-    def value_parameter(self, span: Span, name: t.Identifier, type: t.TypeRef) -> t.ValueParameter:
-        return t.ValueParameter(name, type, span=span)
-
-    def upper_parameter(self, span: Span, name: t.Identifier, type: t.TypeRef) -> t.UpperParameter:
-        return t.UpperParameter(name, type, span=span)
-
     def type_parameter(self, span: Span, name: t.Identifier, kind: Token) -> t.TypeParameter:
         return t.TypeParameter(name, "sort" if kind.type == "SORT" else "type", span=span)
-
-    def function_parameter(
-        self, span: Span, name: t.Identifier, parameters: Parameters, type: t.TypeRef
-    ) -> t.FunctionParameter:
-        return t.FunctionParameter(name, parameters, type, span=span)
 
     # --- state -------------------------------------------------------------------
 
@@ -146,9 +97,6 @@ class BehaviourMaker(TermMaker):
         self.structure.place_name(name, "group")
         return t.Group("channel", name, variables, doc=self._doc(span), span=span)
 
-    def variables(self, span: Span, *variables: t.Variable) -> tuple[t.Variable, ...]:
-        return variables
-
     def variable(
         self, span: Span, modifier: Token | None, name: t.Identifier, type: t.TypeRef
     ) -> t.Variable:
@@ -175,12 +123,6 @@ class BehaviourMaker(TermMaker):
     ) -> t.Variable:
         doc = self._doc(span)
         return t.Variable(name, type, modifier_of(modifier), choice=choice, doc=doc, span=span)
-
-    def init(self, span: Span, body: tuple[t.Term, ...]) -> t.Init:
-        return t.Init(body, doc=self._doc(span), span=span)
-
-    def body(self, span: Span, *terms: t.Term) -> tuple[t.Term, ...]:
-        return terms
 
     # --- actions -----------------------------------------------------------------
 
@@ -232,17 +174,8 @@ class BehaviourMaker(TermMaker):
         self.structure.no_guards(body, "an effect")
         return t.Effect(name, parameters, body, doc=self._doc(span), span=span)
 
-    def block(self, span: Span, *statements: t.Statement) -> Block:
-        return statements
-
-    def when(self, span: Span, condition: t.Term) -> t.When:
-        return t.When(condition, span=span)
-
     def limit(self, span: Span, word: Token, condition: t.Term) -> t.When:
         return t.When(condition, limit=True, span=span)
-
-    def local_let(self, span: Span, name: t.Identifier, value: t.Term) -> t.LocalLet:
-        return t.LocalLet(name, value, span=span)
 
     def update(self, span: Span, place: t.Term, operator: Token, value: t.Term) -> t.Update:
         match str(operator):
@@ -270,9 +203,6 @@ class BehaviourMaker(TermMaker):
         self.structure.no_guards(body, "a `for` block")
         return t.For(binders, body, span=span)
 
-    def lose(self, span: Span, owner: t.Term) -> t.Lose:
-        return t.Lose(owner, span=span)
-
     def effect_call(
         self, span: Span, effect: t.Identifier, arguments: tuple[t.Term, ...] | None
     ) -> t.EffectCall:
@@ -294,12 +224,3 @@ class BehaviourMaker(TermMaker):
 
     def return_nothing(self, span: Span, caller: t.Term) -> t.ReturnMarker:
         return t.ReturnMarker(None, caller, span=span)
-
-    def return_value(self, span: Span, value: t.Term, caller: t.Term) -> t.ReturnMarker:
-        return t.ReturnMarker(value, caller, span=span)
-
-    def abandon(self, span: Span, caller: t.Term) -> t.Abandon:
-        return t.Abandon(caller, span=span)
-
-    def returns(self, span: Span, value: t.Term) -> t.Returns:
-        return t.Returns(value, span=span)

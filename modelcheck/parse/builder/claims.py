@@ -9,7 +9,7 @@ from lark import Token
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
-from modelcheck.parse.builder.base import Block, Names, Parameters, present
+from modelcheck.parse.builder.base import Block, Names, Parameters
 from modelcheck.parse.builder.behaviour import BehaviourMaker
 from modelcheck.source import Span
 
@@ -41,7 +41,7 @@ _COUNT_DIGITS = 600
 
 
 class ClaimMaker(BehaviourMaker):
-    """A method for each rule of a declaration that says what has to hold."""
+    """Methods for the rules of a declaration that says what has to hold."""
 
     # --- objects, templates ------------------------------------------------------
 
@@ -108,68 +108,20 @@ class ClaimMaker(BehaviourMaker):
         doc = self._doc(span)
         return t.SequentiallyConsistent(name, object, bindings or (), doc=doc, span=span)
 
-    def bindings(self, span: Span, *bindings: t.Binding | None) -> tuple[t.Binding, ...]:
-        return present(bindings)
-
-    def upper_binding(self, span: Span, name: t.Identifier, value: t.Term) -> t.TypeBinding:
-        return t.TypeBinding(name, value, span=span)
-
     def basic_binding(self, span: Span, name: t.Identifier, value: Token) -> t.TypeBinding:
         type = t.BasicType("int" if value == "int" else "bool", span=self._span(value))
         return t.TypeBinding(name, type, span=span)
-
-    def value_binding(
-        self, span: Span, name: t.Identifier, parameters: Names | None, value: t.Term
-    ) -> t.ValueBinding:
-        return t.ValueBinding(name, parameters, value, span=span)
-
-    def binding_names(self, span: Span, *names: t.Identifier | None) -> Names:
-        return present(names)
 
     def name_or_blank(self, span: Span, name: t.Identifier | Token) -> t.Identifier:
         return t.Identifier("_", span=span) if isinstance(name, Token) else name
 
     # --- properties --------------------------------------------------------------
 
-    def invariant(self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]) -> t.Invariant:
-        return t.Invariant(name, body, doc=self._doc(span), span=span)
-
     def lemma(self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]) -> t.Invariant:
         return t.Invariant(name, body, True, doc=self._doc(span), span=span)
 
-    def axiom(self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]) -> t.Axiom:
-        return t.Axiom(name, body, doc=self._doc(span), span=span)
-
-    def step(
-        self,
-        span: Span,
-        name: t.Identifier,
-        events: tuple[t.Event, ...] | None,
-        body: tuple[t.Term, ...],
-    ) -> t.Step:
-        return t.Step(name, events, body, doc=self._doc(span), span=span)
-
-    def events(self, span: Span, *events: t.Event) -> tuple[t.Event, ...]:
-        return events
-
-    def event(self, span: Span, action: t.Identifier, names: Names | None) -> t.Event:
-        return t.Event(action, names, span=span)
-
-    def reachable(self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]) -> t.Reachable:
-        return t.Reachable(name, body, doc=self._doc(span), span=span)
-
-    def always_possible(
-        self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]
-    ) -> t.AlwaysPossible:
-        return t.AlwaysPossible(name, body, doc=self._doc(span), span=span)
-
     def liveness(self, span: Span, name: t.Identifier, *body: t.Temporal) -> t.Liveness:
         return t.Liveness(name, body, doc=self._doc(span), span=span)
-
-    def forall_temporal(
-        self, span: Span, binders: tuple[t.Binder, ...], body: t.Temporal
-    ) -> t.ForallTemporal:
-        return t.ForallTemporal(binders, body, span=span)
 
     def always_eventually(self, span: Span, body: t.Term) -> t.Modal:
         return t.Modal("always eventually", body, span=span)
@@ -179,15 +131,6 @@ class ClaimMaker(BehaviourMaker):
 
     def eventually(self, span: Span, body: t.Term) -> t.Modal:
         return t.Modal("eventually", body, span=span)
-
-    def leads_to(self, span: Span, premise: t.Term, conclusion: t.Term) -> t.LeadsTo:
-        return t.LeadsTo(premise, conclusion, span=span)
-
-    def stops(self, span: Span, condition: t.Term) -> t.StopsWhen:
-        return t.StopsWhen(condition, doc=self._doc(span), span=span)
-
-    def constraint(self, span: Span, condition: t.Term) -> t.Constraint:
-        return t.Constraint(condition, doc=self._doc(span), span=span)
 
     def refines(
         self,
@@ -199,16 +142,8 @@ class ClaimMaker(BehaviourMaker):
         doc = self._doc(span)
         return t.Refines(protocol, mappings or (), liveness is not None, doc=doc, span=span)
 
-    def mappings(self, span: Span, *mappings: t.Mapping) -> tuple[t.Mapping, ...]:
-        return mappings
-
     def upper_mapping(self, span: Span, name: t.Identifier, value: t.Term) -> t.Mapping:
         return t.Mapping(name, None, value, span=span)
-
-    def lower_mapping(
-        self, span: Span, name: t.Identifier, field: t.Identifier | None, value: t.Term
-    ) -> t.Mapping:
-        return t.Mapping(name, field, value, span=span)
 
     def its_liveness(self, span: Span) -> bool:
         return True
@@ -257,26 +192,17 @@ class ClaimMaker(BehaviourMaker):
             tuple(t.Setting(name, value, span=value.span.to(name.span)) for name in names)
         )
 
-    def setting(self, span: Span, name: t.Identifier, value: t.Term) -> t.Setting:
-        return t.Setting(name, value, span=span)
-
     def faults(self, span: Span, only: Token | None = None, *budgets: t.Budget) -> Faults:
         return Faults(span, tuple(evolve(each, only=bool(only)) for each in budgets))
 
     def restriction(self, span: Span, word: Token, condition: t.Term) -> t.Restriction:
         return t.Restriction(str(word), condition, span=span)
 
-    def budget(self, span: Span, fault: t.Identifier, bound: t.Term) -> t.Budget:
-        return t.Budget(fault, bound, span=span)
-
     def unbounded(self, span: Span, fault: t.Identifier) -> t.Budget:
         return t.Budget(fault, None, span=span)
 
     def expect(self, span: Span, *expectations: t.Expectation) -> Expect:
         return Expect(expectations)
-
-    def expect_holds(self, span: Span) -> t.ExpectHolds:
-        return t.ExpectHolds(span=span)
 
     def expect_property(
         self, span: Span, path: Names, verdict: Token, steps: Token | None = None
@@ -293,11 +219,6 @@ class ClaimMaker(BehaviourMaker):
         word: Any = str(kind)
         number = int(count) if len(count) <= _COUNT_DIGITS else self._number(count)
         return t.ExpectCount(word, number, span=span)
-
-    def path(self, span: Span, *names: t.Identifier | None) -> Names:
-        return present(names)
-
-    goal_name = path
 
     def proof(
         self,

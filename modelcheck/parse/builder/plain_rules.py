@@ -1,0 +1,98 @@
+"""The grammar rules that need no method of the builder: they only pass on their children."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from modelcheck.parse import tree as t
+
+NODE_RULES: Final[dict[str, type[t.Node]]] = {
+    # types, binders, expressions and patterns
+    "set_type": t.SetType,
+    "bag_type": t.BagType,
+    "seq_type": t.SeqType,
+    "map_type": t.MapType,
+    "range_type": t.RangeType,
+    "binder": t.Binder,
+    "in_term": t.InTerm,
+    "in_range": t.InRange,
+    "in_subsets": t.InSubsets,
+    "implies": t.Implies,
+    "or_": t.Or,
+    "and_": t.And,
+    "not_": t.Not,
+    "if_term": t.If,
+    "seq_comprehension": t.SeqComprehension,
+    "each": t.Each,
+    "is_": t.Is,
+    "in_": t.In,
+    "subset": t.Subset,
+    "get": t.Get,
+    "next_": t.Next,
+    "index": t.Index,
+    "slice": t.Slice,
+    "make": t.Make,
+    "none_literal": t.NoneLiteral,
+    "comprehension": t.Comprehension,
+    "parenthesized": t.Parenthesized,
+    "form_pattern": t.FormPattern,
+    "some_pattern": t.SomePattern,
+    "none_pattern": t.NonePattern,
+    # declarations of names, state and actions; statements
+    "sort": t.Sort,
+    "alias": t.Alias,
+    "bare_form": t.Form,
+    "form_with_fields": t.Form,
+    "field": t.FieldDeclaration,
+    "let": t.Let,
+    "value_parameter": t.ValueParameter,
+    "upper_parameter": t.UpperParameter,
+    "function_parameter": t.FunctionParameter,
+    "init": t.Init,
+    "when": t.When,
+    "local_let": t.LocalLet,
+    "lose": t.Lose,
+    "return_value": t.ReturnMarker,
+    "abandon": t.Abandon,
+    "returns": t.Returns,
+    # templates, properties and checks
+    "upper_binding": t.TypeBinding,
+    "value_binding": t.ValueBinding,
+    "invariant": t.Invariant,
+    "axiom": t.Axiom,
+    "step": t.Step,
+    "event": t.Event,
+    "reachable": t.Reachable,
+    "always_possible": t.AlwaysPossible,
+    "forall_temporal": t.ForallTemporal,
+    "leads_to": t.LeadsTo,
+    "stops": t.StopsWhen,
+    "constraint": t.Constraint,
+    "lower_mapping": t.Mapping,
+    "setting": t.Setting,
+    "budget": t.Budget,
+    "expect_holds": t.ExpectHolds,
+}
+"""Rules whose children are, in order, the fields of a node. A declaration gets its doc comment."""
+
+LIST_RULES: Final = frozenset(
+    {
+        "arguments",
+        "binders",
+        "binding_names",
+        "bindings",
+        "block",
+        "body",
+        "events",
+        "fields",
+        "goal_name",
+        "head",
+        "lowers",
+        "mappings",
+        "path",
+        "pattern_arguments",
+        "uppers",
+        "variables",
+    }
+)
+"""Rules that stand for the tuple of their children, without the optional ones that are absent."""
