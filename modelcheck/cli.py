@@ -125,7 +125,7 @@ def _only(checks: Iterable[str]) -> str:
 
 @program.command()
 @click.option(
-    "--emit", type=click.Choice(["ir", "layout"]),
+    "--emit", type=click.Choice(["ir", "layout"]), hidden=True,
     help="Instead of searching, print the LLVM IR of each search, or the memory layout of a state.",
 )  # fmt: skip
 @click.option(

@@ -120,7 +120,7 @@ _SHARED = (
         "Liveness still needs room for all states on this machine.",
     ),
     click.option(
-        "--hand-over", type=click.IntRange(min=1), metavar="N",
+        "--hand-over", type=click.IntRange(min=1), metavar="N", hidden=True,
         help="With --cluster: hand over when a level has N states (default: a million), or when "
         "memory is short.",
     ),
@@ -141,7 +141,7 @@ _SHARED = (
     ),
     click.option(
         "--trace", "trace_order", type=click.Choice(["calm", "least"]), default="calm",
-        show_default=True,
+        hidden=True,
         help="Which shortest trace to show: calm has the fewest process switches and faults; "
         "least is the first in file order.",
     ),
