@@ -225,11 +225,11 @@ class CheckItem(_Item):
     def runtest(self) -> None:
         from modelcheck import api
         from modelcheck.api.readable import describe
+        from modelcheck.model.deadline import Deadline
         from modelcheck.model.limits import Limits
         from modelcheck.model.stopping import (
             TRACE_GRACE_SECONDS,
             OutOfTime,
-            TimeLimit,
             stopping_when,
         )
 
@@ -237,7 +237,7 @@ class CheckItem(_Item):
         limits = Limits(options.states, options.depth, options.seconds)
         with _interrupted_here():
             try:
-                with stopping_when(TimeLimit(options.seconds).is_over, TRACE_GRACE_SECONDS):
+                with stopping_when(Deadline(options.seconds).is_over, TRACE_GRACE_SECONDS):
                     check = self.file[self.name]
             except OutOfTime:
                 pytest.fail("--modelcheck-seconds stopped the evaluation of constants", False)

@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import os
 import sys
-import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from math import prod
@@ -27,6 +26,7 @@ from attrs import evolve
 from modelcheck import shipped
 from modelcheck.diagnostics import Diagnostic, Refused, hint
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
@@ -493,10 +493,11 @@ def simulate(
     from modelcheck.driver.search import refusing_uncompiled
     from modelcheck.native.simulation import simulate as engine
 
-    tries, began = [], time.monotonic()
+    tries = []
+    deadline = Deadline(None if settings is None else settings.seconds)
 
     def walk(sized: Check) -> Outcome:
-        tries.append(engine.simulate(sized, settings, progress, time.monotonic() - began))
+        tries.append(engine.simulate(sized, settings, progress, deadline))
         return tries[-1].outcome
 
     with refusing_uncompiled():

@@ -269,8 +269,8 @@ class Checking:
         if file.path not in self._carried_out:
             from modelcheck.solver.queries import Settings
 
-            seconds = interruption.left(self.options.limits.seconds)
-            settings = Settings(suggest=False).within(seconds)
+            deadline = interruption.deadline.within(self.options.limits.seconds)
+            settings = Settings(suggest=False, deadline=deadline)
             with asking("proofs") as advance:
                 proved = api.prove(file, None, settings, advance) if file.proofs else ()
             self._carried_out[file.path] = proved

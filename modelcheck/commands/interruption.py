@@ -7,7 +7,6 @@ everything when a second signal comes.
 
 from __future__ import annotations
 
-import math
 import signal
 import sys
 import threading
@@ -15,6 +14,8 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
+
+from modelcheck.model.deadline import Clock, Deadline
 
 _PATIENCE_SECONDS = 0.5
 
@@ -27,19 +28,23 @@ class TimeUp(Exception):
 
 
 class Interruption:
-    """The signals that this process was sent."""
+    """The signals that this process was sent, and the time limits of the command.
 
-    def __init__(self) -> None:
+    deadline  of the whole command, from `--total-seconds`
+    """
+
+    def __init__(self, clock: Clock = time.monotonic) -> None:
+        self._clock = clock
         self._first: int | None = None
-        self._deadline = math.inf
-        self._item_deadline = math.inf
+        self.deadline = Deadline()
+        self._item_deadline = Deadline()
         self._held = False
         self._other_reason: Callable[[], bool] = bool
 
     @property
     def came(self) -> bool:
         """Whether the work is to end. Who asks is trusted to see to it."""
-        if self._first is None and time.monotonic() < self._deadline:
+        if self._first is None and not self.deadline.has_expired:
             return self._other_reason()
         self._first = self._first or _TIME_UP
         _wake_after(0.0)
@@ -50,13 +55,13 @@ class Interruption:
 
         Searches watch the limit by themselves. This is for all that is evaluated around them.
         """
-        self._item_deadline = math.inf if seconds is None else time.monotonic() + seconds
+        self._item_deadline = Deadline(seconds, clock=self._clock)
 
     def item_is_over(self) -> bool:
         """Whether the current piece of work is to end. Unlike `came`, it leaves the alarm set."""
         if self._first is not None or self._other_reason():
             return True
-        return time.monotonic() >= min(self._deadline, self._item_deadline)
+        return self.deadline.has_expired or self._item_deadline.has_expired
 
     @property
     def name(self) -> str:
@@ -74,11 +79,6 @@ class Interruption:
         """Raises KeyboardInterrupt if the work is to end."""
         if self.came:
             raise KeyboardInterrupt
-
-    def left(self, seconds: float | None) -> float | None:
-        """So many seconds, or the command's last; None is no limit. The solver hears no alarm."""
-        least = min(self._deadline - time.monotonic(), math.inf if seconds is None else seconds)
-        return None if least == math.inf else max(least, 0.0)
 
     @contextmanager
     def listening(self) -> Iterator[None]:
@@ -118,7 +118,7 @@ class Interruption:
     def within(self, seconds: float | None) -> Iterator[None]:
         """After so many seconds the work ends as at a signal. Then this raises TimeUp."""
         if seconds is not None:
-            self._deadline = time.monotonic() + seconds
+            self.deadline = Deadline(seconds, clock=self._clock)
             if hasattr(signal, "SIGALRM") and signal.getsignal(signal.SIGALRM) == self._wake:
                 _wake_after(min(seconds + _PATIENCE_SECONDS, 1e8))
         try:
@@ -130,7 +130,8 @@ class Interruption:
             name, self._first = self.name, None
             raise TimeUp(name) from None
         finally:
-            self._deadline = self._item_deadline = math.inf
+            self.deadline = Deadline()
+            self._item_deadline = Deadline()
 
     @contextmanager
     def also(self, reason: Callable[[], bool]) -> Iterator[None]:
@@ -156,7 +157,7 @@ class Interruption:
             raise KeyboardInterrupt
 
     def _wake(self, _: int, __: FrameType | None) -> None:
-        if self._first is None and time.monotonic() >= self._deadline:
+        if self._first is None and self.deadline.has_expired:
             self._first = _TIME_UP
         if self._first is not None and not self._held:
             raise KeyboardInterrupt

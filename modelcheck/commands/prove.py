@@ -63,7 +63,8 @@ class Proving:
         settings, seconds = Settings(threads=threads, **self.given), self.options.limits.seconds
         if seconds is not None:
             settings = evolve(settings, pdr_seconds=seconds)
-        return settings.within(interruption.left(seconds))
+        # The solver does not hear the alarm of `--total-seconds`, so it gets that deadline too.
+        return evolve(settings, deadline=interruption.deadline.within(seconds))
 
     def prove(self, selection: Selection) -> None:
         """Carry out the proofs that are asked for."""

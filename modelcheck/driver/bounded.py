@@ -63,7 +63,9 @@ def check(
     """
     settings = settings or Settings()
     try:
-        found = bounded.search(check, most, settings, progress, settings.left(seconds))
+        found = bounded.search(
+            check, most, settings, progress, settings.deadline.remaining(seconds)
+        )
     except Unsupported as unsupported:
         return outcome(check, Bounded(-1, {}, {}), NoFormula(unsupported.what))
     return outcome(check, found)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import time
+import functools
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -10,9 +10,10 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck.driver.capacities import with_enough_room
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, TimeLimit, stopping_when
+from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.native.settings import SearchSettings
 from modelcheck.results.conclude import broken_off
 from modelcheck.results.outcome import Outcome
@@ -33,23 +34,23 @@ def search(
     annotate  adds explanations to the outcome; they are left out if the time limit ends it
     """
     told = None if progress is None else LatestProgress(progress)
-    time_limit = TimeLimit(limits.seconds, lambda: told is not None and told(told.last))
-    first_try: float | None = None
+    deadline = Deadline(limits.seconds).interrupted_by(lambda: told is not None and told(told.last))
+
+    @functools.cache
+    def engine_deadline() -> Deadline:
+        """The one deadline of all tries. It starts with the first, once the engine is imported."""
+        return Deadline(limits.seconds)
 
     def by_engine(
         sized: Check, limits: Limits, how: SearchSettings, told: Progress | None
     ) -> Outcome:
-        nonlocal first_try
-        if first_try is None:
-            first_try = time.monotonic()
-        spent = time.monotonic() - first_try
         if engine == "referee":
             from modelcheck.reference import engine as referee
 
-            return referee.check(sized, limits, how.keep_going, told, how.until, spent)
+            return referee.check(sized, limits, how.keep_going, told, how.until, engine_deadline())
         from modelcheck.driver.search import native
 
-        return native(sized, limits, evolve(how, spent=spent), told)
+        return native(sized, limits, how, told, engine_deadline())
 
     def look_up(
         sized: Check,
@@ -73,14 +74,14 @@ def search(
 
     try:
         # The engines stop by themselves. This covers what is evaluated before and between them.
-        with stopping_when(time_limit.is_over, NOTE_GRACE_SECONDS):
+        with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
             outcome = with_enough_room(check, look_up, probe)
     except OutOfTime:
-        return broken_off(check, NOTHING if told is None else told.last, time_limit.reason)
+        return broken_off(check, NOTHING if told is None else told.last, deadline.reason)
     except KeyboardInterrupt:
         if told is None or not told(told.last):
             raise
         return broken_off(check, told.last)
-    with suppress(OutOfTime), stopping_when(time_limit.is_over, NOTE_GRACE_SECONDS):
+    with suppress(OutOfTime), stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
         outcome = annotate(outcome)
     return outcome

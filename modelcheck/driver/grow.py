@@ -7,13 +7,16 @@ for everything between the check and them. Nothing below the check is tried.
 from __future__ import annotations
 
 import heapq
-import time
 from collections.abc import Callable, Iterator
 from operator import ge
 
 from modelcheck.diagnostics import Refused
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION
 from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
+
+LEAST_SECONDS_TO_TRY = 0.1
+"""With less time than this, no further instance is searched."""
 
 
 def grow(
@@ -24,11 +27,15 @@ def grow(
     search  from the sizes that differ, and the seconds that it may take. It may raise Refused
     """
     growth = first.check.growth()
-    given, end = growth.sizes, time.monotonic() + seconds
+    given, deadline = growth.sizes, Deadline(seconds)
     start, failed = tuple(given.values()), None
     held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str | Outcome]]()
     waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
-    while waiting and failed is None and (left := end - time.monotonic()) > 0.1:
+    while waiting and failed is None:
+        left = deadline.remaining()
+        assert left is not None
+        if left <= LEAST_SECONDS_TO_TRY:
+            break
         *_, sizes = heapq.heappop(waiting)
         changed = {name: n for name, n in zip(given, sizes, strict=True) if n != given[name]}
         try:

@@ -71,7 +71,7 @@ def with_searches(
     too_large: list[Mapping[str, int]] = []
     for sizes, instance in among if names else ():
         shown = proof.shown(sizes)
-        if settings.late:
+        if settings.deadline.has_expired:
             return
         if any(done.instance == shown for done in each.searched):
             continue
@@ -228,7 +228,9 @@ def _searched(
     how = SearchSettings(settings.threads, symmetry=symmetry)
     outcome = None
     for engine, limits in (("referee", _FEW), ("native", most)):
-        if settings.late or (outcome is not None and (not outcome.limits or is_enough(outcome))):
+        if settings.deadline.has_expired or (
+            outcome is not None and (not outcome.limits or is_enough(outcome))
+        ):
             break
         try:
             outcome = search(check, _within(limits, settings), engine, how, None, progress)
@@ -238,7 +240,7 @@ def _searched(
 
 
 def _within(limits: Limits, settings: Settings) -> Limits:
-    return evolve(limits, seconds=settings.left(limits.seconds))
+    return evolve(limits, seconds=settings.deadline.remaining(limits.seconds))
 
 
 def _is_state(model: Model, state: State) -> Term:

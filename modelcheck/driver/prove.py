@@ -66,7 +66,7 @@ def prove(
     finally:
         if certificate is not None:
             certificate.close()
-    return run.result(TIME_UP if settings.late else None)
+    return run.result(TIME_UP if settings.deadline.has_expired else None)
 
 
 @frozen
@@ -127,11 +127,11 @@ class _Run:
         proof, settings = self.proof, self.settings
         self.alive = engine.alive(proof, self.instances, settings, self.certificate)
         for number, argument in enumerate(proof.arguments):
-            if not settings.late:
+            if not settings.deadline.has_expired:
                 self._prove_line(number, argument)
-        if not settings.late:
+        if not settings.deadline.has_expired:
             self._prove_no_runtime_errors()
-        if settings.late:
+        if settings.deadline.has_expired:
             return
         if self.result().standing is Standing.PROVED and settings.self_check:
             assert self.alive is not None
@@ -232,7 +232,7 @@ class _Run:
     ) -> Iterator[Concluded]:
         for each in with_searches(self.proof, each, among, self.settings, self.told):  # noqa: B020
             yield each
-        yield evolve(each, searched_larger=not self.settings.late)
+        yield evolve(each, searched_larger=not self.settings.deadline.has_expired)
 
     def _advice(self, line: _NotInductive, *, suggest: bool) -> Iterator[Concluded]:
         """More and more about a counterexample to induction. No lemma mends a broken protocol."""
@@ -241,7 +241,7 @@ class _Run:
         each = self.lines[line.number]
         for each in self._in_larger(each, scopes(proof, self.instances, also=[larger])):  # noqa: B020
             yield each
-        if each.standing is Standing.VIOLATED or settings.late or not suggest:
+        if each.standing is Standing.VIOLATED or settings.deadline.has_expired or not suggest:
             return
         met = each.counterexample
         assert met is not None
@@ -249,7 +249,7 @@ class _Run:
         suggestion = suggest_lemma(proof, each.argument, line.known, example, *how)
         if suggestion is not None:
             yield evolve(each, counterexample=evolve(met, suggestion=suggestion))
-        elif met.reach is Reach.NOT_IN_SCOPE and not settings.late:
+        elif met.reach is Reach.NOT_IN_SCOPE and not settings.deadline.has_expired:
             state = nearest(example.proof, example.states[0], settings)
             yield evolve(each, counterexample=evolve(met, nearest=state))
 

@@ -116,12 +116,16 @@ def _confirmed(
     lines = (line for each in example.assumed for line in each.parts)
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
-    run = explore(semantics, Limits(states=_BY_REFEREE, seconds=settings.left()), lambda _: False)
+    run = explore(
+        semantics,
+        Limits(states=_BY_REFEREE, seconds=settings.deadline.remaining()),
+        lambda _: False,
+    )
     is_exhaustive = run.complete and not instance.capacities
     reach, way = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN, None
     initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
     for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
-        if (initial and depth > 0) or settings.late:
+        if (initial and depth > 0) or settings.deadline.has_expired:
             reach = Reach.UNKNOWN
             break
         if (nearest := judge.breach(condition, reached)) is not None:
@@ -162,7 +166,7 @@ def _violated(
 ) -> Counterexample | None:
     """A run that blocks or livelocks in one of the instances, up to the first that is too large."""
     for sizes, instance in among:
-        if settings.late or not searchable_liveness(instance, ranking.name):
+        if settings.deadline.has_expired or not searchable_liveness(instance, ranking.name):
             break
         outcome = search_instance(instance, [ranking.name], settings)
         if outcome is None:

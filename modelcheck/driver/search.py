@@ -8,7 +8,6 @@ over the states that it has found.
 from __future__ import annotations
 
 import gc
-import time
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 
@@ -18,6 +17,7 @@ from modelcheck.diagnostics import Diagnostic, Label, Refused
 from modelcheck.histories.numbering import with_new_history
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refinement
 from modelcheck.model.values import Binding, State
@@ -65,17 +65,21 @@ def native(
     limits: Limits,
     settings: SearchSettings,
     progress: Progress | None = None,
+    deadline: Deadline | None = None,
 ) -> Outcome:
-    """The outcome of a search in machine code. Raises Refused."""
-    began = time.monotonic()
+    """The outcome of a search in machine code. Raises Refused.
+
+    deadline  replaces `limits.seconds`, if the time began to run before this search
+    """
+    deadline = deadline or Deadline(limits.seconds)
     try:
-        return _freed(_search(check, limits, settings, progress))
+        return _freed(_search(check, limits, settings, progress, deadline))
     except (OrderMatters, Unsupported):  # perhaps only the renaming cannot be compiled
         if not (settings.symmetry and symmetry_of(check.model)):
             raise
     gc.collect()
-    plain = evolve(settings, symmetry=False, spent=settings.spent + time.monotonic() - began)
-    return _freed(_search(check, limits, plain, progress))
+    plain = evolve(settings, symmetry=False)
+    return _freed(_search(check, limits, plain, progress, deadline))
 
 
 def _freed(outcome: Outcome) -> Outcome:
@@ -86,20 +90,30 @@ def _freed(outcome: Outcome) -> Outcome:
 
 
 def _search(
-    check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
+    check: Check,
+    limits: Limits,
+    settings: SearchSettings,
+    progress: Progress | None,
+    deadline: Deadline,
 ) -> Outcome:
     if check.model.history is None or not (settings.checkpoint or settings.cluster):
-        return _run(check, limits, settings, progress)
+        return _run(check, limits, settings, progress, deadline)
     # Histories get the numbers that other processes have for them.
-    outcome = _run(evolve(check, model=with_new_history(check.model)), limits, settings, progress)
+    outcome = _run(
+        evolve(check, model=with_new_history(check.model)), limits, settings, progress, deadline
+    )
     return with_own_histories(evolve(outcome, check=check))
 
 
 def _run(
-    check: Check, limits: Limits, settings: SearchSettings, progress: Progress | None
+    check: Check,
+    limits: Limits,
+    settings: SearchSettings,
+    progress: Progress | None,
+    deadline: Deadline,
 ) -> Outcome:
     try:
-        with closing(Run(check, limits, settings, progress)) as run:
+        with closing(Run(check, limits, settings, progress, deadline)) as run:
             return _outcome(run)
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)

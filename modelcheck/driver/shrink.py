@@ -13,7 +13,8 @@ from time import monotonic
 from attrs import evolve
 
 from modelcheck.diagnostics import Refused
-from modelcheck.driver.grow import lack_of_room
+from modelcheck.driver.grow import LEAST_SECONDS_TO_TRY, lack_of_room
+from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.model import Check, ExpectCount, ExpectProperty
 from modelcheck.results.expectations import is_listed, matters
@@ -37,7 +38,10 @@ def is_too_large(outcome: Outcome) -> bool:
 
 
 def shrink(
-    first: Outcome, limits: Limits, search: Callable[[dict[str, int], Limits], Proposal]
+    first: Outcome,
+    limits: Limits,
+    search: Callable[[dict[str, int], Limits], Proposal],
+    clock: Clock = monotonic,
 ) -> Smaller:
     """From an outcome that was too large for the limits.
 
@@ -45,10 +49,10 @@ def shrink(
     """
     plain, row = first.check.sizes(), list(candidates(first.check.sizes(ranges=True)))
     limits, found = _allowance(first, limits), Smaller()
-    end = None if limits.seconds is None else monotonic() + limits.seconds
+    deadline = Deadline(limits.seconds, clock=clock)
     while row and found.tried < _MOST_TRIES:
-        if end is not None:
-            if (left := end - monotonic()) < 0.1:
+        if (left := deadline.remaining()) is not None:
+            if left < LEAST_SECONDS_TO_TRY:
                 break
             limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
         middle = len(row) // 2

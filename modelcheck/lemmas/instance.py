@@ -103,7 +103,7 @@ class Instance:
                 states, complete = _searched(model, self.sizes, not proof.sampled, settings)
                 if complete:
                     return states
-            states += [] if settings.late else _walked(model, self.sizes, settings)
+            states += [] if settings.deadline.has_expired else _walked(model, self.sizes, settings)
         return states
 
 
@@ -111,7 +111,7 @@ def _searched(
     model: Model, sizes: Mapping[str, int], symmetry: bool, settings: Settings
 ) -> tuple[list[State], bool]:
     """The nearest states up to renaming, and whether the search has seen all."""
-    limits = Limits(states=_MOST_SEARCHED, seconds=settings.left())
+    limits = Limits(states=_MOST_SEARCHED, seconds=settings.deadline.remaining())
     how = SearchSettings(1, symmetry=symmetry, keep_going=True)
     with closing(Run(Check("lemmas", model, ()), limits, how)) as run:
         if any(run.is_seen(each.name) for each in model.properties):
@@ -143,7 +143,7 @@ def _walked(model: Model, sizes: Mapping[str, int], settings: Settings) -> list[
 
 
 def _in_time(numbers: Iterable[int], settings: Settings) -> Iterator[int]:
-    return takewhile(lambda _: not settings.late, numbers)
+    return takewhile(lambda _: not settings.deadline.has_expired, numbers)
 
 
 def _some(codes: list[int], most: int) -> list[int]:

@@ -123,7 +123,7 @@ class Search:
         return [term_of(each, self._vocabulary, self._proof.names) for each in clauses[:_TAKEN]]
 
     def _check_time(self) -> None:
-        if self._settings.late:
+        if self._settings.deadline.has_expired:
             raise NoAnswer
 
     # --- instances ---

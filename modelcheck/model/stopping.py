@@ -16,8 +16,6 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from typing import TypeVar
 
-from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
-
 T = TypeVar("T")
 
 _BETWEEN_CHECKS_SECONDS = 0.05
@@ -116,44 +114,3 @@ def polling(items: Iterable[T]) -> Iterator[T]:
     for item in items:
         poll()
         yield item
-
-
-class TimeLimit:
-    """The time limit of one check, together with the caller's way to end it earlier.
-
-    seconds      counted from now; None is no limit
-    interrupted  whether the caller wants the work to end
-    spent        seconds of the limit that are already used
-    """
-
-    def __init__(
-        self, seconds: float | None, interrupted: Callable[[], object] = bool, spent: float = 0.0
-    ) -> None:
-        self._seconds, self._interrupted = seconds, interrupted
-        self._began = time.monotonic() - spent
-        self._was_interrupted = False
-
-    @property
-    def spent(self) -> float:
-        """Seconds that are used by now."""
-        return time.monotonic() - self._began
-
-    @property
-    def has_expired(self) -> bool:
-        """Whether the seconds are used up."""
-        return self._seconds is not None and self.spent > self._seconds
-
-    def _is_interrupted(self) -> bool:
-        self._was_interrupted = self._was_interrupted or bool(self._interrupted())
-        return self._was_interrupted
-
-    def is_over(self) -> bool:
-        """Whether the work is to end, for either reason."""
-        return self._is_interrupted() or self.has_expired
-
-    @property
-    def reason(self) -> Stop:
-        """Why the work was stopped, as `Outcome.limits` has it."""
-        if self._seconds is None or self._is_interrupted():
-            return INTERRUPTION
-        return Stop(StopReason.SECONDS, self._seconds)

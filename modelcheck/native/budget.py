@@ -6,7 +6,6 @@ a process of its own (see `background_compile`). Short code is always compiled t
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -14,6 +13,7 @@ from math import inf
 
 import psutil
 
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import OutOfTime, poll
 
 __all__ = ["Budget", "OutOfMemory", "OutOfTime", "current_budget"]
@@ -27,10 +27,13 @@ class OutOfMemory(Exception):
 
 
 class Budget:
-    """Seconds from now on, and bytes by which this process may grow; None is no limit."""
+    """The deadline of the compiler, and the bytes by which this process may grow meanwhile.
 
-    def __init__(self, seconds: float | None = None, memory: float | None = None) -> None:
-        self._end = inf if seconds is None else time.monotonic() + seconds
+    None is no limit.
+    """
+
+    def __init__(self, deadline: Deadline | None = None, memory: float | None = None) -> None:
+        self.deadline = deadline or Deadline()
         self.memory = inf if memory is None else memory
         self._before = 0 if memory is None else _resident()
         self._blocks = 0
@@ -38,7 +41,7 @@ class Budget:
     def check(self) -> None:
         """Raises OutOfTime or OutOfMemory if it is spent, and OutOfTime as `poll` does."""
         poll()
-        if time.monotonic() > self._end:
+        if self.deadline.has_expired:
             raise OutOfTime
         if self.memory < inf and _resident() - self._before > self.memory:
             raise OutOfMemory("the compiler needs more")
@@ -48,10 +51,6 @@ class Budget:
         self._blocks += 1
         if self._blocks % _BLOCKS_BETWEEN_LOOKS == 0:
             self.check()
-
-    def cancel(self) -> None:
-        """Leave no time; another thread may call this."""
-        self._end = -inf
 
     @contextmanager
     def applied(self) -> Iterator[None]:

@@ -15,6 +15,7 @@ from typing import TypeAlias, TypeVar
 
 from modelcheck.analysis.members import Member
 from modelcheck.analysis.possible_errors import errors_that_hide_each_other
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.model.model import (
@@ -32,7 +33,6 @@ from modelcheck.model.model import (
 from modelcheck.model.stopping import (
     TRACE_GRACE_SECONDS,
     StopCondition,
-    TimeLimit,
     stopping_when,
 )
 from modelcheck.model.terms import Term
@@ -120,8 +120,9 @@ Answer: TypeAlias = "Found | None"
 class Run:
     """A search of a check's model that has ended.
 
-    time_limit  covers the search, and the traces that are asked for after it
-    trace_cut   what left no time for some trace, as `Outcome.limits` has it; else empty
+    deadline   covers the search, and the traces that are asked for after it; by default
+               `limits.seconds` from now
+    trace_cut  what left no time for some trace, as `Outcome.limits` has it; else empty
 
     Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
     """
@@ -132,6 +133,7 @@ class Run:
         limits: Limits,
         settings: SearchSettings | None = None,
         progress: Progress | None = None,
+        deadline: Deadline | None = None,
     ) -> None:
         self.settings = settings or SearchSettings()
         self.check, self.model, self.limits = check, check.model, limits
@@ -141,15 +143,21 @@ class Run:
         keep_going, until = self.settings.keep_going, self.settings.until
         self.watch = Watch(check, progress, keep_going=keep_going, until=until)
         reports, self._so_far = Reports(self.watch.progress), NOTHING
-        self.time_limit = TimeLimit(
-            limits.seconds, lambda: reports.ask(lambda: self._so_far), self.settings.spent
+        self.deadline = deadline or Deadline(limits.seconds)
+        # The search and the passes report their own counts. In the other phases, this is how
+        # `progress` gets the chance to end the work.
+        self._interruptible = self.deadline.interrupted_by(
+            lambda: reports.ask(lambda: self._so_far)
         )
         self.trace_cut: tuple[Stop, ...] = ()
         try:
-            with Budget(limits.seconds, memory).applied(), stopping_when(self.time_limit.is_over):
+            with (
+                Budget(self.deadline, memory).applied(),
+                stopping_when(self._interruptible.is_over),
+            ):
                 self.prepared = prepare(self.model, self.settings.tuning, symmetry)
         except OutOfTime:
-            raise NotCompiled(self.time_limit.reason) from None
+            raise NotCompiled(self._interruptible.reason) from None
         except OutOfMemory:
             raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
         self.events: Events = self.prepared.lowered.events
@@ -157,7 +165,7 @@ class Run:
         with ExitStack() as self._opened:
             self.explored = self._explore()
             self._so_far = self.explored.snapshot
-            self._tracing = StopCondition(self.time_limit.is_over, TRACE_GRACE_SECONDS)
+            self._tracing = StopCondition(self._interruptible.is_over, TRACE_GRACE_SECONDS)
             if self.model.history is not None:
                 histories_of(self.model.history).raise_if_broken()
             self.why_open = why_open(self.explored.complete, self.explored.limits)
@@ -173,17 +181,17 @@ class Run:
     def _explore(self) -> Explored:
         prepared, settings, checkpoint = self.prepared, self.settings, None
         try:
-            with stopping_when(self.time_limit.is_over):
+            with stopping_when(self._interruptible.is_over):
                 initial = combinations(prepared.lowered, prepared.program.native)
         except OutOfTime:
-            raise NotCompiled(self.time_limit.reason) from None
+            raise NotCompiled(self._interruptible.reason) from None
         if settings.checkpoint is not None:
             folder = settings.checkpoint / f"{self.model.name}-{prepared.digest}"
             histories = histories_of(self.model.history) if self.model.history else None
             checkpoint = self._opened.enter_context(closing(Checkpoint(folder, histories)))
         how = (
             *(self.limits, self._decided, settings.threads, self.watch.progress),
-            *(self._beside, self.time_limit.spent, checkpoint),
+            *(self._beside, self.deadline, checkpoint),
         )
         if settings.cluster is None:
             search = Search(prepared.program, *how)
@@ -453,7 +461,7 @@ class Run:
     def stepper(self) -> Stepper:
         """Detailed code, compiled when it is first asked for."""
         if self._stepper is None:
-            optimised = self.has_many_steps and not self.time_limit.is_over()
+            optimised = self.has_many_steps and not self._interruptible.is_over()
             level = FOR_LONG_SEARCHES if optimised else AT_ONCE
             with Budget().applied():  # memory is not limited here, and time is by `in_time`
                 self._stepper = Stepper(self.model, level, self.shape)
@@ -468,7 +476,7 @@ class Run:
             with self._tracing.applied():
                 return work()
         except OutOfTime:
-            self.trace_cut = (self.time_limit.reason,)
+            self.trace_cut = (self._interruptible.reason,)
             return None
 
     def way(self, goal: Goal) -> ShortestPath:

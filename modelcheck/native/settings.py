@@ -24,7 +24,6 @@ class SearchSettings:
     least       of all shortest traces show the least, whoever acts and whatever fails
     surprises   put together only the traces of violations that the check does not expect
     symmetry    store one state for all that differ by a renaming of members
-    spent       seconds of the limit that are gone before it begins
     tuning      sizes and switches of the kernel, for tests
     checkpoint  the folder in which searches keep their finished levels
     cluster     the address of a Ray cluster, or an exchange, that takes over a large search
@@ -39,7 +38,6 @@ class SearchSettings:
     least: bool = False
     surprises: bool = False
     symmetry: bool = True
-    spent: float = 0.0
     tuning: Tuning | None = None
     checkpoint: Path | None = None
     cluster: Exchange | str | None = None

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, TimeLimit, stopping_when
+from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.verdicts import Case, find_in_time
@@ -23,34 +24,37 @@ def check(
     keep_going: bool = False,
     progress: Progress | None = None,
     until: Sequence[str] = (),
-    spent: float = 0.0,
+    deadline: Deadline | None = None,
 ) -> Outcome:
     """What a search of the check's model finds.
 
     keep_going  search everything, even when all that the check lists is decided
     progress    called now and then with the counts so far; it may end the search
     until       if given, search until each of these properties or errors was seen violated
-    spent       seconds of the limit that are already used
+    deadline    replaces `limits.seconds`, if the time began to run before this search
     """
     watch = Watch(check, progress, keep_going=keep_going, until=until)
     limits, reports, so_far = limits or Limits(), Reports(watch.progress), NOTHING
-    time_limit = TimeLimit(limits.seconds, lambda: reports.ask(lambda: so_far), spent)
+    deadline = deadline or Deadline(limits.seconds)
+    # The exploration reports its own counts. Before and after it, this is how `progress` gets the
+    # chance to end the work.
+    interruptible = deadline.interrupted_by(lambda: reports.ask(lambda: so_far))
     try:
-        with stopping_when(time_limit.is_over):
+        with stopping_when(interruptible.is_over):
             semantics = Semantics(check.model)
             run = explore(
                 semantics,
                 limits,
                 lambda run: watch.is_over(run.safety.steps),
                 watch.progress,
-                time_limit.spent,
+                deadline,
             )
     except OutOfTime:  # while constants and initial values were evaluated
-        return broken_off(check, NOTHING, time_limit.reason)
+        return broken_off(check, NOTHING, interruptible.reason)
     stats = run.stats
     so_far = Snapshot(stats.distinct, stats.generated, stats.depth, 0, 0, 0, stats.seconds)
-    with stopping_when(time_limit.is_over, TRACE_GRACE_SECONDS):
-        found, cut = find_in_time(Case(run, why_open(run.complete, run.limits)), time_limit)
+    with stopping_when(interruptible.is_over, TRACE_GRACE_SECONDS):
+        found, cut = find_in_time(Case(run, why_open(run.complete, run.limits)), interruptible)
     return conclude(
         check,
         found,

@@ -14,9 +14,10 @@ from attrs import Factory
 
 from modelcheck.interpreter.frame import Failed
 from modelcheck.lazy_attrs import define
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits, Stop, StopReason
-from modelcheck.model.stopping import OutOfTime, TimeLimit, stopping_when
+from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.values import State
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Semantics
@@ -75,12 +76,12 @@ def explore(
     limits: Limits,
     decided: Callable[[Exploration], bool],
     progress: Progress | None = None,
-    spent: float = 0.0,
+    deadline: Deadline | None = None,
 ) -> Exploration:
     """The states reachable within the limits, judged; up to the level in which `decided` says so.
 
-    decided  asked after every level: whether all that was asked for is known
-    spent    seconds of the limit that are already used
+    decided   asked after every level: whether all that was asked for is known
+    deadline  replaces `limits.seconds`, if the time began to run before this search
 
     A limit may end it in the middle of a state. That state has only some of its edges, and is not
     checked for deadlock; the exploration is then not `complete`.
@@ -88,12 +89,12 @@ def explore(
     safety = Safety(semantics)
     found = Exploration(semantics, Graph(), safety, enabled=[0] * len(semantics.model.actions))
     found.at_limits = [0] * semantics.model.limit_counts
-    search = _Search(found, limits, decided, progress, spent)
+    search = _Search(found, limits, decided, progress, deadline or Deadline(limits.seconds))
     try:
-        with stopping_when(search.time_limit.is_over):
+        with stopping_when(search.deadline.is_over):
             search.run()
     except OutOfTime:
-        found.limits += (search.time_limit.reason,)
+        found.limits += (search.deadline.reason,)
     return found
 
 
@@ -104,13 +105,13 @@ class _Search:
         limits: Limits,
         decided: Callable[[Exploration], bool],
         progress: Progress | None,
-        spent: float,
+        deadline: Deadline,
     ) -> None:
         self.found = found
         self.limits = limits
         self.decided = decided
         reports = Reports(progress)
-        self.time_limit = TimeLimit(limits.seconds, lambda: reports.tell(self._snapshot), spent)
+        self.deadline = deadline.interrupted_by(lambda: reports.tell(self._snapshot))
         self.level = range(0)
         self.expanded = 0
         self.numbers: dict[State, int] = {}
@@ -173,8 +174,8 @@ class _Search:
 
     def _must_end(self) -> bool:
         """Whether time is up, or whoever waits has had enough."""
-        if self.time_limit.is_over():
-            self.found.limits += (self.time_limit.reason,)
+        if self.deadline.is_over():
+            self.found.limits += (self.deadline.reason,)
             return True
         return False
 

@@ -8,6 +8,7 @@ from typing import assert_never
 
 from modelcheck.interpreter.frame import Frame
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Stop
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -23,7 +24,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.stopping import OutOfTime, TimeLimit
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.reference.liveness import judge_liveness
 from modelcheck.reference.possible import judge_always_possible
 from modelcheck.reference.refinement import judge_refinement
@@ -65,7 +66,7 @@ def _finders(case: Case) -> Iterator[tuple[str, FoundKind, Callable[[Case], Foun
         yield kind, kind, partial(_of_error, kind=kind)
 
 
-def find_in_time(case: Case, time_limit: TimeLimit) -> tuple[tuple[Found, ...], tuple[Stop, ...]]:
+def find_in_time(case: Case, deadline: Deadline) -> tuple[tuple[Found, ...], tuple[Stop, ...]]:
     """As `find_all`, but where `poll` raises, the finding is undecided or lacks its trace.
 
     The second result is then the reason of the time limit, as `Outcome.limits` has it.
@@ -76,7 +77,7 @@ def find_in_time(case: Case, time_limit: TimeLimit) -> tuple[tuple[Found, ...], 
         try:
             found.append(find(case))
         except OutOfTime:
-            cut = (time_limit.reason,)
+            cut = (deadline.reason,)
             # What was not evaluated may hide a runtime error, so nothing more is known to hold.
             case = Case(case.run, case.why_open or why_open(False, cut))
             found.append(_without_time(case, name, kind))

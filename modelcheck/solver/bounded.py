@@ -18,6 +18,7 @@ import z3
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define, frozen
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -49,7 +50,7 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
-from modelcheck.solver.queries import Settings, words
+from modelcheck.solver.queries import Settings, set_timeout, words
 
 JUDGED = (Invariant, Reachable, StepProperty)
 """The properties that a bounded search can say something of."""
@@ -100,7 +101,7 @@ def search(
     seconds   for all of it; `settings` has those for one question
     """
     began = time.monotonic()
-    deadline = None if seconds is None else began + seconds
+    deadline = Deadline(seconds)
     late = () if seconds is None else (Stop(StopReason.SECONDS, round(seconds, 1)),)
     try:
         with settings.within(seconds).stopping():
@@ -290,7 +291,7 @@ class _Unrolling:
 
     formulas: Formulas
     settings: Settings
-    deadline: float | None
+    deadline: Deadline
     open: set[str] = Factory(lambda self: set(judged(self.formulas.model)), takes_self=True)
     met: dict[str, Witness] = Factory(dict)
     unsolved: dict[str, tuple[int, str]] = Factory(dict)
@@ -356,18 +357,15 @@ class _Unrolling:
 
     def _any_of(self, conditions: Iterable[z3.BoolRef]) -> tuple[bool | None, str]:
         """Whether some run satisfies one of the conditions; None if that is not known, and why."""
-        left = None if self.deadline is None else self.deadline - time.monotonic()
-        if left is not None and left <= 0:
+        if self.deadline.has_expired:
             self.late = True
             return None, "the time was up"
-        limits = [each for each in (left, self.settings.seconds) if each is not None]
-        if limits:
-            self._solver.set("timeout", max(1, int(1000 * min(limits))))
+        set_timeout(self._solver, self.deadline.remaining(self.settings.seconds))
         asked = z3.FreshConst(z3.BoolSort(), "asked")
         self._solver.add(z3.Implies(asked, z3.Or(list(conditions))))
         status = interruptible.check(self._solver, asked)
         if status == z3.unknown:
-            self.late = self.deadline is not None and time.monotonic() >= self.deadline
+            self.late = self.deadline.has_expired
             return None, words(self._solver.reason_unknown())
         return status == z3.sat, ""
 

@@ -161,7 +161,7 @@ def example(
 
     def wanted() -> Iterator[Mapping[str, int]]:
         yield from _wanted(proof, SMALL)
-        if not trying.late and (own := solvers_sizes(proof, asked, trying)):
+        if not trying.deadline.has_expired and (own := solvers_sizes(proof, asked, trying)):
             yield own
         yield from _wanted(proof)
 
@@ -176,7 +176,7 @@ def example(
                 yield sizes, with_capacities(instance, least)
 
     for sizes, instance in candidates():
-        if trying.late:
+        if trying.deadline.has_expired:
             break
         found = _in_instance(sizes, instance, induction, asked, settings)
         if found is not None:
@@ -202,7 +202,7 @@ def _smaller(
         for fewer in range(1, min(size, _ALONE + 1)):  # of a truth value there are none
             sizes = {**dict(found.sizes), name: fewer}
             instance = instances(sizes)
-            if instance is None or settings.late:
+            if instance is None or settings.deadline.has_expired:
                 continue
             again = _in_instance(sizes, instance, induction, asked, settings)
             if again is not None:

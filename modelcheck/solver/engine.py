@@ -111,7 +111,7 @@ def judge(
                         queries.append(_query(asked, answer, "counterexample"))
                         return found
                     open_[asked] = answer
-                if settings.late:
+                if settings.deadline.has_expired:
                     break
                 tell(f"{len(queries)} queries proved, {len(open_)} open, at {asked.about}")
         return None
@@ -127,7 +127,7 @@ def judge(
         reason = f"the encoding has no formula for {unsupported.what}"
         return Judged(argument, (), unknown=reason)
     # Past the deadline, questions may have been left out: nothing is proved then.
-    unknown = TIME_UP if settings.late else None
+    unknown = TIME_UP if settings.deadline.has_expired else None
     if found is None and unknown is None:
         found = refuted([each for each in open_ if open_[each].status == "unknown"], settings)
     if found is not None:
@@ -203,7 +203,7 @@ def alive(
     for sizes, smallest in scopes(proof, instances):
         larger = LARGER_CAPACITIES if smallest.capacities else ()
         for instance in chain([smallest], (with_capacities(smallest, each) for each in larger)):
-            if settings.late:
+            if settings.deadline.has_expired:
                 return None
             system = System(instance.model)
             state = system.state("s")

@@ -19,9 +19,10 @@ from threading import Event, Lock
 from typing import Any, Literal, NamedTuple
 
 import z3
-from attrs import evolve
+from attrs import evolve, field
 
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import stopping_when
 from modelcheck.results.query_subject import Subject
 from modelcheck.solver import interruptible
@@ -47,7 +48,7 @@ class Settings:
     seconds      for each question; None for no limit
     threads      how many questions are asked at a time
     certificate  a directory for the questions, as SMT-LIB 2 files
-    deadline     for all the work, on the clock of `time.monotonic`; `within` sets it
+    deadline     for all the work
     suggest      whether to go on after a counterexample to induction: to search larger instances,
                  and to look for a lemma
     pdr_seconds  to find the lemmas of one line `by pdr`
@@ -59,30 +60,18 @@ class Settings:
     threads: int = 1
     seed: int = 0
     certificate: Path | None = None
-    deadline: float | None = None
+    deadline: Deadline = field(factory=Deadline, eq=False)
     suggest: bool = True
     pdr_seconds: float = 120.0
     self_check: bool = True
 
     def within(self, seconds: float | None) -> Settings:
         """With a deadline so many seconds from now, unless there is an earlier one."""
-        ends = None if seconds is None else time.monotonic() + seconds
-        return evolve(self, deadline=_least(self.deadline, ends))
+        return evolve(self, deadline=self.deadline.within(seconds))
 
     def each_within(self, seconds: float) -> Settings:
         """With at most so many seconds for each question."""
-        return evolve(self, seconds=_least(self.seconds, seconds))
-
-    def left(self, most: float | None = None) -> float | None:
-        """Seconds until the deadline, 0 after it, and `most` at most; None if nothing limits."""
-        if self.deadline is None:
-            return most
-        return _least(max(0.0, self.deadline - time.monotonic()), most)
-
-    @property
-    def late(self) -> bool:
-        """Whether the deadline has passed."""
-        return self.left() == 0
+        return evolve(self, seconds=seconds if self.seconds is None else min(self.seconds, seconds))
 
     def stopping(self) -> AbstractContextManager[None]:
         """A block in which building formulas, and evaluating, raise OutOfTime at the deadline.
@@ -90,11 +79,7 @@ class Settings:
         Building a formula can take far longer than solving it: three nested quantifiers over a
         table of 216 rows make ten million subformulas.
         """
-        return stopping_when(lambda: self.late)
-
-
-def _least(*limits: float | None) -> float | None:
-    return min((each for each in limits if each is not None), default=None)
+        return stopping_when(self.deadline.is_over)
 
 
 def set_timeout(solver: Any, seconds: float | None) -> None:
@@ -220,9 +205,9 @@ class Incremental:
 
     def check(self, *assumptions: Any) -> Any:
         """z3.sat, z3.unsat or z3.unknown, under the assumptions. Raises KeyboardInterrupt."""
-        if self._settings.late:
+        if self._settings.deadline.has_expired:
             return z3.unknown
-        seconds = self._settings.left(self._settings.seconds)
+        seconds = self._settings.deadline.remaining(self._settings.seconds)
         if seconds != self._timeout:  # to set it costs more than an easy question
             set_timeout(self._solver, seconds)
             self._timeout = seconds
@@ -259,7 +244,7 @@ def _ask(
     started, reason = time.monotonic(), "no way to ask it was tried"
     too_weak: list[_Way] = []
     for way in ways:
-        if settings.late or (dropped is not None and dropped.is_set()):
+        if settings.deadline.has_expired or (dropped is not None and dropped.is_set()):
             reason = TIME_UP
             break
         if any(way.order >= each.order and way.costly <= each.costly for each in too_weak):
@@ -270,8 +255,9 @@ def _ask(
         kept = [each for each in copies if way.costly or not is_costly(each)]
         rewritten = ordered(kept) if way.order else None
         solver = z3.Solver(ctx=context)
-        limit = _least(settings.seconds and way.share * settings.seconds, way.at_most)
-        set_timeout(solver, settings.left(limit))
+        share = None if settings.seconds is None else way.share * settings.seconds
+        limit = min((each for each in (share, way.at_most) if each is not None), default=None)
+        set_timeout(solver, settings.deadline.remaining(limit))
         solver.set("random_seed", settings.seed + way.options.get("random_seed", 0))
         for name, value in way.options.items():
             if name != "random_seed":

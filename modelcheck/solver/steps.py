@@ -54,7 +54,7 @@ class Steps:
         kept = [same(a, b) for a, b in zip(before, after, strict=True)]
         self._steps: list[tuple[Transition, Expr]] = []
         for step in system.steps(before):
-            if settings.late:
+            if settings.deadline.has_expired:
                 raise NoAnswer
             values = zip(kept, before, step.after, after, strict=True)
             leads = (keeps if new is old else same(new, to) for keeps, old, new, to in values)
@@ -109,7 +109,8 @@ class Steps:
     def _switch(self, each: Goal, broken: bool) -> Any:
         """What is assumed for it to hold before the step, or to be broken by it."""
         if (id(each), broken) not in self._switches:
-            if self._settings.late:  # to make a formula may take longer than to solve it
+            # Making a formula may take longer than solving it.
+            if self._settings.deadline.has_expired:
                 raise NoAnswer
             switch = z3.Bool(f"switch{len(self._switches)}")
             self._add(implied(switch, self._claim(each, broken)))

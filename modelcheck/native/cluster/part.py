@@ -32,7 +32,7 @@ from modelcheck.native.kernel.abi import Struct
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.memory import allocate
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Passes
 from modelcheck.native.passes.refinement import RefinementChecker, Seen
 from modelcheck.native.search.checkpoint import (
@@ -296,7 +296,9 @@ class Part(Searcher):
         if first >= end:
             return None
         checker = self._checker(name)
-        with closing(Passes(self._store, checker.places, Deadline(Reports(None), NOTHING))) as all_:
+        with closing(
+            Passes(self._store, checker.places, PassMonitor(Reports(None), NOTHING))
+        ) as all_:
             seen = checker.level(self.levels.between(first, end), steps, all_)
         self._raise_if_broken()
         return seen

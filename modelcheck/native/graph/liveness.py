@@ -39,7 +39,7 @@ from modelcheck.native.lower.claims import (
     lower_claims,
 )
 from modelcheck.native.passes.components import ComponentFinder, Components, stepping_place
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Passes
 from modelcheck.native.passes.possible import (
     PossibilityChecker,
@@ -95,11 +95,11 @@ class FairRuns:
     run: Run
     code: Predicates
     backwards: Callable[[], PossibilityChecker]
-    deadline: Deadline
+    monitor: PassMonitor
 
     @classmethod
     def of(
-        cls, run: Run, predicates: Sequence[Predicate], level: int, deadline: Deadline
+        cls, run: Run, predicates: Sequence[Predicate], level: int, monitor: PassMonitor
     ) -> FairRuns:
         """Compile the code. Raises Unsupported."""
         model = evolve(run.model, properties=(), stops=None)
@@ -109,20 +109,20 @@ class FairRuns:
         native = with_kernel("components", program.module, run.shape, level, **constants)
         code = Predicates(native, program, places_of(program, run.settings.threads))
         back = partial(PossibilityChecker, run.model, (), run.shape, run.settings.threads, level)
-        return cls(run, code, cache(back), deadline)
+        return cls(run, code, cache(back), monitor)
 
     def truths(self) -> Truths:
         """The predicates in every state. Raises OutOfTime, OutOfMemory, Stopped."""
-        with closing(Passes(self.run.store, self.code.places, self.deadline)) as passes:
+        with closing(Passes(self.run.store, self.code.places, self.monitor)) as passes:
             truths = self.code.judge(self.run.explored, passes)
             make_indexed(passes)
             return truths
 
     def pinning(self, members: Sequence[Member]) -> FairRuns:
         """The same for a new search, which does not rename these. Raises OutOfTime, OutOfMemory."""
-        run = self.run.pinning(members, self.deadline.left, self.deadline.tell)
+        run = self.run.pinning(members, self.monitor.deadline.remaining(), self.monitor.tell)
         if not run.explored.complete:
-            self.deadline.check()
+            self.monitor.check()
             raise OutOfMemory("there is no room for the search of one choice of names")
         return evolve(self, run=run)
 
@@ -196,7 +196,7 @@ class Obligations:
             c.allocate("obligations", len(obligations))[:] = [each.address for each in obligations]
             c.allocate("pending", len(obligations))
             c.obligation_count, c.dirty, c.roots = len(obligations), dirty.address, roots.address
-        with closing(Passes(self.run.store, places, runs.deadline)) as passes:
+        with closing(Passes(self.run.store, places, runs.monitor)) as passes:
             while dirty:
                 passes.go(runs.code.native, "sweep", self.run.store.used())
                 # What one pass in the order of the arena has left over is followed depth first.
@@ -233,7 +233,7 @@ class Obligations:
         roots, pending = self._roots, self._pending_any(self.claims)
         if len(set(self._families.values())) == 1:
             return pending
-        found = self._finder.components(self._bitmap(pending), roots, None, self.runs.deadline)
+        found = self._finder.components(self._bitmap(pending), roots, None, self.runs.monitor)
         with closing(found):
             return found.fair.bits
 
@@ -249,7 +249,7 @@ class Obligations:
             return None
         with ExitStack() as memory:
             within, must = self._bitmap(allowed, memory), self._bitmap(open_, memory)
-            found = self._finder.components(within, self._roots, must, self.runs.deadline)
+            found = self._finder.components(within, self._roots, must, self.runs.monitor)
             if not memory.enter_context(closing(found)).fair:
                 return None
             if family[claim]:
@@ -290,7 +290,7 @@ class Obligations:
         """Where the claim is pending and no path of actions leads to its goal."""
         reach = self._bitmap(self.truths.maps[claim.goal].bits, memory)
         back = self.runs.backwards()
-        with closing(Passes(self.run.store, back.places, self.runs.deadline)) as passes:
+        with closing(Passes(self.run.store, back.places, self.runs.monitor)) as passes:
             spread_back(back.native, reach, passes)
         reach.bits = self._pending[claim].bits & ~reach.bits
         return reach
@@ -299,7 +299,7 @@ class Obligations:
         """The shortest trace to a target in which the claim is pending. It ends in a loop."""
         if claim.obligation.kind in ("leads to", "eventually"):
             premise = None if claim.premise is None else self.truths.maps[claim.premise]
-            trace = shortest_pending(self.run, premise, open_, targets, self.runs.deadline)
+            trace = shortest_pending(self.run, premise, open_, targets, self.runs.monitor)
         else:
             levels = self.run.explored.levels
             steps = next(
@@ -317,7 +317,7 @@ class Obligations:
         """The stem with a fair loop, somewhere in which the goal does not hold."""
         run, index = self.run, cache(self.run.index)
         entry = run.prepared.lowered.layout.pack(stem.states[-1])
-        graph, inside = StoredGraph(run, self.runs.deadline), found.same(index(entry))
+        graph, inside = StoredGraph(run, self.runs.monitor), found.same(index(entry))
         try:
             loop = fair_loop(graph, lambda s: inside(index(s)), entry, lambda s: open_[index(s)])
         except TooFar:

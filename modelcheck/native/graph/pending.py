@@ -8,7 +8,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.engine import MOST_STEPS, Run, TooLong
 from modelcheck.native.lower.pending import SearchAddresses, lower_pending
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap
 from modelcheck.native.search.breadth_first import NEVER, explore
 from modelcheck.native.search.marks import Goal
@@ -30,7 +30,7 @@ def shortest_pending(
     premise: Bitmap | None,
     open_: Bitmap,
     targets: Bitmap,
-    deadline: Deadline,
+    monitor: PassMonitor,
 ) -> Trace:
     """The trace to the nearest target in which the goal is owed; there must be one.
 
@@ -61,18 +61,18 @@ def shortest_pending(
     if premise is None:
         owed = 1 << lowered.layout.entries[-1].offset
         initial = evolve(initial, base=initial.base | owed)
-    limits = Limits(seconds=deadline.left, memory=max(1, store.budget - store.bytes))
+    limits = Limits(seconds=monitor.deadline.remaining(), memory=max(1, store.budget - store.bytes))
     explored = explore(
         program,
         initial,
         limits,
         decided=lambda first_hit: first_hit[0] != NEVER,
         threads=settings.threads,
-        progress=deadline.tell,
+        progress=monitor.tell,
         pinned=store.group.pinned,
     )
     if explored.first_hit[0] == NEVER:
-        deadline.check()
+        monitor.check()
         raise OutOfMemory("there is no room for the search of a lasso")
     goal = Goal(max(0, explored.first_hit[0] + 1), judging=0)
     if goal.steps > MOST_STEPS:

@@ -36,7 +36,7 @@ from modelcheck.native.graph.liveness import (
 )
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Pass, Passes
 from modelcheck.native.passes.possible import PossibilityChecker, as_invariant
 from modelcheck.native.passes.refinement import RefinementChecker
@@ -107,7 +107,6 @@ class GraphChecker:
 
     def __init__(self, run: Run, choices: Choices) -> None:
         self.run, self.model, self._choices = run, run.model, choices
-        limits = run.limits
         self.found: dict[str, GraphFinding] = {}
         self.errors: dict[ErrorKind, int] = {}
         """How far away an error was met here, for the kinds that were."""
@@ -120,14 +119,12 @@ class GraphChecker:
         self._judged: list[tuple[Predicate, Where]] = []
         self._mappings: list[str] = []
         self._whole_stepper: Stepper | None = None
-        began, end = time.monotonic(), None
-        if limits.seconds is not None:
-            end = began + max(_LEAST_SECONDS, limits.seconds - run.time_limit.spent)
-        self._deadline = Deadline(
-            Reports(run.watch.progress), run.explored.snapshot, limits.seconds, end
-        )
+        began = time.monotonic()
+        deadline = run.deadline.at_least(_LEAST_SECONDS)
+        self._monitor = PassMonitor(Reports(run.watch.progress), run.explored.snapshot, deadline)
         long = run.explored.levels.states > _MANY_STATES or run.has_many_steps
-        hurry = end is not None and end - began < _HURRY_SECONDS
+        remaining = deadline.remaining()
+        hurry = remaining is not None and remaining < _HURRY_SECONDS
         self._level = FOR_LONG_SEARCHES if long and not hurry else AT_ONCE
         self._judge_all()
         self.seconds = time.monotonic() - began
@@ -200,29 +197,29 @@ class GraphChecker:
         While code is compiled nobody is told how far it is, and whoever has had enough may
         interrupt it.
         """
-        self._deadline.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
+        self._monitor.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
         try:
-            self._deadline.check()
-            budget = Budget(self._deadline.left, self.run.store.budget)
-            with budget.applied(), stopping_when(self._deadline.is_over):
+            self._monitor.check()
+            budget = Budget(self._monitor.deadline, self.run.store.budget)
+            with budget.applied(), stopping_when(self._monitor.is_over):
                 judge()
             return None
         except (OutOfTime, Stopped):
-            stop = self._deadline.stop
+            stop = self._monitor.stop
         except OutOfMemory:
             stop = Stop(StopReason.MEMORY, self.run.store.budget)
         except StatesLost as lost:
-            stop = self._deadline.stop if self._deadline.is_over() else lost.stop
+            stop = self._monitor.stop if self._monitor.is_over() else lost.stop
         except KeyboardInterrupt:
-            if not self._deadline.reports.ask(self._deadline.snapshot):
+            if not self._monitor.reports.ask(self._monitor.snapshot):
                 raise
-            stop = self._deadline.stop
+            stop = self._monitor.stop
         self.cut = reasons.Stopped((stop,))
         return self.cut
 
     def _in_passes(self, places: list[Pass], judge: Callable[[Passes], None]) -> None:
         """Judge what goes over all states."""
-        with closing(Passes(self.run.store, places, self._deadline)) as passes:
+        with closing(Passes(self.run.store, places, self._monitor)) as passes:
             judge(passes)
 
     # --- always possible ---
@@ -384,7 +381,7 @@ class GraphChecker:
                     each.name, each.obligations, choices, predicates, each.through
                 )
                 own[each.name] = predicates[first:]
-            runs = FairRuns.of(self.run, tuple(predicates), self._level, self._deadline)
+            runs = FairRuns.of(self.run, tuple(predicates), self._level, self._monitor)
             self._unseen[name] = runs.code.program.may_meet
             truths = runs.truths()
             self._met(name, truths.errors)
@@ -392,7 +389,7 @@ class GraphChecker:
                 for each in asked:
                     if self._is_enough():
                         return
-                    self._deadline.about, lines = each.name, len(each.obligations)
+                    self._monitor.about, lines = each.name, len(each.obligations)
                     answer = answers[each.name] = owed.answer(lines, claims[each.name])
                     if answer.broken is not None:
                         self._broken.add(each.name)

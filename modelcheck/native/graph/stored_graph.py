@@ -10,7 +10,7 @@ from modelcheck.model.values import Value
 from modelcheck.native import record
 from modelcheck.native.engine import Run
 from modelcheck.native.layout import ghost_bits
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.search.stepper import Record
 from modelcheck.results.graph import Edge
 from modelcheck.results.lasso import FairInstance, Taken
@@ -31,7 +31,7 @@ class StoredGraph:
     """
 
     run: Run
-    deadline: Deadline
+    monitor: PassMonitor
     instances: list[FairInstance] = field(factory=list)
     _numbers: dict[FairInstance, int] = field(factory=dict, repr=False)
     _steps: dict[int, list[Taken]] = field(factory=dict, repr=False)
@@ -54,7 +54,7 @@ class StoredGraph:
     def _check_limits(self) -> None:
         if len(self._steps) >= MOST_STATES:
             raise TooFar
-        self.deadline.check()
+        self.monitor.check()
 
     def enabled_in(self, state: int) -> frozenset[int]:
         """See Fair."""

@@ -14,7 +14,7 @@ from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.claims import key_words
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import Region
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Pass
 from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.search.store import Store
@@ -117,7 +117,7 @@ class ComponentFinder:
     # --- walking ---
 
     def components(
-        self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None, deadline: Deadline
+        self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None, monitor: PassMonitor
     ) -> Components:
         """The fair components among the allowed states, from the roots.
 
@@ -142,7 +142,7 @@ class ComponentFinder:
             c.root_word, c.order = 0, 1
             if c.label < 2 * MOST_STATES:
                 raise OutOfMemory("there are too many components")
-            self._walk(deadline)
+            self._walk(monitor)
             if not left:
                 for each in (left, before):
                     if each is not None:
@@ -153,19 +153,19 @@ class ComponentFinder:
                 before.close()
             allowed = roots = before = left
 
-    def _walk(self, deadline: Deadline) -> None:
+    def _walk(self, monitor: PassMonitor) -> None:
         """Until it is done."""
         c = self.c
         self.store.c.stop = 0
-        deadline.total = self.store.inserted
+        monitor.total = self.store.inserted
         function, address = stoppable(self.native.function("components", 1)), c.address
 
         def stop() -> None:
             self.store.c.stop = 1
 
         def tick() -> None:
-            deadline.done = c.order
-            if deadline.is_over():
+            monitor.done = c.order
+            if monitor.is_over():
                 stop()
                 pool.cancellation.cancel()
 

@@ -11,7 +11,7 @@ from modelcheck.native.budget import OutOfTime
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, struct
 from modelcheck.native.memory import Region
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Shape
@@ -38,8 +38,8 @@ class Passes:
     An interruption stops the threads and goes on.
     """
 
-    def __init__(self, store: Store, places: Sequence[Pass], deadline: Deadline) -> None:
-        self.store, self.places, self.deadline = store, places, deadline
+    def __init__(self, store: Store, places: Sequence[Pass], monitor: PassMonitor) -> None:
+        self.store, self.places, self.monitor = store, places, monitor
         self.pool = ThreadPool(len(places), self._stop, self._tick)
         store.c.stop = 0
         for place in places:
@@ -63,7 +63,7 @@ class Passes:
 
         Raises OutOfTime.
         """
-        self.deadline.check()
+        self.monitor.check()
         function = stoppable(native.function(name, 3))
         chunks = list(_chunks(ranges))
         if down:
@@ -71,9 +71,9 @@ class Passes:
         self.store.c.stop = 0
         for place in self.places:
             place.c.down = down
-        self.deadline.total = sum(stop - first for first, stop in chunks)
-        self.deadline.done = 0
-        if alone or self.deadline.total <= _FEW:
+        self.monitor.total = sum(stop - first for first, stop in chunks)
+        self.monitor.done = 0
+        if alone or self.monitor.total <= _FEW:
             places = self.places[:1]
         else:
             places = self.places
@@ -89,7 +89,7 @@ class Passes:
                     first, stop = chunks[number]
                     if function(place.c.address, first, stop):
                         return Status.STOPPED
-                    self.deadline.done += stop - first
+                    self.monitor.done += stop - first
                 return Status.DONE
 
             return run
@@ -97,10 +97,10 @@ class Passes:
         statuses = self.pool.run([work(place) for place in places])
         if Status.STOPPED in statuses:
             raise OutOfTime
-        self.deadline.check()
+        self.monitor.check()
 
     def _tick(self) -> None:
-        if self.deadline.is_over():
+        if self.monitor.is_over():
             self._stop()
             self.pool.cancellation.cancel()
 

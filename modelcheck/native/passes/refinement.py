@@ -98,7 +98,7 @@ class RefinementChecker:
         for depth in range(finished):
             steps = nearest is None and depth < finished - (0 if explored.complete else 1)
             if elsewhere is not None and depth >= elsewhere.first:
-                seen = list(elsewhere.refine(self.name, depth, steps, passes.deadline.is_over))
+                seen = list(elsewhere.refine(self.name, depth, steps, passes.monitor.is_over))
             else:
                 seen = [self.level(levels.ranges(depth), steps, passes)]
             if depth == 0:
@@ -145,7 +145,7 @@ class RefinementChecker:
         for first, stop in ranges:
             for index in range(first, stop):
                 if (index - first) % _BETWEEN_LOOKS_AT_THE_CLOCK == 0:
-                    passes.deadline.check()
+                    passes.monitor.check()
                 code = joined(store.state(index))
                 state = state_words(code, len(store.state(index)))
                 answer = map_state(place.c.address, ctypes.addressof(state))

@@ -21,6 +21,7 @@ from attrs import evolve, field
 
 from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import struct
@@ -152,7 +153,7 @@ class Search(Searcher):
 
     decided     asked with the initial states, and after every level that saw something new
     beside      the bytes that the search takes beside its store; they count
-    spent       seconds of the limit that are gone: the compiler's
+    deadline    replaces `limits.seconds`, if the time began to run before this search
     checkpoint  levels that it has are read and not searched; the others are written to it
 
     The counts, the levels as sets and the events are the same for any number of threads. An
@@ -167,11 +168,12 @@ class Search(Searcher):
         threads: int,
         progress: Progress | None,
         beside: Callable[[], int] = int,
-        spent: float = 0.0,
+        deadline: Deadline | None = None,
         checkpoint: Checkpoint | None = None,
     ) -> None:
         self.limits, self.decided, self.reports = limits, decided, Reports(progress)
-        self.spent, self.checkpoint = spent, checkpoint
+        self.deadline = deadline or Deadline(limits.seconds)
+        self.checkpoint = checkpoint
         self.first_hit = [NEVER] * program.shape.hits
         self.complete = False
         self.between_levels = True
@@ -390,9 +392,8 @@ class Search(Searcher):
         """Time is up, or whoever waits has had enough."""
         if self.reports.tell(self._snapshot):
             return INTERRUPTION
-        seconds = self.limits.seconds
-        if seconds is not None and time.monotonic() - self.started + self.spent > seconds:
-            return Stop(StopReason.SECONDS, seconds)
+        if self.deadline.has_expired:
+            return self.deadline.reason
         return None
 
     def _snapshot(self) -> Snapshot:

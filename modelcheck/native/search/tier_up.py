@@ -53,7 +53,7 @@ class TierUp:
 
     def close(self) -> None:
         """The search has ended: what has not come is not wanted."""
-        self._budget.cancel()
+        self._budget.deadline.cancel()
 
     def _order(self, better: Callable[[int], Native]) -> None:
         if available_memory() < _LEAST_BYTES:

@@ -19,6 +19,7 @@ from attrs import Factory, evolve
 
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import define, frozen
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Stop
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -37,7 +38,6 @@ from modelcheck.model.stopping import (
     TRACE_GRACE_SECONDS,
     OutOfTime,
     StopCondition,
-    TimeLimit,
     stopping_when,
 )
 from modelcheck.native.cancellation import Cancellation
@@ -96,23 +96,23 @@ def simulate(
     check: Check,
     settings: Settings | None = None,
     progress: Progress | None = None,
-    spent: float = 0.0,
+    deadline: Deadline | None = None,
 ) -> Sampled:
     """What random runs of the check's model show. Raises Unsupported, OutOfMemory.
 
     An interruption ends it; the result is then about the runs that were walked until then.
 
-    spent  seconds of the limit that are already used
+    deadline  replaces `settings.seconds`, if the time began to run before this simulation
     """
     settings = settings or Settings()
-    time_limit = TimeLimit(settings.seconds, spent=spent)
+    deadline = deadline or Deadline(settings.seconds)
     try:
-        with stopping_when(time_limit.is_over, _LEAST_SECONDS):
+        with stopping_when(deadline.is_over, _LEAST_SECONDS):
             walks = compile_walks(check.model)
     except OutOfTime:
-        outcome = broken_off(check, NOTHING, time_limit.reason)
+        outcome = broken_off(check, NOTHING, deadline.reason)
         return Sampled(outcome, settings.seed, settings.runs, settings.steps, 0, 0, 0)
-    simulation = _Simulation(check, settings, progress, walks, time_limit)
+    simulation = _Simulation(check, settings, progress, walks, deadline)
     if simulation.walks.tables is None:
         simulation.empty = True
     else:
@@ -143,7 +143,7 @@ class _Simulation:
     settings: Settings
     progress: Progress | None
     walks: Walks
-    time_limit: TimeLimit
+    deadline: Deadline
     met: dict[int, Occurrence] = Factory(dict)
     end: Occurrence | None = None
     limits: tuple[Stop, ...] = ()
@@ -195,12 +195,12 @@ class _Simulation:
             with stopping_when(self.is_over, TRACE_GRACE_SECONDS):
                 self._count(walkers)
         except OutOfTime:
-            self._stopping, self.limits = True, (self.time_limit.reason,)
+            self._stopping, self.limits = True, (self.deadline.reason,)
             self._count(walkers)
 
     def is_over(self) -> bool:
         """Whether the time is up, or an interruption has come."""
-        return self.interrupted or self.time_limit.has_expired
+        return self.interrupted or self.deadline.has_expired
 
     def _run(self, walkers: Sequence[Walker], pool: ThreadPoolExecutor) -> None:
         working: dict[Future[Status], tuple[Walker, float]] = {}
@@ -270,7 +270,7 @@ class _Simulation:
             self._cancellation.cancel()
         elif self._out_of_time():
             self._stopping = True
-            self.limits = (self.time_limit.reason,)
+            self.limits = (self.deadline.reason,)
             for each in walkers:
                 each.stop()
         if self.progress is not None and now - self._reported > 2 * _TICK_SECONDS:
@@ -295,7 +295,7 @@ class _Simulation:
 
     def _out_of_time(self) -> bool:
         least = min(_LEAST_SECONDS, self.settings.seconds or 0.0)
-        return self.time_limit.has_expired and time.monotonic() - self.started > least
+        return self.deadline.has_expired and time.monotonic() - self.started > least
 
     # --- what is decided ---
 
@@ -507,8 +507,8 @@ class _Verdicts:
 
     def _time_limit(self) -> tuple[Stop, ...]:
         """As `Outcome.limits` has it, if it is reached. An interruption is added to these later."""
-        time_limit = self.simulation.time_limit
-        return (time_limit.reason,) if time_limit.has_expired else ()
+        deadline = self.simulation.deadline
+        return (deadline.reason,) if deadline.has_expired else ()
 
     def _tell(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
         """What is to be said, and how many steps the walk had."""

@@ -153,7 +153,9 @@ class Prover:
         if self._examples.get(key) is None and (key, self._status(condition)) not in self._tried:
             self._tried.add((key, self._status(condition)))
             found = (self._in(condition, *each) for each in self._candidates(condition))
-            self._examples[key] = None if self.settings.late else next(filter(None, found), None)
+            self._examples[key] = (
+                None if self.settings.deadline.has_expired else next(filter(None, found), None)
+            )
         return self._examples[key]
 
     def _status(self, condition: Condition) -> str | None:

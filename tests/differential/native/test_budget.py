@@ -7,6 +7,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.driver.nearest_enabled import first_taken
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native import background_compile, budget
@@ -67,7 +68,7 @@ def test_why_not_says_that_it_has_not_searched():
 
 def test_llvm_is_ended_when_time_is_up():
     before = set(psutil.Process().children())
-    with pytest.raises(OutOfTime), Budget(seconds=0).applied():
+    with pytest.raises(OutOfTime), Budget(Deadline(0)).applied():
         background_compile.compile_ir(LONG, 0)
     assert set(psutil.Process().children()) <= before
 

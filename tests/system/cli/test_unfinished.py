@@ -145,9 +145,7 @@ def test_an_interruption_is_no_reason_to_shrink(stopped: Outcome) -> None:
     ("limits", "took", "most"),
     [(Limits(seconds=2), 2, 2), (Limits(memory=99), 2, 10), (Limits(memory=99), 9999, 60)],
 )
-def test_the_extra_time_is_bounded(
-    stopped: Outcome, monkeypatch: pytest.MonkeyPatch, limits: Limits, took: int, most: int
-) -> None:
+def test_the_extra_time_is_bounded(stopped: Outcome, limits: Limits, took: int, most: int) -> None:
     """By a clock that each try moves as far as it may."""
     spent: list[float] = []
 
@@ -156,7 +154,6 @@ def test_the_extra_time_is_bounded(
         spent.append(given.seconds)
         return Proposal(sizes, "", stopped)
 
-    monkeypatch.setattr(shrink, "monotonic", lambda: sum(spent))
     first = evolve(stopped, stats=evolve(stopped.stats, seconds=took))
-    assert shrink.shrink(first, limits, search).fits is None
+    assert shrink.shrink(first, limits, search, clock=lambda: sum(spent)).fits is None
     assert most / 2 < sum(spent) <= most + 0.01

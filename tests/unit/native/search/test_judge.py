@@ -14,7 +14,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.passes import passes, predicates
-from modelcheck.native.passes.deadline import Deadline
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.settings import SearchSettings
 from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.reference import engine
@@ -353,7 +353,7 @@ def test_a_limit_of_time_leaves_it_open(
     def late(*_: object) -> None:
         raise OutOfTime
 
-    monkeypatch.setattr(Deadline, "check", late)
+    monkeypatch.setattr(PassMonitor, "check", late)
     for reason in open_reasons(made(), Limits(seconds=1000)):
         assert reason == "a limit stopped the search (seconds: 1000)"
 
