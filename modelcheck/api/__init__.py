@@ -30,6 +30,7 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
+from modelcheck.native.options import HAND_OVER, SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
@@ -402,7 +403,6 @@ def format_source(source: Source) -> str:
     return format_text(source)
 
 
-@_refusing_long_chains()
 def check(
     check: Check,
     limits: Limits | None = None,
@@ -447,28 +447,47 @@ def check(
     >>> outcome.verdict, outcome.as_expected, outcome.limits[0].reason.name
     ('unfinished', None, 'STATES')
     """
-    if engine not in ENGINES:
-        raise ValueError(f"no engine {engine!r}; there is {', '.join(ENGINES)}")
-    if engine == "referee" and (checkpoint or cluster):
+    options = SearchOptions(
+        limits=limits or Limits(),
+        engine=engine,
+        keep_going=keep_going,
+        until=tuple(until),
+        least=least,
+        surprises=surprises,
+        symmetry=symmetry,
+        threads=threads or processors(),
+        cache=None if cache is None else Path(cache),
+        checkpoint=None if checkpoint is None else Path(checkpoint),
+        cluster=cluster,
+        hand_over=hand_over or HAND_OVER,
+    )
+    return check_with(check, options, progress)
+
+
+@_refusing_long_chains()
+def check_with(check: Check, options: SearchOptions, progress: Progress | None = None) -> Outcome:
+    """Search a check's model, as `check` does, with the options given as one value.
+
+    Raises Refused if there is nothing to check, and ValueError for an unknown engine or an option
+    that the engine does not support.
+
+    >>> check_with(load("fencing/fenced_leader")["fenced"], SearchOptions(threads=2)).verdict
+    'holds'
+    """
+    if options.engine not in ENGINES:
+        raise ValueError(f"no engine {options.engine!r}; there is {', '.join(ENGINES)}")
+    if options.engine == "referee" and (options.checkpoint or options.cluster):
         raise ValueError("checkpoints and clusters are for the native engine")
     from modelcheck.diagnose.after_error import with_possible_causes
     from modelcheck.diagnose.empty_check import nothing_to_judge
     from modelcheck.diagnose.fair_loop import with_treatment
     from modelcheck.diagnose.limit_notes import with_edge
     from modelcheck.driver.engines import search
-    from modelcheck.native.settings import SearchSettings
-
-    how = SearchSettings(
-        threads or processors(), keep_going, tuple(until), least, surprises, symmetry
-    )
-    how = evolve(how, checkpoint=None if checkpoint is None else Path(checkpoint))
-    how = evolve(how, cluster=cluster, hand_over=hand_over or how.hand_over)
-    folder = None if cache is None else Path(cache)
 
     def annotate(outcome: Outcome) -> Outcome:
         return with_edge(with_treatment(outcome))
 
-    outcome = search(check, limits or Limits(), engine, how, folder, progress, annotate)
+    outcome = search(check, options, progress, annotate)
     nothing = nothing_to_judge(outcome)
     if nothing is not None:
         raise Refused([nothing])

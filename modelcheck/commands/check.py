@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from attrs import Factory, evolve
 
@@ -129,14 +129,9 @@ class Checking:
         name = first.check.name
 
         def attempt(sizes: dict[str, int], limits: Limits) -> Proposal:
-            options = evolve(self.options.with_sizes(sizes), limits=limits)
-            options = evolve(options, checkpoint=None, cluster=None)
-            interruption.start_item(limits.seconds)
-            check = at_any_size(file.instance(name, options.settings, options.faults))
-            holds = ExpectHolds() in expectations.wanted(check.expectations)
-            until = (ANY_VIOLATION,) if holds else ()
-            label = f"{name} {' '.join(options.words)}"
-            outcome = search(options, check, label, surprises=True, until=until)
+            options = self.options.with_sizes(sizes)
+            options = options.with_search(limits=limits, checkpoint=None, cluster=None)
+            outcome = _search_resized(options, file, name, at_any_size)
             command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
             return Proposal(sizes, command_line(command), outcome)
 
@@ -150,12 +145,9 @@ class Checking:
 
         def larger(sizes: dict[str, int], seconds: float) -> Outcome:
             nonlocal options
-            options = self.options.with_sizes(sizes, seconds)
-            interruption.start_item(seconds)
-            check = file.instance(name, options.settings, options.faults)
-            check = evolve(check, expectations=(ExpectHolds(),))
-            label = f"{name} {' '.join(options.words)}"
-            return search(options, check, label, surprises=True, until=(ANY_VIOLATION,))
+            limits = evolve(self.options.limits, seconds=seconds)
+            options = self.options.with_sizes(sizes).with_search(limits=limits)
+            return _search_resized(options, file, name, _expecting_to_hold)
 
         grown = grow(first, seconds, larger)
         self.out.say("\n".join(grown_lines(grown)))
@@ -209,7 +201,7 @@ class Checking:
         unfair = no_fairness(check)
         if unfair is not None:
             self.out.tell([unfair])
-        keep_going = self.options.keep_going
+        keep_going = self.options.search.keep_going
         until = until if _are_known(check, until) and not keep_going else ()
         with self.out.guarded(f"search of {name} of {file.path}"):
             outcome = search(
@@ -290,20 +282,44 @@ class Checking:
                 self.out.printer.show(show(check))
 
 
-def search(options: Options, check: Check, label: str, **how: Any) -> Outcome:
-    """A search within the limits of the call, with a progress line. Raises Refused."""
-    how |= {
-        "threads": options.threads,
-        "least": options.least,
-        "symmetry": options.symmetry == "on",
-        "cache": options.cache,
-        "checkpoint": options.checkpoint,
-        "cluster": options.cluster,
-        "hand_over": options.hand_over,
-    }
-    interruption.start_item(options.limits.seconds)
+def search(
+    options: Options,
+    check: Check,
+    label: str,
+    *,
+    keep_going: bool = False,
+    until: Sequence[str] = (),
+    surprises: bool = False,
+) -> Outcome:
+    """Search a check with the options of the command, and show a progress line. Raises Refused.
+
+    The keyword arguments replace the fields of `SearchOptions` that depend on the purpose of the
+    search. So `--keep-going` does not reach the extra searches that a command makes on its own.
+    """
+    chosen = evolve(options.search, keep_going=keep_going, until=tuple(until), surprises=surprises)
+    interruption.start_item(chosen.limits.seconds)
     with progress(label) as advance:
-        return api.check(check, options.limits, options.engine, progress=advance, **how)
+        return api.check_with(check, chosen, advance)
+
+
+def _search_resized(
+    options: Options, file: api.File, name: str, adapt: Callable[[Check], Check]
+) -> Outcome:
+    """Search a larger or smaller instance of the check `name`. Raises Refused.
+
+    options  has the sizes of the instance, and the limits of this try
+    adapt    replaces the expectations that are about the original sizes
+    """
+    interruption.start_item(options.limits.seconds)
+    check = adapt(file.instance(name, options.settings, options.faults))
+    should_hold = ExpectHolds() in expectations.wanted(check.expectations)
+    until = (ANY_VIOLATION,) if should_hold else ()
+    label = f"{name} {' '.join(options.words)}"
+    return search(options, check, label, surprises=True, until=until)
+
+
+def _expecting_to_hold(check: Check) -> Check:
+    return evolve(check, expectations=(ExpectHolds(),))
 
 
 def _may_grow(outcome: Outcome) -> bool:

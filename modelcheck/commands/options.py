@@ -9,12 +9,15 @@ from collections.abc import Callable
 from contextlib import closing
 from functools import wraps
 from pathlib import Path
-from typing import Any, ClassVar, TypeAlias
+from typing import TYPE_CHECKING, Any, ClassVar, TypeAlias
 
 import click
 
 from modelcheck.commands.interruption import TimeUp, interruption
 from modelcheck.commands.terminal import NOT_DECIDED, Printer, complain
+
+if TYPE_CHECKING:
+    from modelcheck.native.options import SearchOptions
 
 Command: TypeAlias = Callable[..., object]
 
@@ -232,11 +235,39 @@ def _refuse_same_files(given: dict[str, Any]) -> None:
             raise click.UsageError(f"{other} and {option} name the same file")
 
 
+def _take_search_options(given: dict[str, Any]) -> SearchOptions:
+    """Remove the options of a search from a command's arguments. Raises click.UsageError."""
+    from modelcheck.api import processors
+    from modelcheck.commands.settings import take_fields
+    from modelcheck.model.limits import Limits
+    from modelcheck.native.options import HAND_OVER, SearchOptions
+
+    if given.get("hand_over") and not given.get("cluster"):
+        raise click.UsageError("`--hand-over` needs `--cluster`")
+    # These need a conversion or a default. Any other option goes into the field of its name.
+    given["limits"] = Limits(**take_fields(Limits, given))
+    given["least"] = given.pop("trace_order", None) == "least"
+    given["symmetry"] = given.get("symmetry") != "off"
+    given["threads"] = given.get("threads") or processors()
+    given["hand_over"] = given.get("hand_over") or HAND_OVER
+    options = SearchOptions(**take_fields(SearchOptions, given))
+    native_only = {
+        "--trace least": options.least,
+        "--checkpoint": options.checkpoint,
+        "--cluster": options.cluster,
+    }
+    for name, value in native_only.items():
+        if value and options.engine != "native":
+            raise click.UsageError(f"`{name}` is for the native engine")
+    return options
+
+
 def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
     """Give a command the shared options of these names, or all but one.
 
     `--seconds` brings `--total-seconds`. The command is called with `Options` and a `Console`
-    first. An option of its own goes into `Options` if that has a field of its name.
+    first. An option of its own goes into `SearchOptions` or `Options` if one of them has a field
+    of its name.
     """
     names += ("--total-seconds",) * ("--seconds" in names)
 
@@ -245,24 +276,16 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
         def run(**given: Any) -> int:
             from modelcheck.commands.console import Console
             from modelcheck.commands.settings import Options, take_fields
-            from modelcheck.model.limits import Limits
 
-            least = given.pop("trace_order", None) == "least"
             for rule in given.pop("without", ()):
                 given["settings"] += ((rule, "without"),)
-            limits = Limits(**take_fields(Limits, given))
-            options = Options(limits, least=least, **take_fields(Options, given))
-            native: dict[str, object] = {"--trace least": least, "--checkpoint": options.checkpoint}
-            native["--cluster"] = options.cluster
-            if options.hand_over and not options.cluster:
-                raise click.UsageError("`--hand-over` needs `--cluster`")
-            for name in filter(native.get, native) if options.engine == "referee" else ():
-                raise click.UsageError(f"`{name}` is for the native engine")
+            search = _take_search_options(given)
+            options = Options(search, **take_fields(Options, given))
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
             _refuse_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
             printer = Printer(color if format_ == "text" else "never")
-            out = Console(printer, format_, files, seconds=limits.seconds)
+            out = Console(printer, format_, files, seconds=search.limits.seconds)
             out.start_item()
             try:
                 with interruption.within(given.pop("total_seconds", None)), closing(out):

@@ -59,7 +59,7 @@ class Proving:
 
     def _settings(self) -> Settings:
         """For a proof or a search that begins now."""
-        threads = self.options.threads or api.processors()
+        threads = self.options.search.threads
         settings, seconds = Settings(threads=threads, **self.given), self.options.limits.seconds
         if seconds is not None:
             settings = evolve(settings, pdr_seconds=seconds)

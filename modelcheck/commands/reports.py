@@ -59,7 +59,7 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     case = cases.of_check(path, outcome, STATUS[code], "; ".join(told))
     if grown is not None and grown.failed is not None:
         sizes, outcome = grown.failed
-        options = options.with_sizes(dict(zip(grown.names, sizes, strict=True)), 0)
+        options = options.with_sizes(dict(zip(grown.names, sizes, strict=True)))
     command = partial(options.command, shipped.called(path), case.name)
     return cases.with_violations(case, outcome, command)
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import sys
 import threading
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, fields_dict
@@ -13,6 +12,7 @@ from attrs import evolve, fields_dict
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import option_words
+from modelcheck.native.options import SearchOptions
 from modelcheck.text import command_line
 
 Vacuity: TypeAlias = Literal["error", "warn", "off"]
@@ -22,35 +22,29 @@ Vacuity: TypeAlias = Literal["error", "warn", "off"]
 class Options:
     """What the command line says about every check.
 
+    search    the options of every search
     settings  replaced parameters and sorts, as written: ("Node", "3")
     faults    replaced fault budgets, as written, None if the file's stand
     vacuity   what to do about what never came up in the checks that ran; None: warn, if these are
               all checks of the file as it is written
     shown     terms that traces show beside the state
     grow      seconds for larger instances of each check that holds
-    cache     the folder of the cache of verdicts
-    checkpoint  the folder in which searches keep their finished levels
-    cluster   the address of the one that takes over a search with `hand_over` states in a level
     """
 
-    limits: Limits
+    search: SearchOptions
     settings: tuple[tuple[str, str], ...] = ()
     faults: str | None = None
-    keep_going: bool = False
-    engine: str = "native"
-    symmetry: Literal["on", "off"] = "on"
-    threads: int | None = None
-    least: bool = False
     stats: bool = False
     vacuity: Vacuity | None = None
     explain_fairness: bool = False
     cross_check: bool = False
     grow: float | None = None
     shown: tuple[str, ...] = ()
-    cache: Path | None = None
-    checkpoint: Path | None = None
-    cluster: str | None = None
-    hand_over: int | None = None
+
+    @property
+    def limits(self) -> Limits:
+        """The limits of each search. Proofs and simulations obey the seconds too."""
+        return self.search.limits
 
     @property
     def as_written(self) -> bool:
@@ -61,8 +55,13 @@ class Options:
     def allows_workers(self) -> bool:
         """Whether this process can fork, and nothing is asked that workers would disturb."""
         limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
-        limited = limited or bool(self.checkpoint or self.cluster)
-        special = self.stats or self.explain_fairness or self.cross_check or self.engine != "native"
+        limited = limited or bool(self.search.checkpoint or self.search.cluster)
+        special = (
+            self.stats
+            or self.explain_fairness
+            or self.cross_check
+            or self.search.engine != "native"
+        )
         return (
             sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)
         )
@@ -73,20 +72,23 @@ class Options:
         words = [word for each in self.settings for word in option_words(*each)]
         return words if self.faults is None else [*words, "--faults", self.faults]
 
-    def with_sizes(self, sizes: Mapping[str, int], seconds: float | None = None) -> Options:
+    def with_search(self, **changes: Any) -> Options:
+        """A copy in which some fields of `search` are replaced."""
+        return evolve(self, search=evolve(self.search, **changes))
+
+    def with_sizes(self, sizes: Mapping[str, int]) -> Options:
         """For an instance with other numbers for some sorts, parameters and faults."""
         settings = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
         budgets = [f"{name}={size}" for name, size in sizes.items() if name not in settings]
         return evolve(
             self,
-            limits=evolve(self.limits, seconds=seconds),
             settings=tuple((dict(self.settings) | settings).items()),
             faults=",".join(filter(None, [self.faults, *budgets])) or None,
         )
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """The command that shows a trace again."""
-        least = ["--trace", "least"] if self.least else []
+        least = ["--trace", "least"] if self.search.least else []
         return command_line(["modelcheck", verb, path, check, name, *self.words, *least])
 
 

@@ -30,8 +30,8 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
 
     given  runs, seed and steps
     """
-    given |= {"seconds": options.limits.seconds, "keep_going": options.keep_going}
-    how = Settings(threads=options.threads or api.processors(), **given)
+    given |= {"seconds": options.limits.seconds, "keep_going": options.search.keep_going}
+    how = Settings(threads=options.search.threads, **given)
     if (check := instance(options, out, file, name)) is None:
         return
     with out.guarded(f"simulation of {name} of {file.path}"):
@@ -64,4 +64,4 @@ def _command(options: Options, path: str, result: Sampled, name: str) -> str:
         words += ["--seed", str(result.seed)]
     if result.most_steps != STEPS:
         words += ["--steps", str(result.most_steps)]
-    return command_line([*words, *options.words, *["--keep-going"] * options.keep_going])
+    return command_line([*words, *options.words, *["--keep-going"] * options.search.keep_going])

@@ -14,8 +14,6 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
-from attrs import evolve
-
 from modelcheck import shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
@@ -58,7 +56,7 @@ def watch_files(options: Options, out: Console, selection: Selection) -> None:
         return
     files, known = _Files(selection.arguments), _Results()
     with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
-        options = evolve(options, cache=options.cache or Path(scratch))
+        options = options.with_search(cache=options.search.cache or Path(scratch))
         while True:
             files.wait_for_save()
             with suppress(KeyboardInterrupt), interruption.also(files.were_saved):

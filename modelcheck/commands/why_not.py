@@ -170,7 +170,7 @@ class WhyNot:
         name: str,
     ) -> None:
         limits = self.options.limits
-        threads = self.options.threads or api.processors()
+        threads = self.options.search.threads
         self.out.start_item()
         with progress(check.name) as advance:
             found = first_taken(check, action, wanted, limits, threads, advance)

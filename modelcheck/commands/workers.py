@@ -51,7 +51,7 @@ def check_files(options: Options, out: Console, files: Files) -> bool:
     The process must have no other threads.
     """
     affordable = int(_SHARE_OF_MEMORY * available_memory()) // _BYTES_A_WORKER
-    count = min(min(options.threads or api.processors(), len(files)) - 1, affordable)
+    count = min(min(options.search.threads, len(files)) - 1, affordable)
     try:
         scratch = TemporaryDirectory()
     except OSError:
@@ -135,7 +135,7 @@ def _work(options: Options, out: Console, files: Files, results: Sequence[Path])
         if os.getppid() == parent and _claim(result):
             recorder = _Recorder(out.printer, out.format, out.reports)
             with suppress(_TooLarge):
-                Checking(evolve(options, limits=limits), recorder).check_file(file, names)
+                Checking(options.with_search(limits=limits), recorder).check_file(file, names)
                 result.with_suffix(".claim").write_bytes(_recorded(recorder, file.path))
             result.symlink_to(result.with_suffix(".claim"))
 

@@ -22,7 +22,7 @@ from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
 from modelcheck.native.engine import NotCompiled, Run
-from modelcheck.native.settings import SearchSettings
+from modelcheck.native.options import SearchOptions
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.conclude import why_open
 from modelcheck.results.progress import Progress
@@ -66,9 +66,10 @@ def first_taken(
 ) -> Enabling:
     """The nearest step of the action. Raises Refused."""
     asked = _asked(check, action, wanted)
+    options = SearchOptions(limits=limits, threads=threads, symmetry=False)
     try:
         with refusing_uncompiled():
-            run = Run(asked, limits, SearchSettings(threads, symmetry=False), progress)
+            run = Run(asked, options, progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
     (found,) = run.found()

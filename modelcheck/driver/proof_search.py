@@ -31,7 +31,7 @@ from modelcheck.model.terms import And, Equal, Read, Term, Truth
 from modelcheck.model.types import Bag, Map, Set, Type
 from modelcheck.model.values import State, values_of
 from modelcheck.model.visit import read_in
-from modelcheck.native.settings import SearchSettings
+from modelcheck.native.options import SearchOptions
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
@@ -225,15 +225,16 @@ def _searched(
     is_enough  whether an unfinished outcome of the reference engine will do
     symmetry   False where terms name members of sorts, as no file can
     """
-    how = SearchSettings(settings.threads, symmetry=symmetry)
+    shared = SearchOptions(threads=settings.threads, symmetry=symmetry)
     outcome = None
     for engine, limits in (("referee", _FEW), ("native", most)):
         if settings.deadline.has_expired or (
             outcome is not None and (not outcome.limits or is_enough(outcome))
         ):
             break
+        options = evolve(shared, limits=_within(limits, settings), engine=engine)
         try:
-            outcome = search(check, _within(limits, settings), engine, how, None, progress)
+            outcome = search(check, options, progress)
         except Refused:
             break
     return outcome

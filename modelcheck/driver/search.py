@@ -18,7 +18,6 @@ from modelcheck.histories.numbering import with_new_history
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refinement
 from modelcheck.model.values import Binding, State
 from modelcheck.native.budget import OutOfMemory
@@ -27,8 +26,8 @@ from modelcheck.native.engine import Answer, NotCompiled, OrderMatters, Run
 from modelcheck.native.graph.properties import GraphChecker, GraphFinding
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.search.checkpoint import NoCheckpoint
-from modelcheck.native.settings import SearchSettings
 from modelcheck.native.symmetry import symmetry_of
 from modelcheck.reference.refinement import map_state, mapped_misfit
 from modelcheck.reference.replay import with_own_histories
@@ -62,24 +61,23 @@ def refusing_uncompiled() -> Iterator[None]:
 @refusing_uncompiled()
 def native(
     check: Check,
-    limits: Limits,
-    settings: SearchSettings,
+    options: SearchOptions,
     progress: Progress | None = None,
     deadline: Deadline | None = None,
 ) -> Outcome:
     """The outcome of a search in machine code. Raises Refused.
 
-    deadline  replaces `limits.seconds`, if the time began to run before this search
+    deadline  replaces `options.limits.seconds`, if the time began to run before this search
     """
-    deadline = deadline or Deadline(limits.seconds)
+    deadline = deadline or Deadline(options.limits.seconds)
     try:
-        return _freed(_search(check, limits, settings, progress, deadline))
+        return _freed(_search(check, options, progress, deadline))
     except (OrderMatters, Unsupported):  # perhaps only the renaming cannot be compiled
-        if not (settings.symmetry and symmetry_of(check.model)):
+        if not (options.symmetry and symmetry_of(check.model)):
             raise
     gc.collect()
-    plain = evolve(settings, symmetry=False)
-    return _freed(_search(check, limits, plain, progress, deadline))
+    plain = evolve(options, symmetry=False)
+    return _freed(_search(check, plain, progress, deadline))
 
 
 def _freed(outcome: Outcome) -> Outcome:
@@ -91,29 +89,25 @@ def _freed(outcome: Outcome) -> Outcome:
 
 def _search(
     check: Check,
-    limits: Limits,
-    settings: SearchSettings,
+    options: SearchOptions,
     progress: Progress | None,
     deadline: Deadline,
 ) -> Outcome:
-    if check.model.history is None or not (settings.checkpoint or settings.cluster):
-        return _run(check, limits, settings, progress, deadline)
+    if check.model.history is None or not (options.checkpoint or options.cluster):
+        return _run(check, options, progress, deadline)
     # Histories get the numbers that other processes have for them.
-    outcome = _run(
-        evolve(check, model=with_new_history(check.model)), limits, settings, progress, deadline
-    )
+    outcome = _run(evolve(check, model=with_new_history(check.model)), options, progress, deadline)
     return with_own_histories(evolve(outcome, check=check))
 
 
 def _run(
     check: Check,
-    limits: Limits,
-    settings: SearchSettings,
+    options: SearchOptions,
     progress: Progress | None,
     deadline: Deadline,
 ) -> Outcome:
     try:
-        with closing(Run(check, limits, settings, progress, deadline)) as run:
+        with closing(Run(check, options, progress, deadline)) as run:
             return _outcome(run)
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)

@@ -38,14 +38,14 @@ _CLASSES = {
 
 
 def cached_search(
-    folder: Path, check: Check, options: str, search: Callable[[], Outcome]
+    folder: Path, check: Check, options_key: str, search: Callable[[], Outcome]
 ) -> Outcome:
     """What the search finds, or found for an equal check. Raises what it does.
 
-    options  all else that the outcome depends on, unless time or memory run out
+    options_key  from `SearchOptions.cache_key`
     """
     parts = _Parts(check)
-    key = [code_digest(), options, parts.text]
+    key = [code_digest(), options_key, parts.text]
     if (content := load(folder, key)) is not None:
         kept = with_own_histories(parts.decode(json.loads(content)))
         return evolve(kept, stats=evolve(kept.stats, cached=True))

@@ -23,7 +23,7 @@ from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt
 from modelcheck.native.engine import NotCompiled, OrderMatters, Run
 from modelcheck.native.layout import Unsupported
-from modelcheck.native.settings import SearchSettings
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.simulation.walker import Walker, compile_walks
 from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings
@@ -112,8 +112,8 @@ def _searched(
 ) -> tuple[list[State], bool]:
     """The nearest states up to renaming, and whether the search has seen all."""
     limits = Limits(states=_MOST_SEARCHED, seconds=settings.deadline.remaining())
-    how = SearchSettings(1, symmetry=symmetry, keep_going=True)
-    with closing(Run(Check("lemmas", model, ()), limits, how)) as run:
+    options = SearchOptions(limits=limits, symmetry=symmetry, keep_going=True)
+    with closing(Run(Check("lemmas", model, ()), options)) as run:
         if any(run.is_seen(each.name) for each in model.properties):
             raise Violated(sizes)
         levels = range(len(run.explored.levels))

@@ -4,7 +4,12 @@ from __future__ import annotations
 
 from enum import Enum, auto
 
+from attrs import field
+
 from modelcheck.lazy_attrs import frozen
+
+NOT_IN_CACHE_KEY = {"in_key": False}
+"""Field metadata that leaves an option out of `SearchOptions.cache_key`."""
 
 
 class StopReason(Enum):
@@ -50,5 +55,6 @@ class Limits:
 
     states: int | None = None
     depth: int | None = None
-    seconds: float | None = None
-    memory: int | None = None
+    # An outcome that one of these has cut short is never cached, and no other depends on them.
+    seconds: float | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
+    memory: int | None = field(default=None, metadata=NOT_IN_CACHE_KEY)

@@ -42,6 +42,7 @@ from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
 from modelcheck.native.ir import MASK, WORD
 from modelcheck.native.lower.events import Events
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import (
     NEVER,
@@ -56,7 +57,6 @@ from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combina
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
-from modelcheck.native.settings import SearchSettings
 from modelcheck.native.shape import Shape
 from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 from modelcheck.results.conclude import why_open
@@ -121,7 +121,7 @@ class Run:
     """A search of a check's model that has ended.
 
     deadline   covers the search, and the traces that are asked for after it; by default
-               `limits.seconds` from now
+               `options.limits.seconds` from now
     trace_cut  what left no time for some trace, as `Outcome.limits` has it; else empty
 
     Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
@@ -130,17 +130,17 @@ class Run:
     def __init__(
         self,
         check: Check,
-        limits: Limits,
-        settings: SearchSettings | None = None,
+        options: SearchOptions | None = None,
         progress: Progress | None = None,
         deadline: Deadline | None = None,
     ) -> None:
-        self.settings = settings or SearchSettings()
-        self.check, self.model, self.limits = check, check.model, limits
+        self.options = options or SearchOptions()
+        limits = self.options.limits
+        self.check, self.model = check, check.model
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         memory = memory_allowed(limits)
-        symmetry = symmetry_of(self.model) if self.settings.symmetry else NO_SYMMETRY
-        keep_going, until = self.settings.keep_going, self.settings.until
+        symmetry = symmetry_of(self.model) if self.options.symmetry else NO_SYMMETRY
+        keep_going, until = self.options.keep_going, self.options.until
         self.watch = Watch(check, progress, keep_going=keep_going, until=until)
         reports, self._so_far = Reports(self.watch.progress), NOTHING
         self.deadline = deadline or Deadline(limits.seconds)
@@ -155,7 +155,7 @@ class Run:
                 Budget(self.deadline, memory).applied(),
                 stopping_when(self._interruptible.is_over),
             ):
-                self.prepared = prepare(self.model, self.settings.tuning, symmetry)
+                self.prepared = prepare(self.model, self.options.tuning, symmetry)
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
         except OutOfMemory:
@@ -179,26 +179,31 @@ class Run:
                 self._opened = self._opened.pop_all()
 
     def _explore(self) -> Explored:
-        prepared, settings, checkpoint = self.prepared, self.settings, None
+        prepared, options, checkpoint = self.prepared, self.options, None
         try:
             with stopping_when(self._interruptible.is_over):
                 initial = combinations(prepared.lowered, prepared.program.native)
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
-        if settings.checkpoint is not None:
-            folder = settings.checkpoint / f"{self.model.name}-{prepared.digest}"
+        if options.checkpoint is not None:
+            folder = options.checkpoint / f"{self.model.name}-{prepared.digest}"
             histories = histories_of(self.model.history) if self.model.history else None
             checkpoint = self._opened.enter_context(closing(Checkpoint(folder, histories)))
-        how = (
-            *(self.limits, self._decided, settings.threads, self.watch.progress),
-            *(self._beside, self.deadline, checkpoint),
+        arguments = (
+            options.limits,
+            self._decided,
+            options.threads,
+            self.watch.progress,
+            self._beside,
+            self.deadline,
+            checkpoint,
         )
-        if settings.cluster is None:
-            search = Search(prepared.program, *how)
+        if options.cluster is None:
+            search = Search(prepared.program, *arguments)
         else:
             from modelcheck.native.cluster.driver import ClusterSearch
 
-            search = ClusterSearch(prepared, settings.cluster, settings.hand_over, *how)
+            search = ClusterSearch(prepared, options.cluster, options.hand_over, *arguments)
         self._opened.callback(search.close)
         return search.run(initial)
 
@@ -216,7 +221,7 @@ class Run:
             combinations(self.prepared.lowered, program.native),
             Limits(seconds=seconds, memory=max(1, self.store.budget - self.store.bytes)),
             decided=lambda _: False,
-            threads=self.settings.threads,
+            threads=self.options.threads,
             progress=progress,
             pinned=members,
         )
@@ -250,7 +255,7 @@ class Run:
     def _measured(self) -> Measured:
         layout, explored = self.prepared.lowered.layout, self.explored
         return Measured(
-            self.settings.threads,
+            self.options.threads,
             self.prepared.seconds,
             layout.bits,
             layout.words,
@@ -339,7 +344,7 @@ class Run:
 
     def _of_reachable(self, number: int, each: Reachable) -> Found:
         steps = self._steps(each.name, self.explored.first_hit)
-        if steps is not None and self.settings.surprises:
+        if steps is not None and self.options.surprises:
             return Found(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
             way = self.way_or_reason(Goal(steps, judging=number))
@@ -352,7 +357,7 @@ class Run:
 
     def _is_foreseen(self, name: str, steps: int) -> bool:
         """Whether the trace of a violation is left out, since it is no surprise."""
-        if not self.settings.surprises:
+        if not self.options.surprises:
             return False
         if name in ERROR_KINDS and not matters(self.check, name):
             # If the check does not come out, this may be why.
@@ -483,7 +488,7 @@ class Run:
         """The one trace to a goal. Raises StatesLost, OutOfTime."""
         if self.explored.cancelled and goal.steps >= len(self.explored.levels):
             raise OutOfTime
-        return Backtracker(self.stepper, self.explored, least=self.settings.least).way(goal)
+        return Backtracker(self.stepper, self.explored, least=self.options.least).way(goal)
 
     def way_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
         """The same, or why there is none."""

@@ -107,8 +107,8 @@ class FairRuns:
         strong = any(each.fairness and each.fairness.strong for each in model.actions)
         constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
         native = with_kernel("components", program.module, run.shape, level, **constants)
-        code = Predicates(native, program, places_of(program, run.settings.threads))
-        back = partial(PossibilityChecker, run.model, (), run.shape, run.settings.threads, level)
+        code = Predicates(native, program, places_of(program, run.options.threads))
+        back = partial(PossibilityChecker, run.model, (), run.shape, run.options.threads, level)
         return cls(run, code, cache(back), monitor)
 
     def truths(self) -> Truths:

@@ -42,7 +42,7 @@ def shortest_pending(
 
     Raises OutOfTime, OutOfMemory, TooLong, Unsupported.
     """
-    store, settings, symmetry = run.store, run.settings, run.shape.symmetry
+    store, options, symmetry = run.store, run.options, run.shape.symmetry
     assert store.indexed and store.sound
     known = SearchAddresses(
         store.program.native.address("find"),
@@ -53,7 +53,7 @@ def shortest_pending(
     )
     prepared = prepare_code(
         lambda level: lower_pending(run.model, known, level, symmetry),
-        settings.tuning,
+        options.tuning,
         arrives=True,
     )
     lowered, program = prepared.lowered, prepared.program
@@ -67,7 +67,7 @@ def shortest_pending(
         initial,
         limits,
         decided=lambda first_hit: first_hit[0] != NEVER,
-        threads=settings.threads,
+        threads=options.threads,
         progress=monitor.tell,
         pinned=store.group.pinned,
     )
@@ -80,7 +80,7 @@ def shortest_pending(
     level = FOR_LONG_SEARCHES if explored.levels.states > _MANY_STATES else AT_ONCE
     detailed = lower_pending(run.model, known, level, symmetry, detailed=True)
     stepper = Stepper(detailed.model, level, program.shape, detailed)
-    trace = Backtracker(stepper, explored, least=settings.least).way(goal).trace
+    trace = Backtracker(stepper, explored, least=options.least).way(goal).trace
     assert explored.store is not None
     explored.store.close()
     return evolve(trace, states=tuple(state[:-1] for state in trace.states))

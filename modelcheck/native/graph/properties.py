@@ -183,7 +183,7 @@ class GraphChecker:
 
     def _is_enough(self) -> bool:
         """Whether all that is wanted was found violated."""
-        wanted = self.run.settings.until
+        wanted = self.run.options.until
         return bool(wanted) and ANY_VIOLATION not in wanted and all(map(self._is_violated, wanted))
 
     def _is_violated(self, name: str) -> bool:
@@ -226,7 +226,7 @@ class GraphChecker:
 
     def _possible(self, properties: list[AlwaysPossible]) -> None:
         run, name = self.run, properties[0].name
-        shape, threads = run.shape, run.settings.threads
+        shape, threads = run.shape, run.options.threads
 
         def judge() -> None:
             code = PossibilityChecker(self.model, properties, shape, threads, self._level)
@@ -268,7 +268,7 @@ class GraphChecker:
 
     def _refined(self, each: Refinement) -> None:
         run = self.run
-        shape, threads = run.shape, run.settings.threads
+        shape, threads = run.shape, run.options.threads
 
         def judge() -> None:
             code = RefinementChecker(self.model, each, shape, threads, self._level)
@@ -313,7 +313,7 @@ class GraphChecker:
             return {}
         if self._lacks_graph(*properties):
             return {}
-        wanted = self.run.settings.until
+        wanted = self.run.options.until
         first = sorted(properties, key=lambda each: each.name not in wanted)
         asked = [NamedObligations(each.name, each.obligations, self.model) for each in first]
         answers, reason, predicates = self._oblige(asked)
@@ -415,7 +415,7 @@ class GraphChecker:
         stepper = self._stepper()
         goal = self._error_goal(kind, late, stepper, met_early=met_early)
         backtracker = Backtracker(
-            stepper, self.run.explored, least=self.run.settings.least, mappings=self._mappings
+            stepper, self.run.explored, least=self.run.options.least, mappings=self._mappings
         )
         try:
             way = backtracker.way(goal)

@@ -14,8 +14,8 @@ from modelcheck.driver.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.graph import pending, stored_graph
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.passes import components
-from modelcheck.native.settings import SearchSettings
 from modelcheck.native.shape import SANITY
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import TraceTooLong
@@ -82,8 +82,8 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
     _, _, check = random_case(seed, FORMULAS)
     right = api.check(check, engine="referee", keep_going=True)
     for threads in (1, 2):
-        settings = SearchSettings(threads, keep_going=True, tuning=SANITY)
-        ours = native(check, Limits(), settings)
+        settings = SearchOptions(threads=threads, keep_going=True, tuning=SANITY)
+        ours = native(check, settings)
         # How a loop is fair is added to what the engines find.
         assert ours.found == tuple(evolve(found, treatment=()) for found in right.found)
         assert [f.trace for f in ours.found] == [f.trace for f in right.found]

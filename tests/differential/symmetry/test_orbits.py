@@ -11,10 +11,9 @@ import pytest
 from modelcheck import api
 from modelcheck.analysis.members import renamed, sorts_in
 from modelcheck.driver import search
-from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
-from modelcheck.native.settings import SearchSettings
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.shape import SANITY, Tuning
 
 TWO_PHASE = Path(__file__).parents[3] / "benchmarks/models/twophase.model"
@@ -50,7 +49,7 @@ def check_of(body: str, nodes: int, values: int = 2) -> Check:
 
 
 def counts(check: Check, tuning: Tuning | None = None) -> tuple[int, int]:
-    stats = search.native(check, Limits(), SearchSettings(2, tuning=tuning)).stats
+    stats = search.native(check, SearchOptions(threads=2, tuning=tuning)).stats
     assert stats.measured is not None
     return stats.distinct, stats.measured.stored
 

@@ -21,8 +21,8 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.cluster import driver, owners, part
 from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place, Tick
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import breadth_first, marks, packets
-from modelcheck.native.settings import SearchSettings
 from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.report import json_output, summary, violation
 from modelcheck.report.reasons import reason_text, stop_texts
@@ -139,10 +139,9 @@ def test_new_generated_models(new_seeds: NewSeeds) -> None:
 
 def compare_generated(seed: int) -> None:
     for check in drawn(seed):
-        how = SearchSettings(keep_going=True, least=seed % 2 == 0)
+        how = SearchOptions(limits=Limits(states=300), keep_going=True, least=seed % 2 == 0)
         spread = evolve(how, cluster=InProcess(2 + seed % 3), hand_over=1)
-        limits = Limits(states=300)
-        assert said(native(check, limits, spread)) == said(native(check, limits, how))
+        assert said(native(check, spread)) == said(native(check, how))
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -164,9 +163,9 @@ def test_where_nothing_has_room(
     monkeypatch.setattr(part, "OUTBOX_WORDS", 1 if "twophase" in call else 20)
     monkeypatch.setattr(packets, "PACKET_WORDS", 5)
     check = api.load(ROOT / f"benchmarks/models/{call.split()[0]}.model")[call.split()[1]]
-    how = SearchSettings(symmetry=symmetry)
+    how = SearchOptions(symmetry=symmetry)
     spread = evolve(how, tuning=tuning, cluster=InProcess(3, threads=2), hand_over=4)
-    assert said(native(check, Limits(), spread)) == said(native(check, Limits(), how))
+    assert said(native(check, spread)) == said(native(check, how))
 
 
 STAR = """

@@ -12,7 +12,7 @@ from modelcheck.driver import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.engine import Run
-from modelcheck.native.settings import SearchSettings
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.report.reasons import stop_texts
 from tests.outcomes import differences
@@ -48,18 +48,16 @@ check c
 
 
 def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
-    how, limits = SearchSettings(2, keep_going=True), limits or Limits()
-    right = search.native(check, limits, evolve(how, symmetry=False, tuning=RAW))
+    how = SearchOptions(limits=limits or Limits(), threads=2, keep_going=True)
+    right = search.native(check, evolve(how, symmetry=False, tuning=RAW))
     for tuning in tunings:
-        assert not list(
-            differences(search.native(check, limits, evolve(how, tuning=tuning)), right)
-        )
+        assert not list(differences(search.native(check, evolve(how, tuning=tuning)), right))
 
 
 @pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
 def test_parts_on_both_sides_of_each_border(bits: int) -> None:
     check = api.load_source(api.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
-    assert Run(check, Limits()).shape.compressed == (bits >= 64)
+    assert Run(check).shape.compressed == (bits >= 64)
     agree(check, SANITY)
 
 
@@ -71,7 +69,7 @@ def test_threads_share_dictionaries_that_grow(name: str, check: str) -> None:
 
 
 def test_dictionaries_count_for_the_limit_of_memory() -> None:
-    run = Run(api.load(MODELS / "mutex.model")["c8"], Limits(memory=8 << 20))
+    run = Run(api.load(MODELS / "mutex.model")["c8"], SearchOptions(limits=Limits(memory=8 << 20)))
     assert stop_texts(run.explored.limits) == ("memory: 8M",)
     assert run.explored.bytes <= 8 << 20
     assert all(run.index(code) >= 0 for code in run.codes(5))
@@ -83,5 +81,5 @@ def test_the_widest_states_that_are_compressed(keys: int) -> None:
     text += (
         f"action a(k in {{1, {keys}}}, b in {{1, 64}})\n  s.m[k] += b\ncheck c\n  expect holds\n"
     )
-    run = Run(api.load_source(api.decode("p.model", text.encode()))["c"], Limits())
+    run = Run(api.load_source(api.decode("p.model", text.encode()))["c"])
     assert (run.stats.distinct, run.shape.compressed) == (16, keys <= 256)

@@ -13,9 +13,9 @@ from modelcheck.driver import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
 from modelcheck.native.budget import OutOfMemory, OutOfTime
+from modelcheck.native.options import SearchOptions
 from modelcheck.native.passes import passes, predicates
 from modelcheck.native.passes.monitor import PassMonitor
-from modelcheck.native.settings import SearchSettings
 from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.reference import engine
 from modelcheck.report.reasons import reason_text
@@ -39,8 +39,10 @@ def agree(check: Check, limits: Limits | None = None, tuning: Tuning | None = No
     """The outcome of a search that goes on; with one thread and two, and both ways to end."""
     limits = limits or Limits()
     for threads, keep_going in ((1, False), (2, True)):
-        settings = SearchSettings(threads, keep_going=keep_going, tuning=tuning)
-        outcome = search.native(check, limits, settings)
+        settings = SearchOptions(
+            limits=limits, threads=threads, keep_going=keep_going, tuning=tuning
+        )
+        outcome = search.native(check, settings)
         same(outcome, engine.check(check, limits, keep_going))
     return outcome
 
@@ -333,7 +335,7 @@ def test_generated_models_agree(small: None, block: int) -> None:
 
 
 def open_reasons(check: Check, limits: Limits) -> list[str]:
-    outcome = search.native(check, limits, SearchSettings())
+    outcome = search.native(check, SearchOptions(limits=limits))
     assert outcome.complete
     found = [f for f in outcome.found if f.kind in ("refines", "always possible")]
     assert found

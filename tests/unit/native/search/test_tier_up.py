@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.model.limits import Limits
 from modelcheck.native import threads
 from modelcheck.native.engine import Run
 from modelcheck.native.search import breadth_first, tier_up
@@ -43,14 +42,14 @@ def test_what_is_found_does_not_depend_on_the_code(
     check = modelcheck.load(file)["larger"]
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(tier_up, "_AFTER_SECONDS", 1e9)
-    first = Run(check, Limits())
+    first = Run(check)
     assert first.prepared.program.better is not None
     request.getfixturevalue("change_over_early")
-    second = Run(check, Limits())
+    second = Run(check)
     assert second.prepared.program.native is not first.prepared.program.native
     assert second.prepared.program.better is None, "it has not changed over"
     assert second.explored.counts == first.explored.counts
     assert second.explored.first_hit == first.explored.first_hit
     later = prepare(check.model, None, symmetry_of(check.model))
     assert later.program.better is None, "the next search begins with the better code"
-    assert Run(check, Limits()).explored.counts == first.explored.counts
+    assert Run(check).explored.counts == first.explored.counts

@@ -131,7 +131,7 @@ def test_the_schemas_refuse_what_is_wrong(junit_schema, sarif_schema):
 @pytest.mark.usefixtures("interruptible")
 @pytest.mark.parametrize(("trouble", "code"), [(ValueError, 70), (MemoryError, 3), (None, 130)])
 def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
-    real = api.check
+    real = api.check_with
 
     def check(asked, *rest, **how):
         if asked.name == "large":
@@ -143,7 +143,7 @@ def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
         return real(asked, *rest, **how)
 
     Path("r.xml").write_text("older")
-    monkeypatch.setattr(api, "check", check)
+    monkeypatch.setattr(api, "check_with", check)
     made = reports(COUNTER)
     assert (made.code, made.tests[:2]) == (code, ["small passed", "large error"])
     assert made.run["invocations"][0]["executionSuccessful"] == (code == 3)

@@ -1,0 +1,69 @@
+"""`SearchOptions`: every option of a search, from the command line to the engines.
+
+Importing this module loads no compiler.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from attrs import Factory, field, fields, has
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.limits import NOT_IN_CACHE_KEY, Limits
+
+if TYPE_CHECKING:
+    from modelcheck.native.cluster.exchange import Exchange
+    from modelcheck.native.shape import Tuning
+
+HAND_OVER = 1_000_000
+
+
+@frozen(eq=False, kw_only=True)
+class SearchOptions:
+    """The options of one search. A new field is part of `cache_key` unless it says otherwise.
+
+    limits      how far the search may go
+    engine      "native" or "referee". The reference engine uses `limits`, `keep_going` and `until`
+    keep_going  search every state, even when all expectations of the check are decided
+    until       if given, search until each of these properties or errors was seen violated
+    least       of all shortest traces, show the first in file order
+    surprises   build only the traces of violations that the check does not expect
+    symmetry    store one state for all that differ by a renaming of members
+    tuning      sizes and switches of the kernel, for tests
+    threads     the number of threads that search
+    cache       the folder of the verdict cache
+    checkpoint  the folder in which searches keep their finished levels
+    cluster     the address of a Ray cluster, or an exchange, that takes over a large search
+    hand_over   the number of states in a level at which the cluster takes over
+
+    The last three need a model whose histories have no numbers yet: see `with_new_history`.
+    """
+
+    limits: Limits = Factory(Limits)
+    engine: str = "native"
+    keep_going: bool = False
+    until: tuple[str, ...] = ()
+    least: bool = False
+    surprises: bool = False
+    symmetry: bool = True
+    tuning: Tuning | None = None
+    # These say where the work is done. Verdicts, counts and traces do not depend on them.
+    threads: int = field(default=1, metadata=NOT_IN_CACHE_KEY)
+    cache: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
+    checkpoint: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
+    cluster: Exchange | str | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
+    hand_over: int = field(default=HAND_OVER, metadata=NOT_IN_CACHE_KEY)
+
+    def cache_key(self) -> str:
+        """The options' part of a key in the verdict cache: all that a result may depend on."""
+        return repr(_key(self))
+
+
+def _key(value: Any) -> object:
+    """The value without the fields marked `NOT_IN_CACHE_KEY`, at any depth."""
+    if not has(type(value)):
+        return value
+    included = (each.name for each in fields(type(value)) if each.metadata.get("in_key", True))
+    return {name: _key(getattr(value, name)) for name in included}
