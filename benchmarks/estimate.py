@@ -85,7 +85,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
         patch.object(breadth_first, "_LOG_ROOM", 1),  # the kernel returns after each level
         patch.object(breadth_first.Search, "_count_level", note),
     ):
-        outcome = api.check(check, keep_going=True, progress=lambda now: now.judging is not None)
+        outcome = api.check(check, keep_going=True, progress=lambda now: now.checking is not None)
     whole = next(each for each in counts.values() if each[-1][1] == outcome.stats.distinct)
     stored, distinct = ([b - a for a, b in pairwise(each)] for each in zip(*whole, strict=True))
     named = {key: value for key, value in row.items() if key not in _KEYS}

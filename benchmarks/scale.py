@@ -54,7 +54,7 @@ def searched(model: str, **how: Any) -> tuple[Outcome, Measured, float]:
     outcome = api.check(check, LIMITS, symmetry=False, **how)
     cost = outcome.stats.measured
     assert cost is not None and outcome.as_expected is not False
-    return outcome, cost, outcome.stats.seconds + cost.judging
+    return outcome, cost, outcome.stats.seconds + cost.checking
 
 
 def size_of(folder: str) -> int:

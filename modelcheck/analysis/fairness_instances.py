@@ -45,7 +45,7 @@ def _choices(type_: Type) -> int:
     return 1 if isinstance(type_, Int) else cardinality(type_)
 
 
-def judges_liveness(model: Model) -> bool:
+def checks_liveness(model: Model) -> bool:
     """Whether fairness matters to the model's properties."""
     return any(
         isinstance(each, Liveness) or (isinstance(each, Refinement) and each.liveness)
@@ -60,7 +60,7 @@ def too_many(model: Model) -> str | None:
     """
     asked = promises(model)
     total = sum(each.count for each in asked)
-    if total <= MANY or not judges_liveness(model):
+    if total <= MANY or not checks_liveness(model):
         return None
     most = max(asked, key=lambda each: each.count)
     if _is_told(most.action):

@@ -479,7 +479,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     if options.engine == "referee" and (options.checkpoint or options.cluster):
         raise ValueError("checkpoints and clusters are for the native engine")
     from modelcheck.diagnose.after_error import with_possible_causes
-    from modelcheck.diagnose.empty_check import nothing_to_judge
+    from modelcheck.diagnose.empty_check import nothing_to_check
     from modelcheck.diagnose.fair_loop import with_treatment
     from modelcheck.diagnose.limit_notes import with_edge
     from modelcheck.driver.engines import search
@@ -488,7 +488,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
         return with_edge(with_treatment(outcome))
 
     outcome = search(check, options, progress, annotate)
-    nothing = nothing_to_judge(outcome)
+    nothing = nothing_to_check(outcome)
     if nothing is not None:
         raise Refused([nothing])
     return with_possible_causes(outcome)

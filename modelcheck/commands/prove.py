@@ -32,7 +32,7 @@ from modelcheck.model.model import Check
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
-from modelcheck.report.words import judged
+from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.proof import Interrupted, Proved, Standing
 from modelcheck.solver.queries import Settings
@@ -153,7 +153,7 @@ class Proving:
         self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))
         with self.out.guarded(f"report of {check.name} of {file.path}"):
             self.out.say(bounded.line(outcome, bound, line_width()))
-            found = [each for each in judged(outcome) if each.verdict in VIOLATED]
+            found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = self._command(file, check.name, "--bounded", str(bound))
             self.out.show_findings(outcome, found, lambda _: command)
             if self.out.wants_cases:

@@ -19,7 +19,7 @@ from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import Refused
 from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
 from modelcheck.report import sampled, summary
-from modelcheck.report.words import judged
+from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.sample import Sampled
 from modelcheck.text import command_line
@@ -44,7 +44,7 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
         out.files[file.path] = {"checks": [sampled.record(result)]}
         with out.guarded(f"report of {name} of {file.path}"):
             out.say(sampled.line(result, line_width()))
-            found = [each for each in judged(outcome) if each.verdict in VIOLATED]
+            found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = partial(_command, options, path, result)
             out.show_findings(outcome, found, command, partial(sampled.origin, result))
             out.say(summary.closing(path, 1, [outcome.as_expected]))

@@ -195,9 +195,9 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
     shown = {"depth": str(so_far.depth)}
     if so_far.violated:
         shown["violated"] = ", ".join(found.name for found in so_far.violated)
-    if so_far.judging is not None:
+    if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)
-        return {**shown, "judging": so_far.judging, "this pass": f"{done:.0%}"}
+        return {**shown, "judging": so_far.checking, "this pass": f"{done:.0%}"}
     if (machines := so_far.machines) is not None:
         shown["fullest"] = f"{machines.fullest} {machines.bytes / machines.allowed:.0%}"
         shown["room for"] = _rounded(so_far.distinct * machines.allowed // machines.bytes)

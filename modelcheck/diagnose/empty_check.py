@@ -8,7 +8,7 @@ from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.source import one_line
 
 
-def nothing_to_judge(outcome: Outcome) -> Diagnostic | None:
+def nothing_to_check(outcome: Outcome) -> Diagnostic | None:
     """Why the outcome says nothing although nothing was violated; None if it says something."""
     return no_initial_state(outcome) or no_step(outcome)
 

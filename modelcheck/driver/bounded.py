@@ -29,7 +29,7 @@ from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
 from modelcheck.results.reasons import NoFormula, NotWithinSteps, Reason, SolverGaveUp, Undecided
 from modelcheck.solver import bounded
-from modelcheck.solver.bounded import JUDGED, Bounded, Witness
+from modelcheck.solver.bounded import CHECKED_KINDS, Bounded, Witness
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Settings
 
@@ -105,7 +105,7 @@ def _open(name: str, kind: FoundKind, found: Bounded) -> Reason | None:
 
 def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, Found]:
     """A finding, with its trace, for all that the runs lead to. Raises NotARun."""
-    properties: list[Property] = [e for e in model.properties if isinstance(e, JUDGED)]
+    properties: list[Property] = [e for e in model.properties if isinstance(e, CHECKED_KINDS)]
     semantics = Semantics(evolve(model, properties=tuple(properties)))
     walk = _Walk(semantics, met)
     walk.run()

@@ -23,7 +23,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.limits import INTERRUPTION, StopReason
 from modelcheck.model.model import Check, ExpectHolds, Model
-from modelcheck.results.expectations import judge, matters
+from modelcheck.results.expectations import check_expectations, matters
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.results.reasons import NotWithinSteps, Reason, SolverGaveUp, Stopped, Undecided
@@ -154,7 +154,7 @@ class _Sizing:
                 if matters(self.check, each.name):
                     warnings.append(_maybe_not_shortest(each))
             found.append(each)
-        as_expected, unmet = judge(self.check, found, outcome.stats, complete=False)
+        as_expected, unmet = check_expectations(self.check, found, outcome.stats, complete=False)
         outcome = evolve(outcome, found=tuple(found), complete=False, warnings=tuple(warnings))
         return evolve(outcome, as_expected=as_expected, unmet=unmet)
 

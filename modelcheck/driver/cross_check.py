@@ -109,7 +109,7 @@ def _against_bounded(
         other = f"the bounded search has a run of {_steps(steps)} that {wrong.reason}"
         return Disagreement(wrong.name, _says_of(outcome, wrong.name), other)
     for each in outcome.found:
-        if each.name in bounded.judged(outcome.check.model):
+        if each.name in bounded.checked_names(outcome.check.model):
             differ = _differ(outcome, each, found)
             if differ is not None:
                 return differ
@@ -153,7 +153,7 @@ def _is_late(outcome: Outcome, each: Found) -> bool:
     where = each.reason
     if not isinstance(where, Where) or where.part not in (Evaluated.PROPERTY, Evaluated.MAPPING):
         return False
-    return where.name not in bounded.judged(outcome.check.model)
+    return where.name not in bounded.checked_names(outcome.check.model)
 
 
 def _says_of(outcome: Outcome, name: str) -> str:

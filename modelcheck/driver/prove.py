@@ -22,7 +22,7 @@ from modelcheck.driver.rank import by_rank
 from modelcheck.driver.self_check import self_check
 from modelcheck.driver.solver_trace import replayed
 from modelcheck.lazy_attrs import define, frozen
-from modelcheck.lemmas import judge_pdr, suggest_lemma
+from modelcheck.lemmas import prove_by_pdr, suggest_lemma
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Instances, Proof
 from modelcheck.model.stopping import OutOfTime
@@ -162,14 +162,14 @@ class _Run:
     def _judge(
         self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
     ) -> engine.Judged:
-        judge = judge_pdr if argument.method == "pdr" else engine.judge
+        judge = prove_by_pdr if argument.method == "pdr" else engine.prove_by_induction
         how = self.settings, self.certificate, self.told
         return judge(self.proof, argument, known, instances, *how)
 
     def _prove_no_runtime_errors(self) -> None:
         *written, _ = self.lines
         how = self.instances, self.settings, self.certificate
-        initial = engine.judge_initial_values(self.proof, *how)
+        initial = engine.prove_initial_values(self.proof, *how)
         judged = self._judge_steps() if initial.proved else evolve(initial, queries=())
         judged = evolve(judged, queries=(*initial.queries, *judged.queries))
         lacks_a_line = any(each.standing is not Standing.PROVED for each in written)

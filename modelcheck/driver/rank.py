@@ -21,7 +21,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
-from modelcheck.reference.rank import Breach, Judge
+from modelcheck.reference.rank import Breach, RankChecker
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.shortest import shortest_path, trace_of
@@ -111,7 +111,7 @@ def _confirmed(
     instance = searchable(example.proof, example.state) or example.proof
     model, ranking = evolve(instance.model, properties=()), example.ranking
     semantics = Semantics(model)
-    judge, state = Judge(semantics, ranking, reliable), example.state
+    judge, state = RankChecker(semantics, ranking, reliable), example.state
     breach = judge.breach(condition, state)
     lines = (line for each in example.assumed for line in each.parts)
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"

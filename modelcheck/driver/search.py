@@ -135,7 +135,7 @@ def _outcome(run: Run) -> Outcome:
 
 def _with_judging(stats: Stats, seconds: float) -> Stats:
     assert stats.measured is not None
-    return evolve(stats, measured=evolve(stats.measured, judging=seconds))
+    return evolve(stats, measured=evolve(stats.measured, checking=seconds))
 
 
 def _all_found(run: Run, answers: Sequence[Answer], judge: GraphChecker | None) -> Iterator[Found]:

@@ -8,7 +8,7 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.interpreter.bounds import judge
+from modelcheck.interpreter.bounds import bounds_checker
 from modelcheck.interpreter.choices import domain_values
 from modelcheck.interpreter.frame import Failed, Frame, Meaning
 from modelcheck.interpreter.next_state import Written, write_all
@@ -60,7 +60,7 @@ class _Operation:
         self.fits = None
         if operation.result is not None:
             what = f"the result of `{operation.name}`"
-            self.fits = judge(operation.result, what, "would be", operation.span)
+            self.fits = bounds_checker(operation.result, what, "would be", operation.span)
 
     def at(self, state: State, arguments: tuple[Value, ...]) -> Effect:
         frame = Frame(state, dict(zip(self.names, arguments, strict=True)))

@@ -17,14 +17,14 @@ from modelcheck.model.types import (
 from modelcheck.model.values import Value, misfit
 from modelcheck.source import Span
 
-Judge: TypeAlias = Callable[[Value], None]
+BoundsChecker: TypeAlias = Callable[[Value], None]
 Fits: TypeAlias = Callable[[Type, Value], bool]
 
 _FITTING = 4096
 """So many values that fit are remembered for each place in the text."""
 
 
-def judge(type_: Type, what: str, verb: str, span: Span | None) -> Judge | None:
+def bounds_checker(type_: Type, what: str, verb: str, span: Span | None) -> BoundsChecker | None:
     """What raises Failed for a value outside the type; None if no value can be outside.
 
     The clause begins with `what` and `verb`: "`token` of `Write`", "would be".

@@ -10,7 +10,7 @@ from typing import Protocol, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.interpreter.bounds import judge
+from modelcheck.interpreter.bounds import bounds_checker
 from modelcheck.interpreter.frame import Failed, Frame, Of
 from modelcheck.interpreter.next_state import Execution, Written
 from modelcheck.model.error_text import RETURNS_TWICE
@@ -59,7 +59,7 @@ def _call(statement: CallOperation, of: Of, tracker: Tracker) -> Execution:
     operation = tracker.claims[claim].object.operations[number]
     parameters = []
     for (name, type_), argument in zip(operation.parameters, statement.arguments, strict=True):
-        fit = judge(type_, f"`{name}` of `{operation.name}`", "would be", argument.span)
+        fit = bounds_checker(type_, f"`{name}` of `{operation.name}`", "would be", argument.span)
         parameters.append((of(argument), fit))
     who, kind = of(statement.caller), tracker.kind(statement.caller.type)
 

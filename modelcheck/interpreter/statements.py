@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, assert_never
 
-from modelcheck.interpreter.bounds import fit_test, judge
+from modelcheck.interpreter.bounds import bounds_checker, fit_test
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame, Meaning, Of, slot
 from modelcheck.interpreter.markers import Tracker, marker_execution
@@ -109,7 +109,7 @@ class Statements:
             (
                 name,
                 self._meanings.of(argument),
-                judge(type_, f"`{name}` of `{effect.name}`", "would be", argument.span),
+                bounds_checker(type_, f"`{name}` of `{effect.name}`", "would be", argument.span),
             )
             for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True)
         ]

@@ -15,7 +15,7 @@ from __future__ import annotations
 import operator
 from typing import Any, TypeAlias, assert_never
 
-from modelcheck.interpreter.bounds import Judge, judge
+from modelcheck.interpreter.bounds import BoundsChecker, bounds_checker
 from modelcheck.interpreter.choices import quantified_meaning
 from modelcheck.interpreter.containers import container_meaning
 from modelcheck.interpreter.frame import Frame, Meaning, Of, no_key, undefined
@@ -228,7 +228,7 @@ def _let(name: str, value: Meaning, body: Meaning) -> Meaning:
 
 def _function(function: Function, of: Of) -> Meaning:
     body = of(function.body)
-    fit = judge(function.result, f"`{function.name}`", "would return", function.body.span)
+    fit = bounds_checker(function.result, f"`{function.name}`", "would return", function.body.span)
     if fit is None:
         return body
 
@@ -245,7 +245,7 @@ def _call(term: Call, of: Of, body: Meaning) -> Meaning:
         (
             name,
             of(argument),
-            judge(type_, f"`{name}` of `{term.function.name}`", "would be", argument.span),
+            bounds_checker(type_, f"`{name}` of `{term.function.name}`", "would be", argument.span),
         )
         for (name, type_), argument in zip(term.function.parameters, term.arguments, strict=True)
     ]
@@ -295,7 +295,7 @@ def _make(term: Make, of: Of) -> Meaning:
         value = (number,)
         return lambda frame: value
     fields = [
-        (of(argument), judge_field(form, field.name, argument))
+        (of(argument), field_checker(form, field.name, argument))
         for field, argument in zip(form.fields, term.arguments, strict=True)
     ]
 
@@ -311,12 +311,14 @@ def _make(term: Make, of: Of) -> Meaning:
     return make
 
 
-def judge_field(form: Form, name: str, value: Term) -> Judge | None:
+def field_checker(form: Form, name: str, value: Term) -> BoundsChecker | None:
     """What judges the value put into a form's field; None if the form has no such field."""
     index = form.position(name)
     if index is None:
         return None
-    return judge(form.fields[index].type, f"`{name}` of `{form.name}`", "would be", value.span)
+    return bounds_checker(
+        form.fields[index].type, f"`{name}` of `{form.name}`", "would be", value.span
+    )
 
 
 def _item(term: Item, of: Of) -> Meaning:
@@ -361,7 +363,7 @@ def _replace(term: Replace, of: Of) -> Meaning:
     assert isinstance(union, Union)
     fields = [(position_in(union, name), name, of(value)) for name, value in term.fields]
     judges = [
-        [judge_field(form, name, value) for name, value in term.fields] for form in union.forms
+        [field_checker(form, name, value) for name, value in term.fields] for form in union.forms
     ]
 
     def replace(frame: Frame) -> Any:

@@ -18,18 +18,18 @@ from modelcheck.model.terms import Term
 from modelcheck.results.proof import Suggestion
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example
-from modelcheck.solver.engine import Judged, judge
+from modelcheck.solver.engine import Judged, prove_by_induction
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer
 
-__all__ = ["judge_pdr", "suggest_lemma"]
+__all__ = ["prove_by_pdr", "suggest_lemma"]
 
 SUGGESTION_SECONDS = 30.0
 """For lemmas that mend a proof, and half as much again for one that only rules a state out."""
 
 
-def judge_pdr(
+def prove_by_pdr(
     proof: Proof,
     argument: Argument,
     known: tuple[Invariant, ...],
@@ -61,7 +61,9 @@ def judge_pdr(
     earlier = sum(each.method == "pdr" for each in before)
     lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)
     whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
-    judged = judge(proof, whole, known, lambda sizes: None, settings, certificate, told)
+    judged = prove_by_induction(
+        proof, whole, known, lambda sizes: None, settings, certificate, told
+    )
     if not (lines and judged.proved):
         return evolve(judged, argument=argument)
     return evolve(judged, argument=argument, found=declaration(lemma, proof), lemma=lemma)

@@ -288,7 +288,7 @@ class Run:
         if name in ERROR_KINDS:
             kind = ERROR_KINDS.index(name)
             found = [
-                _at(first_hit[events.judging + kind], 1),
+                _at(first_hit[events.checking + kind], 1),
                 _at(first_hit[events.expanding + kind], 0),
                 _at(first_hit[events.stepping + kind], 1),
             ]
@@ -323,7 +323,7 @@ class Run:
         if isinstance(each, StepProperty):
             way = self.way_or_reason(Goal(steps, stepping=number))
         else:
-            way = self.way_or_reason(Goal(steps, judging=number))
+            way = self.way_or_reason(Goal(steps, checking=number))
         if isinstance(way, NoTrace):
             return Found(each.name, kind, Verdict.FAILS, steps, reason=way, said=said)
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
@@ -335,7 +335,7 @@ class Run:
         if len(parts) < 2:
             return None
         if way.end is None:
-            if self.in_time(lambda: self.stepper.judge(way.last)) is None:
+            if self.in_time(lambda: self.stepper.check(way.last)) is None:
                 return None
             line = self.stepper.hits[number]
         else:
@@ -347,7 +347,7 @@ class Run:
         if steps is not None and self.options.surprises:
             return Found(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
-            way = self.way_or_reason(Goal(steps, judging=number))
+            way = self.way_or_reason(Goal(steps, checking=number))
             if isinstance(way, NoTrace):
                 return Found(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
             return Found(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
@@ -414,7 +414,7 @@ class Run:
         expanded = _at(self.explored.first_hit[expanding], 0) == steps
         return Goal(
             steps,
-            events.judging + number,
+            events.checking + number,
             expanding if expanded else None,
             events.stepping + number,
         )
@@ -529,7 +529,7 @@ class Run:
 
     def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
         """The failures that a state itself has, in the order in which they are met."""
-        for seen in self.stepper.judge(state):
+        for seen in self.stepper.check(state):
             if seen.what == record.CONSTRAINT:
                 yield seen, IN_CONSTRAINT
             else:

@@ -28,7 +28,7 @@ from modelcheck.results.trace import Process
 
 WHAT, INDEX, KIND, SITE, PROCESS, BOUND, RESULT, PROPERTY, ARGUMENTS = range(9)
 
-TAKEN, NOT_TAKEN, STEP_PROPERTY, GUARD, JUDGED, STOPS, CONSTRAINT, INIT = range(8)
+TAKEN, NOT_TAKEN, STEP_PROPERTY, GUARD, STATE_PROPERTY, STOPS, CONSTRAINT, INIT = range(8)
 
 
 def words_of(type_: Type) -> int:

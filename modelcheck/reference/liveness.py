@@ -68,7 +68,7 @@ class _Claim:
         return Broken(verdict, steps, trace, self.obligation, self.binding)
 
 
-def judge_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> Found:
+def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> Found:
     """The finding for a liveness property."""
     if run.outside:
         why_open = Undecided.CONSTRAINED

@@ -16,7 +16,7 @@ from modelcheck.results.outcome import Found, Verdict
 from modelcheck.results.reasons import Reason, Undecided, in_property
 
 
-def judge_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reason | None) -> Found:
+def check_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reason | None) -> Found:
     """The finding; where it fails, the shortest trace to a state from which P is out of reach.
 
     Beyond a constraint nothing is known: it may be possible there, so that it holds is left open.

@@ -32,7 +32,7 @@ class Breach:
     helpers: tuple[str, ...]
 
 
-class Judge:
+class RankChecker:
     """Of a ranking, given which fair actions are reliable.
 
     names  the choice of what its line binds that is being judged

@@ -42,7 +42,7 @@ from modelcheck.results.reasons import (
 from modelcheck.results.trace import Trace
 
 
-def judge_refinement(run: Exploration, each: Refinement, why_open: Reason | None) -> Found:
+def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None) -> Found:
     """The finding; where it fails, the shortest trace, with the states as mapped."""
     abstract = Semantics(without_budgets(each.abstract))
     mapped = _map_all(run, each)

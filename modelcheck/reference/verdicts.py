@@ -25,9 +25,9 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.reference.liveness import judge_liveness
-from modelcheck.reference.possible import judge_always_possible
-from modelcheck.reference.refinement import judge_refinement
+from modelcheck.reference.liveness import check_liveness
+from modelcheck.reference.possible import check_always_possible
+from modelcheck.reference.refinement import check_refinement
 from modelcheck.reference.safety import first_violated, step_frame
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import Path, shortest_path, trace_of
@@ -104,11 +104,11 @@ def _of_property(case: Case, each: Property) -> Found:
         case Reachable():
             return _of_reachable(case, each)
         case AlwaysPossible():
-            return judge_always_possible(case.run, each, case.why_open)
+            return check_always_possible(case.run, each, case.why_open)
         case Liveness():
-            return judge_liveness(case.run, each, case.why_open)
+            return check_liveness(case.run, each, case.why_open)
         case Refinement():
-            return judge_refinement(case.run, each, case.why_open)
+            return check_refinement(case.run, each, case.why_open)
         case Linearizable():
             return _of_claim(case, each, "linearizable")
         case SequentiallyConsistent():

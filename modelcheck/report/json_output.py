@@ -11,7 +11,7 @@ from typing import Any
 from attrs import asdict
 
 from modelcheck.analysis.antecedent import lines_of
-from modelcheck.analysis.fairness_instances import judges_liveness, promises
+from modelcheck.analysis.fairness_instances import checks_liveness, promises
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.model import Model, Refinement
@@ -107,7 +107,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "warnings": [each.headline for each in outcome.warnings],
         "actions": [{"name": name, "enabled": enabled} for name, enabled in stats.enabled],
         "properties": [
-            {**_found(model, found), "judged": matters(outcome.check, found.name)}
+            {**_found(model, found), "checked": matters(outcome.check, found.name)}
             for found in outcome.found
         ],
         "fairness": None if outcome.needs is None else [_needs(each) for each in outcome.needs],
@@ -171,7 +171,7 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
         "representatives": None if cost is None else cost.stored,
         "threads": None if cost is None else cost.threads,
         "compile_seconds": None if cost is None else round(cost.compile, 6),
-        "judging_seconds": None if cost is None else round(cost.judging, 6),
+        "judging_seconds": None if cost is None else round(cost.checking, 6),
         "bits_per_state": None if cost is None else cost.bits,
         "words_per_state": None if cost is None else cost.words,
         "bytes": None if cost is None else cost.bytes,
@@ -184,7 +184,7 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
 
 def _promises(model: Model) -> int | None:
     """How many choices fairness is asked for; null where no liveness is judged."""
-    if not judges_liveness(model):
+    if not checks_liveness(model):
         return None
     return sum(each.count for each in promises(model))
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck.report import json_output
-from modelcheck.report.words import beside, judged
+from modelcheck.report.words import beside, relevant_results
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.text import plural, visible
@@ -80,7 +80,9 @@ def at(matrix: Matrix, cell: Cell) -> list[tuple[str, str]]:
 
 def nearest(outcome: Outcome) -> Found | None:
     """The violation with the shortest trace, of those that count if there are any."""
-    found = [each for each in judged(outcome) if each.verdict in VIOLATED] or beside(outcome)
+    found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
+        outcome
+    )
     return min(found, key=lambda each: (each.steps is None, each.steps or 0), default=None)
 
 

@@ -18,7 +18,7 @@ from modelcheck.model.model import (
 from modelcheck.report import json_output
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.summary import also, few, remarks, unexpected
-from modelcheck.report.words import beside, expectation, finding, judged, settings
+from modelcheck.report.words import beside, expectation, finding, relevant_results, settings
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.results.sample import Sampled
@@ -66,7 +66,7 @@ def walked(sampled: Sampled) -> str:
 
 def met(outcome: Outcome) -> list[str]:
     """The findings that are settled, and as the check expects them."""
-    about = judged(outcome)
+    about = relevant_results(outcome)
     settled = [f for f in about if f.verdict in VIOLATED]
     settled += [f for f in about if f.verdict is Verdict.HOLDS and is_listed(outcome.check, f.name)]
     said = ", ".join(finding(each) for each in settled)

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from modelcheck.analysis.fairness_instances import judges_liveness, promises, shown
+from modelcheck.analysis.fairness_instances import checks_liveness, promises, shown
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.words import beside, finding, judged, mismatch, settings, surprises
+from modelcheck.report.words import beside, finding, mismatch, relevant_results, settings, surprises
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
 from modelcheck.text import plural, visible, wrap
@@ -110,7 +110,7 @@ def told(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) ->
     with_others  whether violations that do not count for the check are named too
     """
     parts: list[str] = []
-    found = judged(outcome)
+    found = relevant_results(outcome)
     surprise = unexpected(outcome)
     if surprise:
         parts.append(f"NOT AS EXPECTED: {surprise}" if flagged else surprise)
@@ -130,7 +130,7 @@ def told(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) ->
 
 def result(outcome: Outcome) -> str:
     """What came out, whatever was expected, in a few words: `holds in 1,080 states`."""
-    found = judged(outcome)
+    found = relevant_results(outcome)
     violated = [each for each in found if each.verdict in VIOLATED]
     if not violated and outcome.verdict == "holds":
         return f"holds in {plural(outcome.stats.distinct, 'state')}"
@@ -218,11 +218,11 @@ def measured(outcome: Outcome) -> list[str]:
                 f"            {machines.sent / max(1, cost.stored):.1f} bytes sent a state; the "
                 f"fullest has {machines.uneven:.2f} times its share",
             ]
-        if cost.judging:
+        if cost.checking:
             late = "liveness, `refines` and `always possible`"
-            lines.append(f"            {late} judged in {cost.judging:.2f} s")
+            lines.append(f"            {late} judged in {cost.checking:.2f} s")
     asked = promises(outcome.check.model)
-    if asked and judges_liveness(outcome.check.model):
+    if asked and checks_liveness(outcome.check.model):
         total = shown(sum(each.count for each in asked))
         parts = ", ".join(f"{each.action.name} {shown(each.count)}" for each in asked)
         lines.append(f"            fairness is asked for {total} choices: {parts}")
@@ -234,10 +234,10 @@ def spent(outcomes: Sequence[Outcome]) -> str:
     judged when a search had ended.
     """
     costs = [o.stats.measured for o in outcomes if o.stats.measured is not None]
-    compiled, judging = (sum(c.compile for c in costs), sum(c.judging for c in costs))
+    compiled, checking = (sum(c.compile for c in costs), sum(c.checking for c in costs))
     searched = sum(outcome.stats.seconds for outcome in outcomes)
     text = f"compiled in {compiled:.2f} s, searched in {searched:.2f} s"
-    return f"{text}, judged in {judging:.2f} s" if judging else text
+    return f"{text}, judged in {checking:.2f} s" if checking else text
 
 
 def closing(

@@ -6,7 +6,7 @@ from modelcheck.model.limits import StopReason
 from modelcheck.report import summary
 from modelcheck.report.words import finding, surprises
 from modelcheck.results.estimate import Estimate
-from modelcheck.results.expectations import judge
+from modelcheck.results.expectations import check_expectations
 from modelcheck.results.outcome import Outcome, Proposal, Smaller
 from modelcheck.text import visible
 
@@ -60,13 +60,13 @@ def _proposed(each: Proposal, does: str, found: str) -> list[str]:
 
 def _seconds(outcome: Outcome) -> float:
     cost = outcome.stats.measured
-    return outcome.stats.seconds + (0 if cost is None else cost.compile + cost.judging)
+    return outcome.stats.seconds + (0 if cost is None else cost.compile + cost.checking)
 
 
 def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
     if small.complete and (idle := [each.name for each in small.found if not each.triggered]):
         notes.append(f"it says nothing of {', '.join(summary.few(idle))}, which never came up")
-    if not judge(first.check, small.found, small.stats, complete=small.complete)[0]:
+    if not check_expectations(first.check, small.found, small.stats, complete=small.complete)[0]:
         notes.append("it will say NOT AS EXPECTED, since the check expects counts of its own size")
     return notes

@@ -73,7 +73,7 @@ def mismatch(expected: Expectation, came: str) -> str:
     return f"expected {expectation(expected)}, got {came}"
 
 
-def judged(outcome: Outcome) -> list[Found]:
+def relevant_results(outcome: Outcome) -> list[Found]:
     """The findings that count, causes first."""
     return by_cause(each for each in outcome.found if matters(outcome.check, each.name))
 
@@ -91,7 +91,7 @@ def surprises(outcome: Outcome) -> list[Found]:
     """
     counting = [
         found
-        for found in judged(outcome)
+        for found in relevant_results(outcome)
         if found.verdict in VIOLATED and not _is_expected(found, outcome)
     ]
     if counting or outcome.as_expected is not False:
@@ -104,7 +104,7 @@ def most_telling(outcome: Outcome) -> list[Found]:
 
     What the check did not expect comes before what it did, and that before what does not count.
     """
-    found = [*surprises(outcome), *judged(outcome), *beside(outcome)]
+    found = [*surprises(outcome), *relevant_results(outcome), *beside(outcome)]
     violated = [each for each in found if each.verdict in VIOLATED]
     with_trace = [each for each in violated if each.trace is not None]
     examples = [f for f in outcome.found if f.kind == "reachable" and f.trace is not None]

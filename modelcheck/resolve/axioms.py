@@ -16,7 +16,9 @@ from modelcheck.model.visit import dependence
 from modelcheck.resolve.declarations.state import evaluate
 
 
-def judge_choices(properties: Sequence[Property], collector: Collector, most: float = inf) -> None:
+def validate_choices(
+    properties: Sequence[Property], collector: Collector, most: float = inf
+) -> None:
     """Report a temporal `forall` without a value: a search has no state at which to report it.
 
     most  one with more choices is not gone through
@@ -28,7 +30,7 @@ def judge_choices(properties: Sequence[Property], collector: Collector, most: fl
             evaluate(Count(line.binders, Truth(False), type=INT), collector, line.span)
 
 
-def judge_axioms(axioms: list[Axiom], collector: Collector) -> tuple[Term, ...]:
+def validate_axioms(axioms: list[Axiom], collector: Collector) -> tuple[Term, ...]:
     """Report each line that is false; the lines that read variables are given back."""
     reading: list[Term] = []
     for axiom in axioms:

@@ -14,7 +14,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model import model as core
 from modelcheck.model.settings import WITH, is_rule
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.rules import judge_rule_name, judge_rules, rules_of
+from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity, TemplateEntity
 from modelcheck.source import Span
 
@@ -90,13 +90,13 @@ class CheckTable:
 
     # --- judgements -----------------------------------------------------------------
 
-    def judge(self) -> None:
+    def validate(self) -> None:
         """Report what is wrong with the checks, whatever their values."""
         circles: set[str] = set()
-        judge_rules(self.module, self.rules, self.collector)
+        validate_rules(self.module, self.rules, self.collector)
         for check in self.checks.values():
             self._like(check, circles)
-            self.judge_settings(check.settings)
+            self.validate_settings(check.settings)
             self._faults(check.faults or ())
             self._expectations(check)
 
@@ -145,12 +145,12 @@ class CheckTable:
             if isinstance(entity, ParameterEntity | SortEntity)
         ]
 
-    def judge_settings(self, settings: Iterable[tree.Setting]) -> None:
+    def validate_settings(self, settings: Iterable[tree.Setting]) -> None:
         """Report names that cannot be set, or are set twice."""
         seen: dict[str, Span] = {}
         for each in settings:
             self._refuse_second(each.name, seen)
-            self.judge_setting_name(each.name, self.collector)
+            self.validate_setting_name(each.name, self.collector)
 
     def _refuse_second(self, name: tree.Identifier, seen: dict[str, Span]) -> None:
         if name.name in seen:
@@ -163,10 +163,10 @@ class CheckTable:
             )
         seen[name.name] = name.span
 
-    def judge_setting_name(self, name: tree.Identifier, collector: Collector) -> bool:
+    def validate_setting_name(self, name: tree.Identifier, collector: Collector) -> bool:
         """Whether a name can be set; if not, that is reported."""
         if not name.name[0].isupper():
-            return judge_rule_name(name, self.rules, self.module, collector)
+            return validate_rule_name(name, self.rules, self.module, collector)
         entity = self.module.upper.get(name.name)
         if isinstance(entity, ParameterEntity | SortEntity):
             return True
@@ -179,7 +179,7 @@ class CheckTable:
         )
         return False
 
-    def judge_fault_name(self, name: tree.Identifier, collector: Collector) -> bool:
+    def validate_fault_name(self, name: tree.Identifier, collector: Collector) -> bool:
         """Whether a name is that of a fault; if not, that is reported."""
         action = self.module.actions.get(name.name)
         if action is not None and action.fault:
@@ -207,7 +207,7 @@ class CheckTable:
         seen: dict[str, Span] = {}
         for each in budgets:
             self._refuse_second(each.fault, seen)
-            self.judge_fault_name(each.fault, self.collector)
+            self.validate_fault_name(each.fault, self.collector)
 
     def _expectations(self, check: tree.Check) -> None:
         for each in check.expectations:

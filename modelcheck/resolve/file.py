@@ -26,7 +26,7 @@ from modelcheck.model.types import Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.declarations.parts import declare_parts
-from modelcheck.resolve.declarations.proof_ghosts import judge_proof_ghosts
+from modelcheck.resolve.declarations.proof_ghosts import validate_proof_ghosts
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
 from modelcheck.resolve.declarations.refinement import refine_open
@@ -131,9 +131,9 @@ def resolve(
     collector.refuse_if_any()
     warn_of_unused(elaborate_open(module, collector, uses))
     table = CheckTable(module, collector)
-    table.judge()
+    table.validate()
     proofs = ProofTable(table, collector)
-    proofs.judge()
+    proofs.validate()
     collector.refuse_if_any()
     infos = tuple(
         CheckInfo(
@@ -185,7 +185,7 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
     if any(each.for_proofs for each in module.variables):
         initial = (*protocol.init, *protocol.computed)
         parts = [*protocol.actions, *protocol.properties, *initial, *protocol.alone]
-        judge_proof_ghosts(parts, module, collector)
+        validate_proof_ghosts(parts, module, collector)
     protocol.unused()
     return protocol
 

@@ -15,7 +15,7 @@ from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
 from modelcheck.model.values import show
 from modelcheck.parse import tree
-from modelcheck.resolve.axioms import judge_axioms, judge_choices
+from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.checks import changed, shown_budgets
 from modelcheck.resolve.declarations.protocol import Budgets, Protocol
 from modelcheck.resolve.declarations.refinement import refine
@@ -55,7 +55,7 @@ def instantiate(
     overrides = overrides or Overrides()
     declared = file.table.checks[name]
     collector = Collector()
-    known = [e for e in overrides.settings if file.table.judge_setting_name(e.name, collector)]
+    known = [e for e in overrides.settings if file.table.validate_setting_name(e.name, collector)]
     settings = changed(file.table.settings(declared), known)
     closing = Closing(file.module, declared, settings, collector)
     closing.terms.types.uses = file.uses.of_check(name)
@@ -120,8 +120,8 @@ class _Instance:
         protocol.elaborate()
         protocol.restrict(self.file.table.restrictions(self.declared))
         self.collector.refuse_if_any()
-        judge_axioms(protocol.axioms, self.collector)
-        judge_choices(protocol.properties, self.collector)
+        validate_axioms(protocol.axioms, self.collector)
+        validate_choices(protocol.properties, self.collector)
         self.collector.refuse_if_any()
         settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
         if shown:
@@ -198,7 +198,7 @@ class _Instance:
         return budgets, shown_budgets(tuple(evolve(each, only=only) for each in written))
 
     def _budget(self, budget: tree.Budget, budgets: dict[str, int | None]) -> None:
-        if not self.file.table.judge_fault_name(budget.fault, self.collector):
+        if not self.file.table.validate_fault_name(budget.fault, self.collector):
             return
         if budget.bound is None:
             budgets[budget.fault.name] = None

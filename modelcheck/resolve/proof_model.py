@@ -15,7 +15,7 @@ from modelcheck.model.terms import Function, Parameter
 from modelcheck.model.types import Bool
 from modelcheck.model.visit import walk
 from modelcheck.parse import tree
-from modelcheck.resolve.axioms import judge_axioms, judge_choices
+from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
 from modelcheck.resolve.expressions.calls import function, parameter_types
@@ -46,8 +46,8 @@ def elaborate_proof(
     declared = _with(table.proofs[name], others)
     collector = Collector()
     for each in others:
-        table.checks.judge_setting_name(each.name, collector)
-    table.judge_constraint(declared, collector)
+        table.checks.validate_setting_name(each.name, collector)
+    table.validate_constraint(declared, collector)
     collector.refuse_if_any()
     closing = Closing(
         module,
@@ -167,8 +167,8 @@ class _Proving:
         model = protocol.model((*sizes, *written))
         if not self.finite:
             return model
-        reading = judge_axioms(protocol.axioms, self.collector)
-        judge_choices(protocol.properties, self.collector, _MOST_CHOICES)
+        reading = validate_axioms(protocol.axioms, self.collector)
+        validate_choices(protocol.properties, self.collector, _MOST_CHOICES)
         self.collector.refuse_if_any()
         return evolve(model, init=(*model.init, *reading))
 

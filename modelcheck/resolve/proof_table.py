@@ -89,11 +89,11 @@ class ProofTable:
 
     # --- judgements -----------------------------------------------------------------
 
-    def judge(self) -> None:
+    def validate(self) -> None:
         """Report what is wrong with the names in proofs."""
         for proof in self.proofs.values():
             self._generalised(proof)
-            self.checks.judge_settings(proof.settings)
+            self.checks.validate_settings(proof.settings)
             for goal in proof.goals:
                 self._goal(goal)
 
@@ -102,7 +102,7 @@ class ProofTable:
         for each in proof.generalised:
             if each.name in seen:
                 self._open_and_more(each, seen[each.name], "is left open twice")
-            elif self.checks.judge_setting_name(each, self.collector):
+            elif self.checks.validate_setting_name(each, self.collector):
                 seen[each.name] = each.span
         for setting in proof.settings:
             if setting.name.name in seen:
@@ -192,7 +192,7 @@ class ProofTable:
         )
         return None
 
-    def judge_constraint(self, proof: tree.Proof, collector: Collector) -> None:
+    def validate_constraint(self, proof: tree.Proof, collector: Collector) -> None:
         """Report a `constraint` in the file. It prevents the proof, but not the checks."""
         constraints = [d for d in self.declarations if isinstance(d, tree.Constraint)]
         if constraints:

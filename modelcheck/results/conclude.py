@@ -13,7 +13,7 @@ from modelcheck.model.model import (
     Liveness,
     Model,
 )
-from modelcheck.results.expectations import judge
+from modelcheck.results.expectations import check_expectations
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
 from modelcheck.results.progress import Snapshot
@@ -42,7 +42,7 @@ def conclude(
 
     outside  how many states the constraint cut off
     """
-    as_expected, unmet = judge(check, found, stats, complete=complete)
+    as_expected, unmet = check_expectations(check, found, stats, complete=complete)
     warnings = tuple(_warnings(check.model, found, outside))
     return Outcome(check, stats, complete, limits, found, as_expected, unmet, warnings, outside)
 
@@ -65,7 +65,7 @@ def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Ou
         for name, kind in kinds
     )
     stats = Stats(so_far.distinct, so_far.generated, so_far.depth, (), so_far.seconds)
-    as_expected, unmet = judge(check, found, stats, complete=False)
+    as_expected, unmet = check_expectations(check, found, stats, complete=False)
     return Outcome(check, stats, False, (limit,), found, as_expected, unmet)
 
 

@@ -80,10 +80,12 @@ def foresees(check: Check, name: str, steps: int) -> bool:
     return not matters(check, name)
 
 
-Judgement = tuple[bool | None, tuple[tuple[Expectation, str], ...]]
+ExpectationResult = tuple[bool | None, tuple[tuple[Expectation, str], ...]]
 
 
-def judge(check: Check, found: Sequence[Found], stats: Stats, *, complete: bool) -> Judgement:
+def check_expectations(
+    check: Check, found: Sequence[Found], stats: Stats, *, complete: bool
+) -> ExpectationResult:
     """Whether the outcome is as expected, None if that is not known.
 
     Also returns what did not come out, with what came instead; causes first.

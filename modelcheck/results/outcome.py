@@ -252,14 +252,14 @@ class Machines:
 class Measured:
     """Statistics of the native engine, for `--stats`.
 
-    threads  that searched
-    compile  seconds to make the model machine code
-    bits     of a state
-    words    of 64 bits that a state takes
-    bytes    allocated for states and the table of those seen
-    load     the share of the table that is in use
-    stored   states within the constraint, up to a renaming of members
-    judging  seconds to judge the properties of the whole graph, when the search had ended
+    threads   that searched
+    compile   seconds to make the model machine code
+    bits      of a state
+    words     of 64 bits that a state takes
+    bytes     allocated for states and the table of those seen
+    load      the share of the table that is in use
+    stored    states within the constraint, up to a renaming of members
+    checking  seconds to judge the properties of the whole graph, when the search had ended
     """
 
     threads: int
@@ -269,7 +269,7 @@ class Measured:
     bytes: int
     load: float
     stored: int
-    judging: float = 0.0
+    checking: float = 0.0
     estimate: Estimate | None = None
     """Of the whole search, if it ended early."""
     machines: Machines | None = None

@@ -33,7 +33,7 @@ class Snapshot:
     bytes     for states and the table of those seen; 0 where that is not known
     violated  what the check does not expect, and was seen in the levels that are done; without
               traces
-    judging   the property that is judged when the search has ended, None before; `frontier` and
+    checking  the property that is judged when the search has ended, None before; `frontier` and
               `expanded` then count the states that are gone through for it
     stored    states up to renaming; 0 where that is not known
     estimate  of the whole search; None if there is none yet
@@ -48,7 +48,7 @@ class Snapshot:
     bytes: int
     seconds: float
     violated: tuple[Found, ...] = ()
-    judging: str | None = None
+    checking: str | None = None
     stored: int = 0
     estimate: Estimate | None = None
     machines: Machines | None = None

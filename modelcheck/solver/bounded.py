@@ -52,7 +52,7 @@ from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.queries import Settings, set_timeout, words
 
-JUDGED = (Invariant, Reachable, StepProperty)
+CHECKED_KINDS = (Invariant, Reachable, StepProperty)
 """The properties that a bounded search can say something of."""
 
 _MOST_SUBSETS = 1 << 8
@@ -120,9 +120,9 @@ def search(
     return Bounded(done, unrolling.met, unrolling.unsolved, limits, taken)
 
 
-def judged(model: Model) -> list[str]:
+def checked_names(model: Model) -> list[str]:
     """The names of these properties, of a deadlock and of the errors."""
-    names = [each.name for each in model.properties if isinstance(each, JUDGED)]
+    names = [each.name for each in model.properties if isinstance(each, CHECKED_KINDS)]
     return [*names, "deadlock", *ERROR_KINDS]
 
 
@@ -292,7 +292,7 @@ class _Unrolling:
     formulas: Formulas
     settings: Settings
     deadline: Deadline
-    open: set[str] = Factory(lambda self: set(judged(self.formulas.model)), takes_self=True)
+    open: set[str] = Factory(lambda self: set(checked_names(self.formulas.model)), takes_self=True)
     met: dict[str, Witness] = Factory(dict)
     unsolved: dict[str, tuple[int, str]] = Factory(dict)
     steps: int = -1

@@ -69,7 +69,7 @@ class Judged:
         return self.example is None and self.unknown is None and self.rejected is None
 
 
-def judge(
+def prove_by_induction(
     proof: Proof,
     argument: Argument,
     known: tuple[Invariant, ...],
@@ -140,7 +140,7 @@ def judge(
     return Judged(argument, tuple(queries), None, unknown or next(reasons, None), None, suspects)
 
 
-def judge_initial_values(
+def prove_initial_values(
     proof: Proof, instances: Instances, settings: Settings, certificate: Certificate | None
 ) -> Judged:
     """Prove that the constant initial values fit their types; see `solver.initial_values`."""

@@ -95,21 +95,21 @@ class Induction:
         return (*goals, *self.argument.lemmas)
 
     @property
-    def judged(self) -> tuple[Goal, ...]:
+    def to_prove(self) -> tuple[Goal, ...]:
         """What must hold after every step, or of it."""
         return (*self.argument.goals, *self.argument.lemmas)
 
     @property
     def properties(self) -> tuple[Invariant | StepProperty, ...]:
         """The goals and lemmas that the file declares."""
-        return tuple(each for each in self.judged if not isinstance(each, NoRuntimeErrors))
+        return tuple(each for each in self.to_prove if not isinstance(each, NoRuntimeErrors))
 
     def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Question]:
         """First those about the initial states, then action by action; each made when asked for.
 
         done  names and lines of which nothing is left to be asked
         """
-        if not self.judged:
+        if not self.to_prove:
             return
         for k in range(self.argument.k):
             for asked in self.base_questions(k):
@@ -119,7 +119,7 @@ class Induction:
         for action in self.proof.model.actions:
             system = supposed.copy()
             steps = self._steps(system, action, states[-1]) if self.properties else []
-            if NO_RUNTIME_ERRORS in self.judged:
+            if NO_RUNTIME_ERRORS in self.to_prove:
                 found = self._failing_step(supposed.copy(), states, assertions, action)
                 if found is not None:
                     yield found.question
@@ -133,7 +133,7 @@ class Induction:
 
     def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
         """The situation behind one of `questions`; None if the line plainly cannot fail there."""
-        each = next(goal for goal in self.judged if goal.name == name)
+        each = next(goal for goal in self.to_prove if goal.name == name)
         match about:
             case BaseCase() if isinstance(each, NoRuntimeErrors):
                 return self._failing_init()
@@ -172,7 +172,7 @@ class Induction:
             system, state, assertions = self.start()
             last = self.walk(system, state, steps, assertions)[-1]
             yield from self._questions_of_state(BaseCase(steps), system, last, assertions)
-        if steps == 0 and NO_RUNTIME_ERRORS in self.judged and (found := self._failing_init()):
+        if steps == 0 and NO_RUNTIME_ERRORS in self.to_prove and (found := self._failing_init()):
             yield found.question
         if steps + 1 < self.argument.k:
             for goal in self.argument.goals:

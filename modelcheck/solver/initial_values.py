@@ -21,7 +21,7 @@ from modelcheck.model.variables import Variable
 from modelcheck.model.visit import dependencies
 from modelcheck.results.query_subject import InitialValue
 from modelcheck.solver.formulas.algebra import Expr, at_most, equal
-from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.choices import alternatives
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.scalars import value_of
@@ -52,11 +52,11 @@ def questions(proof: Proof) -> Iterator[Question]:
 def _evaluate(variable: Variable, first: Initial, frame: Frame) -> None:
     """Record in the frame that an initial value is undefined or does not fit."""
     if first.value is not None:
-        judge(variable.type, frame.value(first.value), first.value.type, frame)
+        check_bounds(variable.type, frame.value(first.value), first.value.type, frame)
         return
     match first.choice:
         case Subsets(whole):  # all subsets fit if the largest does
-            judge(variable.type, frame.value(whole), whole.type, frame)
+            check_bounds(variable.type, frame.value(whole), whole.type, frame)
             return
         case Values(values) if isinstance(values.type, Set | Bag | Seq):
             source = values.type.element
@@ -68,4 +68,4 @@ def _evaluate(variable: Variable, first: Initial, frame: Frame) -> None:
         return
     for each in alternatives(Binder(variable.name, first.choice, type=source), frame):
         with frame.reach.for_any(each.variables, each.condition):
-            judge(variable.type, each.value, source, frame)
+            check_bounds(variable.type, each.value, source, frame)

@@ -114,7 +114,7 @@ class FairRuns:
     def truths(self) -> Truths:
         """The predicates in every state. Raises OutOfTime, OutOfMemory, Stopped."""
         with closing(Passes(self.run.store, self.code.places, self.monitor)) as passes:
-            truths = self.code.judge(self.run.explored, passes)
+            truths = self.code.check(self.run.explored, passes)
             make_indexed(passes)
             return truths
 

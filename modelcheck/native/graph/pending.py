@@ -74,7 +74,7 @@ def shortest_pending(
     if explored.first_hit[0] == NEVER:
         monitor.check()
         raise OutOfMemory("there is no room for the search of a lasso")
-    goal = Goal(max(0, explored.first_hit[0] + 1), judging=0)
+    goal = Goal(max(0, explored.first_hit[0] + 1), checking=0)
     if goal.steps > MOST_STEPS:
         raise TooLong(goal.steps)
     level = FOR_LONG_SEARCHES if explored.levels.states > _MANY_STATES else AT_ONCE

@@ -236,7 +236,7 @@ class GraphChecker:
         def judge_in(code: PossibilityChecker, passes: Passes) -> None:
             truths = code.truths(run.explored, passes)
             self._met(name, truths.errors)
-            possible = code.judge(run.explored, truths, passes)
+            possible = code.check(run.explored, truths, passes)
             for number, each in enumerate(properties):
                 if number in truths.unclear:
                     self._undecided(each, Undecided.NO_VALUE)
@@ -276,7 +276,7 @@ class GraphChecker:
             self._in_passes(code.places, partial(judge_in, code))
 
         def judge_in(code: RefinementChecker, passes: Passes) -> None:
-            refined = code.judge(run.explored, passes)
+            refined = code.check(run.explored, passes)
             self._met(each.name, refined.errors)
             if refined.unclear:
                 self._undecided(each, Undecided.NO_VALUE)
@@ -446,10 +446,10 @@ class GraphChecker:
     ) -> Goal:
         events, number = stepper.program.events, ERROR_KINDS.index(kind)
         if not met_early:
-            return Goal(steps, events.judging + number)
+            return Goal(steps, events.checking + number)
         own = self.run.error_goal(kind, steps)
         expanding = None if own.expanding is None else events.expanding + number
-        return Goal(steps, events.judging + number, expanding, events.stepping + number)
+        return Goal(steps, events.checking + number, expanding, events.stepping + number)
 
     def _explain(
         self, kind: ErrorKind, way: ShortestPath, *, expanded: bool
@@ -460,8 +460,8 @@ class GraphChecker:
         own = len(self.model.properties)
         seen += [
             (each, self._judged[each.number - own][1])
-            for each in self._stepper().judge(way.last)
-            if each.what == record.JUDGED and each.number >= own
+            for each in self._stepper().check(way.last)
+            if each.what == record.STATE_PROPERTY and each.number >= own
         ]
         for each, where in seen:
             if each.failure is not None and each.failure.kind == kind:

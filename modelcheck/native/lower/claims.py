@@ -20,7 +20,7 @@ from modelcheck.native.layout import Layout, layout_of
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.mapping import abstract_of, map_function
-from modelcheck.native.lower.program import Program, context_of, judge_property, write_program
+from modelcheck.native.lower.program import Program, check_property, context_of, write_program
 from modelcheck.native.lower.renaming import rename_instance_function
 from modelcheck.native.lower.scope import Value, Word
 from modelcheck.native.lower.steps import instance_words
@@ -88,12 +88,12 @@ def lower_claims(
 
     def judge(c: Context, number: int, each: Invariant | Reachable) -> None:
         if number < known:
-            judge_property(c, number, each)
+            check_property(c, number, each)
             return
         predicate = predicates[number - known]
         names = {name: _constant(c, *typed) for name, typed in predicate.names.items()}
         with _mapped(c, *maps[predicate.through]) if predicate.through else nullcontext("%s") as s:
-            judge_property(c, number, each, s, names)
+            check_property(c, number, each, s, names)
 
     return write_program(c, judge)
 

@@ -30,7 +30,7 @@ class Events:
         self.lines = [() if isinstance(each, Liveness) else lines_of(each) for each in properties]
         self._by_step = [isinstance(each, StepProperty) for each in properties]
         self._before = [0, *accumulate(map(len, self.lines))]
-        self.judging = count
+        self.checking = count
         self.expanding = count + 4
         self.stepping = count + 8
         self.deadlock = count + 12

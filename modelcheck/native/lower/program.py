@@ -62,7 +62,7 @@ from modelcheck.native.lower.values import coerce
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 from modelcheck.source import Spanned
 
-Judge: TypeAlias = Callable[[Context, int, Invariant | Reachable], None]
+CheckWriter: TypeAlias = Callable[[Context, int, Invariant | Reachable], None]
 """Writes the code that judges the property with this number."""
 
 MOST_CODE = 1_000_000
@@ -126,8 +126,8 @@ def _argument_words(action: Action) -> int:
         return sum(record.words_of(binder.type) for binder in action.binders)
 
 
-def write_program(c: Context, judge: Judge | None = None) -> Program:
-    """All functions; `judge` stands in for `judge_property`. Raises Unsupported."""
+def write_program(c: Context, write_check: CheckWriter | None = None) -> Program:
+    """All functions; `write_check` stands in for `check_property`. Raises Unsupported."""
     _refuse_too_much(c)
     if c.detailed:
         c.result_words = max(map(_words_returned, c.model.actions), default=0)
@@ -136,7 +136,7 @@ def write_program(c: Context, judge: Judge | None = None) -> Program:
         symmetry_functions(c)
     if c.histories is not None:
         c.histories.add_code(c.module)
-    _judge_function(c, judge or judge_property)
+    _judge_function(c, write_check or check_property)
     _inside_function(c)
     _accept_function(c)
     choices = _first(c)
@@ -174,7 +174,7 @@ def _refuse_too_much(c: Context) -> None:
 # --- states ---
 
 
-def _judge_function(c: Context, judge: Judge) -> None:
+def _judge_function(c: Context, write_check: CheckWriter) -> None:
     extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
     heading = f"void @check_properties(ptr noalias readonly %s, {hits_operand(c)}{extra})"
     f = c.f = Function(c.module, heading)
@@ -190,7 +190,7 @@ def _judge_function(c: Context, judge: Judge) -> None:
         match each:
             case Invariant() | Reachable():
                 with placed(each.span):
-                    judge(c, number, each)
+                    write_check(c, number, each)
             case Linearizable() | SequentiallyConsistent():
                 _judge_claim(c, number, each)
             case _:
@@ -206,7 +206,7 @@ def _judging_fails(
         kind = ERROR_KINDS.index(site.kind)
         c.may_meet.add(site.kind)
         record_failure(c, site, shown)
-        report_event(c, c.events.judging + kind)
+        report_event(c, c.events.checking + kind)
         if unclear:
             report_event(c, c.events.unclear + number)
         emit_record(c, what, number, kind)
@@ -215,7 +215,7 @@ def _judging_fails(
     return fail
 
 
-def judge_property(
+def check_property(
     c: Context,
     number: int,
     each: Invariant | Reachable,
@@ -225,7 +225,7 @@ def judge_property(
     """Report whether the state violates an invariant, or satisfies a `reachable`."""
     f = c.f
     end, hit = f.label("judged"), f.label("hit")
-    fail = _judging_fails(c, record.JUDGED, number, end, unclear=True)
+    fail = _judging_fails(c, record.STATE_PROPERTY, number, end, unclear=True)
     scope = Scope(state, names or {}, fail)
     if isinstance(each, Invariant):
         report_antecedents(c, number, scope)

@@ -463,7 +463,7 @@ def _to_set(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
             set_bit(c, words, rank_of(c, element))
 
         f.loop(0, length_of(c, value), add)
-        return judge_size(c, bits_value(c, words, to), to, misfit)
+        return check_size(c, bits_value(c, words, to), to, misfit)
     base = new_buffer(c, to)
     count = f.alloca(hint="count")
     f.store(0, count)
@@ -497,7 +497,7 @@ def _bits_to_bits(c: Context, value: Value, source: Set, to: Set, misfit: Misfit
     else:
         value = Memory(to, value.base, value.offset)
     if to.bound is not None and (source.bound is None or source.bound > to.bound):
-        return judge_size(c, value, to, misfit)
+        return check_size(c, value, to, misfit)
     return value
 
 
@@ -539,7 +539,7 @@ def _shift_bits(c: Context, value: Word, source: Set, to: Set, fails: Misfit) ->
     return Word(to, moved)
 
 
-def judge_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
+def check_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
     """A bit set whose bound may be exceeded."""
     count = cardinality(to.element)
     if to.bound is None or to.bound >= count:

@@ -51,7 +51,7 @@ class PassMonitor:
             frontier=self.total,
             expanded=min(self.done, self.total),
             seconds=self.so_far.seconds + time.monotonic() - self._began,
-            judging=self.about,
+            checking=self.about,
         )
 
     def tell(self, search: Snapshot) -> bool:

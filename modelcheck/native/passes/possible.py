@@ -73,9 +73,9 @@ class PossibilityChecker:
 
     def truths(self, explored: Explored, passes: Passes) -> Truths:
         """The properties in every state. Raises OutOfTime, OutOfMemory. The search is complete."""
-        return self._predicates.judge(explored, passes)
+        return self._predicates.check(explored, passes)
 
-    def judge(self, explored: Explored, truths: Truths, passes: Passes) -> PossibilityResult:
+    def check(self, explored: Explored, truths: Truths, passes: Passes) -> PossibilityResult:
         """Raises OutOfTime, Stopped."""
         if len(truths.unclear) < self.count:
             make_indexed(passes)

@@ -37,7 +37,7 @@ class Predicates:
     program: Program
     places: Sequence[Pass]
 
-    def judge(self, explored: Explored, passes: Passes) -> Truths:
+    def check(self, explored: Explored, passes: Passes) -> Truths:
         """Raises OutOfTime, OutOfMemory. The search is complete."""
         store, count = explored.store, len(self.program.model.properties)
         assert store is not None
@@ -55,7 +55,7 @@ class Predicates:
 
     def _errors(self, explored: Explored, passes: Passes) -> dict[ErrorKind, int]:
         """How far away the first of each kind is that judging a state meets."""
-        events = {kind: self.program.events.judging + n for n, kind in enumerate(ERROR_KINDS)}
+        events = {kind: self.program.events.checking + n for n, kind in enumerate(ERROR_KINDS)}
         wanted = {kind for kind, event in events.items() if self._hit(event)}
         if not wanted:
             return {}

@@ -86,7 +86,7 @@ class RefinementChecker:
             place.c.leads = self.abstract.address("leads")
             place.c.abstract = context.address
 
-    def judge(self, explored: Explored, passes: Passes) -> RefinementResult:
+    def check(self, explored: Explored, passes: Passes) -> RefinementResult:
         """Level by level. Raises OutOfTime."""
         levels, store = explored.levels, explored.store
         assert store is not None

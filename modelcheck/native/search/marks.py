@@ -52,7 +52,7 @@ class Test:
 class Goal:
     """What a trace is to lead to, all of it `steps` away.
 
-    judging    the event of a new state
+    checking   the event of a new state
     expanding  the event of a state's expansion, if states so far away were expanded
     stepping   the event of a step, which is then the last one
     state      the test that a state passes
@@ -60,7 +60,7 @@ class Goal:
     """
 
     steps: int
-    judging: int | None = None
+    checking: int | None = None
     expanding: int | None = None
     stepping: int | None = None
     state: Test | None = None
@@ -131,12 +131,12 @@ class Marker:
         """The states `goal.steps` away that show the goal, or have a step to one of `after`."""
         self.look_among(after)
         c = self._next
-        events = goal.judging, goal.expanding, goal.stepping
+        events = goal.checking, goal.expanding, goal.stepping
         c.checking, c.expanding, c.stepping = (-1 if each is None else each for each in events)
         c.state_test, c.state_data = (goal.state.address, goal.state.data) if goal.state else (0, 0)
         c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
         # Of a level that was cut short, only the expanded states have steps.
-        whole = goal.judging is not None or goal.state is not None
+        whole = goal.checking is not None or goal.state is not None
         chunks = [
             (at, min(end, at + self._chunk))
             for first, end in (self.levels.ranges if whole else self.levels.expanded)(goal.steps)

@@ -141,7 +141,7 @@ class Stepper:
         """
         return self._collect("list_steps", state)[1]
 
-    def judge(self, state: State | int) -> list[Record]:
+    def check(self, state: State | int) -> list[Record]:
         """The failures of judging a state; `hits` has what holds and what does not."""
         return self._collect("list_checked", state)[1]
 
@@ -199,7 +199,7 @@ class Stepper:
             hit = joined(words[state.stop :])
             bytes_ = ((i, hit >> 8 * i & 0xFF) for i in range(len(self.model.properties)))
             lines = {i: byte for i, byte in bytes_ if byte}
-        if what in (record.JUDGED, record.STOPS, record.CONSTRAINT, record.INIT):
+        if what in (record.STATE_PROPERTY, record.STOPS, record.CONSTRAINT, record.INIT):
             nobody = Process("")
             return Record(what, number, (), nobody, None, (), failure, None, lines)
         arguments = self._arguments(number, words)

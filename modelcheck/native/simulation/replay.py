@@ -88,7 +88,7 @@ class Replayer:
     ) -> Record:
         """The state's first record of these kinds that has the failure, or reports the event."""
         self._select(whats, kind=kind, hit=hit)
-        function = {record.JUDGED: "list_checked", record.INIT: "list_init"}.get(whats[0])
+        function = {record.STATE_PROPERTY: "list_checked", record.INIT: "list_init"}.get(whats[0])
         return self._stepper.decode(self._first(function or "list_steps", state))
 
     def replay(

@@ -106,9 +106,9 @@ class TraceBuilder:
     def _end(self, event: int, state: bytes) -> tuple[Record | None, Failure | None, Where | None]:
         """The step that a trace ends with, if it is not a state; what failed, and where."""
         events, replayer = self.events, self.replayer
-        if events.judging <= event < events.judging + len(ERROR_KINDS):
+        if events.checking <= event < events.checking + len(ERROR_KINDS):
             seen = replayer.culprit(
-                state, (record.JUDGED, record.CONSTRAINT), kind=event - events.judging
+                state, (record.STATE_PROPERTY, record.CONSTRAINT), kind=event - events.checking
             )
             if seen.what == record.CONSTRAINT:
                 return None, seen.failure, IN_CONSTRAINT
@@ -127,7 +127,7 @@ class TraceBuilder:
                 return seen, seen.failure, None
             where = self.model.properties[seen.property].name
             return seen, seen.failure, in_property(where)
-        if event < events.judging and self._is_of_steps(event):
+        if event < events.checking and self._is_of_steps(event):
             return replayer.culprit(state, (record.TAKEN,), hit=event), None, None
         return None, None, None
 

@@ -55,7 +55,7 @@ from modelcheck.native.simulation.walker import (
 )
 from modelcheck.native.threads import start_threads
 from modelcheck.results.conclude import broken_off
-from modelcheck.results.expectations import all_decided, judge, matters
+from modelcheck.results.expectations import all_decided, check_expectations, matters
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
 from modelcheck.results.progress import NOTHING
@@ -323,7 +323,7 @@ class _Simulation:
             return properties[event].name
         if event == events.deadlock:
             return "deadlock"
-        first = events.initial if event >= events.initial else events.judging
+        first = events.initial if event >= events.initial else events.checking
         return ERROR_KINDS[(event - first) % len(ERROR_KINDS)]
 
     def _is_expected_to_be_met(self, name: str) -> bool:
@@ -417,10 +417,12 @@ class _Verdicts:
         events = simulation.events
         found.append(self._of_event("deadlock", "deadlock", [events.deadlock]))
         for number, kind in enumerate(ERROR_KINDS):
-            firsts = (events.initial, events.judging, events.expanding, events.stepping)
+            firsts = (events.initial, events.checking, events.expanding, events.stepping)
             found.append(self._of_event(kind, kind, [first + number for first in firsts]))
         found = [evolve(each, shortest=each.steps is None) for each in found]
-        as_expected, unmet = judge(self.check, found, Stats(0, 0, 0, ()), complete=False)
+        as_expected, unmet = check_expectations(
+            self.check, found, Stats(0, 0, 0, ()), complete=False
+        )
         actions = [action.name for action in self.model.actions]
         stats = Stats(
             0,

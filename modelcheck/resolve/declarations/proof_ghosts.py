@@ -22,7 +22,7 @@ def _reads(nodes: Iterable[object]) -> Iterator[core.Read]:
     return (each for each in nodes if isinstance(each, core.Read) and each.variable.for_proofs)
 
 
-def judge_proof_ghosts(parts: Sequence[object], module: Module, collector: Collector) -> None:
+def validate_proof_ghosts(parts: Sequence[object], module: Module, collector: Collector) -> None:
     """Refuse whatever would let a check depend on one."""
     lemmas = [each.name for each in parts if isinstance(each, Invariant) and is_for_proofs(each)]
     spans = [each.span for each in _reads(_in_checks(parts))]

@@ -26,7 +26,7 @@ def rules_of(module: Module) -> list[str]:
     return list(dict.fromkeys(each.name for each in names))
 
 
-def judge_rule_name(
+def validate_rule_name(
     name: tree.Identifier, rules: Sequence[str], module: Module, collector: Collector
 ) -> bool:
     """Whether it is one of the rules; if not, that is reported."""
@@ -41,14 +41,14 @@ def judge_rule_name(
     return name.name in rules
 
 
-def judge_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:
+def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:
     """Report names that no check could use."""
     assert module.file is not None
     for each in tree.nodes(module.file):
         match each:
             case tree.RuleAxis(names):
                 for name in names:
-                    judge_rule_name(name, rules, module, collector)
+                    validate_rule_name(name, rules, module, collector)
             case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
                 _refuse(rule, "a ghost is no rule", "name its updates instead", collector)
             case tree.Not(tree.Parenthesized(rule=tree.Identifier() as rule)):

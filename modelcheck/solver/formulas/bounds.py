@@ -47,7 +47,7 @@ from modelcheck.solver.formulas.symbols import (
 )
 
 
-def judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
+def check_bounds(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
     """Record the runtime error of a value that does not fit `type_`.
 
     source  the static type of the value; bounds that it guarantees are not checked again
@@ -80,34 +80,34 @@ def _judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             _judge_forms([[], [item]], [[], [source.item]], sym, frame)
         case Set(element) | Bag(element):
             assert isinstance(sym, Members | Counts) and isinstance(source, Set | Bag)
-            judge_elements(element, sym, source.element, frame)
+            check_element_bounds(element, sym, source.element, frame)
             if not covers(evolve(type_, element=source.element), source):
-                judge_size(type_, sym, frame)
+                check_size(type_, sym, frame)
         case Seq(element):
             assert isinstance(sym, Slots | Indexed) and isinstance(source, Seq)
             if isinstance(sym, Slots):
                 for i, each in enumerate(sym.slots):
                     with reach.under(less(i, sym.length)):
-                        judge(element, each, source.element, frame)
+                        check_bounds(element, each, source.element, frame)
             elif not covers(element, source.element):
                 position, inside = position_in(sym)
                 with reach.for_any([position], inside):
-                    judge(element, sym.at(position), source.element, frame)
+                    check_bounds(element, sym.at(position), source.element, frame)
             _exceed("capacity", type_, negated(within_capacity(type_, sym.length)), frame)
         case Map(key, item):
             assert isinstance(sym, Entries) and isinstance(source, Map)
             if is_small(key):
                 for each in sym.table.values():
-                    judge(item, each, source.value, frame)
+                    check_bounds(item, each, source.value, frame)
                 return
             for shape in shapes(key, "k"):
                 with reach.for_any(shape.variables, shape.typed):
-                    judge(item, sym.at(shape.value), source.value, frame)
+                    check_bounds(item, sym.at(shape.value), source.value, frame)
         case _:
             assert_never(type_)
 
 
-def judge_elements(element: Type, sym: Members | Counts, source: Type, frame: Frame) -> None:
+def check_element_bounds(element: Type, sym: Members | Counts, source: Type, frame: Frame) -> None:
     """Record the runtime error of an element of a set or bag that does not fit `element`."""
     if covers(element, source):
         return
@@ -118,18 +118,18 @@ def judge_elements(element: Type, sym: Members | Counts, source: Type, frame: Fr
             if bit is False or (is_finite(element) and misfit(element, value) is None):
                 continue
             with reach.under(bit):
-                judge(element, lift(members.element, value), source, frame)
+                check_bounds(element, lift(members.element, value), source, frame)
     elif members.items is not None:
         for condition, item in members.items:
             with reach.under(condition):
-                judge(element, item, source, frame)
+                check_bounds(element, item, source, frame)
     else:
         for shape in shapes(members.element, "x"):
             with reach.for_any(shape.variables, members.has(shape.value)):
-                judge(element, shape.value, source, frame)
+                check_bounds(element, shape.value, source, frame)
 
 
-def judge_size(type_: Set | Bag, sym: Members | Counts, frame: Frame) -> None:
+def check_size(type_: Set | Bag, sym: Members | Counts, frame: Frame) -> None:
     """Record the runtime error of a set or bag that exceeds the capacity of `type_`.
 
     Counting among many values is costly, so only a strict evaluation does it.
@@ -167,4 +167,4 @@ def _judge_forms(
             continue
         with frame.reach.under(sym.is_form(number)):
             for type_, source, value in zip(form, other, fields, strict=True):
-                judge(type_, value, source, frame)
+                check_bounds(type_, value, source, frame)

@@ -25,7 +25,12 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     plus,
 )
-from modelcheck.solver.formulas.bounds import judge, judge_elements, judge_size, storing_into
+from modelcheck.solver.formulas.bounds import (
+    check_bounds,
+    check_element_bounds,
+    check_size,
+    storing_into,
+)
 from modelcheck.solver.formulas.choices import existing
 from modelcheck.solver.formulas.containers import element_at, entry, pick
 from modelcheck.solver.formulas.frame import Frame
@@ -452,19 +457,19 @@ def _judge(after: Sequence[Sym], write: Write, frame: Frame) -> None:
 def _judge_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
     """`value` is at the place of the write after the step, and `type_` is the type there."""
     if write.operator == ":=":
-        judge(type_, value, write.source, frame)
+        check_bounds(type_, value, write.source, frame)
     elif isinstance(type_, Set | Bag):
         # The old elements fit. A new one that does not may have no entry in the result's table.
         assert isinstance(write.value, Members | Counts) and isinstance(write.source, Set | Bag)
         assert isinstance(value, Members | Counts)
-        judge_elements(type_.element, write.value, write.source.element, frame)
-        judge_size(type_, value, frame)
+        check_element_bounds(type_.element, write.value, write.source.element, frame)
+        check_size(type_, value, frame)
     elif isinstance(type_, Seq):
         assert isinstance(value, Slots | Indexed)
-        judge(type_.element, write.value, write.source, frame)
-        judge(type_, value, Seq(type_.element), frame)
+        check_bounds(type_.element, write.value, write.source, frame)
+        check_bounds(type_, value, Seq(type_.element), frame)
     else:
-        judge(type_, value, INT, frame)
+        check_bounds(type_, value, INT, frame)
 
 
 def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:

@@ -34,7 +34,7 @@ from modelcheck.solver.formulas.algebra import (
     plus,
     some,
 )
-from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.choices import Alternative, accepted, alternatives, bind_lets
 from modelcheck.solver.formulas.containers import contains, is_subset
 from modelcheck.solver.formulas.frame import Frame
@@ -149,7 +149,7 @@ class System:
             if has_unseen_capacity(type_):
                 frame = frame_of(self.space, PathCondition(True), state)
                 with suppress(Unsupported):  # to assume less is sound
-                    judge(type_, state[variable.position], _without_capacities(type_), frame)
+                    check_bounds(type_, state[variable.position], _without_capacities(type_), frame)
                     parts.append(frame.reach.fine())
         return every(parts)
 

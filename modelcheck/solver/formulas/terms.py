@@ -80,7 +80,7 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     plus,
 )
-from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
 from modelcheck.solver.formulas.frame import Frame
@@ -175,9 +175,9 @@ def _call(term: Call, frame: Frame) -> Sym:
     function, names = term.function, {}
     for (name, type_), argument in zip(function.parameters, term.arguments, strict=True):
         names[name] = value = frame.value(argument)
-        judge(type_, value, argument.type, frame)
+        check_bounds(type_, value, argument.type, frame)
     result = frame.inside(names).value(function.body)
-    judge(function.result, result, function.body.type, frame)
+    check_bounds(function.result, result, function.body.type, frame)
     return result
 
 
@@ -218,7 +218,7 @@ def _make(term: Make, frame: Frame) -> Sym:
     form, fields = term.type.forms[term.form], []
     for each, argument in zip(form.fields, term.arguments, strict=True):
         value = frame.value(argument)
-        judge(each.type, value, argument.type, frame)
+        check_bounds(each.type, value, argument.type, frame)
         fields.append(value)
     return tagged(term.form, len(term.type.forms), tuple(fields))
 
@@ -249,7 +249,7 @@ def _replace(term: Replace, frame: Frame) -> Sym:
             position, fields = form.position(name), new[number]
             if position is not None and fields is not None:
                 with frame.reach.under(old.is_form(number)):
-                    judge(form.fields[position].type, value, written.type, frame)
+                    check_bounds(form.fields[position].type, value, written.type, frame)
                 fields[position] = value
     return Tagged(old.tag, tuple(None if f is None else tuple(f) for f in new))
 

@@ -41,7 +41,7 @@ from modelcheck.solver.formulas.algebra import (
     every,
     negated,
 )
-from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.choices import accepted, alternatives, bind_lets
 from modelcheck.solver.formulas.containers import is_key
 from modelcheck.solver.formulas.frame import Frame
@@ -187,7 +187,7 @@ def _invoke(statement: Invoke, frame: Frame, written: Written) -> None:
     effect, names = statement.effect, {}
     for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
         names[name] = value = frame.value(argument)
-        judge(type_, value, argument.type, frame)
+        check_bounds(type_, value, argument.type, frame)
     execute(effect.body, frame.inside(names), written)
 
 

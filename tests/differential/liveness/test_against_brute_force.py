@@ -8,7 +8,7 @@ from collections import Counter
 import pytest
 
 from modelcheck.model.limits import Limits
-from modelcheck.reference.liveness import judge_liveness
+from modelcheck.reference.liveness import check_liveness
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Verdict
@@ -43,7 +43,7 @@ def _compare(seed: int) -> Counter[str]:
     assert len(run.graph.states) == len(expected.nodes)
     seen: Counter[str] = Counter()
     for formula, each in zip(formulas, model.properties, strict=True):
-        found = judge_liveness(run, each, None)
+        found = check_liveness(run, each, None)
         verdict, steps = expected.verdict(formula)
         assert found.verdict.value == verdict, (seed, graph, formula)
         seen[verdict] += 1

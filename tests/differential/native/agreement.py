@@ -308,7 +308,7 @@ class Native:
 
     def judge(self, state: State) -> Judged:
         failures: list[tuple[int | str, Why | None]] = []
-        for seen in self.stepper.judge(state):
+        for seen in self.stepper.check(state):
             what = "constraint" if seen.what == record.CONSTRAINT else seen.number
             failures.append((what, why(seen.failure)))
         lines = tuple(

@@ -336,7 +336,7 @@ MUTANTS = [
     Mutant(parts, "entry_at", _operand(2, lambda index: 0), "maps"),
     Mutant(values, "_to_range", _never_wrong, "numbers"),
     Mutant(values, "_judge_length", _nothing, "sequences"),
-    Mutant(values, "judge_size", _identity(1), "sets"),
+    Mutant(values, "check_size", _identity(1), "sets"),
     Mutant(values, "_move_bits", _never_wrong, "sets"),
     Mutant(parts, "set_bit", _plus(1, 1), "sets"),
     Mutant(parts, "bit_count", _more, "sets"),

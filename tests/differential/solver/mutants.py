@@ -290,10 +290,10 @@ MUTANTS = [
     # What fits
     Mutant(bounds, "covers", _always(True), "rest"),
     Mutant(subtypes, "_holds_as_many", _always(True), "sets"),
-    Mutant(bounds, "judge", _nothing, "rest"),
+    Mutant(bounds, "check_bounds", _nothing, "rest"),
     Mutant(bounds, "_judge_forms", _nothing, "values"),
-    Mutant(bounds, "judge_elements", _nothing, "sets"),
-    Mutant(bounds, "judge_size", _nothing, "sets"),
+    Mutant(bounds, "check_element_bounds", _nothing, "sets"),
+    Mutant(bounds, "check_size", _nothing, "sets"),
     # Where an evaluation is
     Mutant(PathCondition, "fail", _nothing, "rest"),
     Mutant(PathCondition, "fail", _no_path, "rest", "wherever it is"),

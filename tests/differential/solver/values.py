@@ -24,7 +24,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import misfit, values_of
 from modelcheck.solver.formulas.algebra import formula
-from modelcheck.solver.formulas.bounds import judge
+from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import lift, merge, same
 from modelcheck.solver.formulas.system import System
@@ -145,7 +145,7 @@ def _fits(target: Type, source: Type) -> None:
         right = misfit(target, value)
         for given, fixed in ((lift(source, value), True), (any_, same(any_, lift(source, value)))):
             frame, solver = system.frame([]), z3.Solver()
-            judge(target, given, source, frame)
+            check_bounds(target, given, source, frame)
             solver.add(formula(fixed))
             assert solver.check() == z3.sat
             there = Decoder(solver.model())

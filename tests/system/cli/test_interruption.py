@@ -302,7 +302,7 @@ def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) 
     with progress("it") as advance:
         for done in (25, 50):
             time.sleep(0.11)  # it is not written more often
-            advance(Snapshot(100, 200, 3, 100, done, 0, 1.0, judging="Answered"))
+            advance(Snapshot(100, 200, 3, 100, done, 0, 1.0, checking="Answered"))
     assert "judging=Answered, this pass=50%" in sys.stderr.getvalue()
 
 

@@ -211,6 +211,6 @@ refines Consensus with (Value = V, outcome.chosen = w.chosen)
 check c
   expect Few fails
 """
-    (stopped,) = run(text, tmp_path, progress=lambda so_far: so_far.judging is not None)
+    (stopped,) = run(text, tmp_path, progress=lambda so_far: so_far.checking is not None)
     assert "interruption" in reason_text(stopped["Consensus"].reason)
     assert run(text, tmp_path)[0]["Consensus"].steps == 2

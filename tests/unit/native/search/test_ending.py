@@ -241,11 +241,11 @@ def test_an_error_is_open_as_long_as_a_goal_may_have_it(
 def test_liveness_tells_how_far_it_is_and_can_be_ended() -> None:
     def enough(so_far: Snapshot) -> bool:
         told.append(so_far)
-        return so_far.judging == "Second"
+        return so_far.checking == "Second"
 
     told: list[Snapshot] = []
     outcome = api.check(lively("it.at == 6"), progress=enough)
-    assert next(each.judging for each in told if each.judging) == "First"
+    assert next(each.checking for each in told if each.checking) == "First"
     assert outcome.complete and outcome.as_expected is not True
     assert outcome["Second"].verdict is Verdict.UNDECIDED
     assert reason_text(outcome["Second"].reason) == "a limit stopped the search (an interruption)"
