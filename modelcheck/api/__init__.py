@@ -508,7 +508,7 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
     ('fails', 50)
     """
-    from modelcheck.driver.capacities import with_enough_room
+    from modelcheck.driver.capacities import with_enough_capacity
     from modelcheck.driver.search import refusing_uncompiled
     from modelcheck.native.simulation import simulate as engine
 
@@ -520,7 +520,7 @@ def simulate(
         return tries[-1].outcome
 
     with refusing_uncompiled():
-        outcome = with_enough_room(check, walk)
+        outcome = with_enough_capacity(check, walk)
     return evolve(tries[-1], outcome=outcome)
 
 
@@ -579,12 +579,12 @@ def bounded(
     Every run that the solver finds is taken again by the referee.
     """
     from modelcheck.driver import bounded
-    from modelcheck.driver.capacities import with_enough_room
+    from modelcheck.driver.capacities import with_enough_capacity
 
     def search(sized: Check, most: int | None = None) -> Outcome:
         return bounded.check(sized, steps if most is None else most, settings, progress)
 
-    return with_enough_room(check, search, probe=search)
+    return with_enough_capacity(check, search, probe=search)
 
 
 @_refusing_long_chains()

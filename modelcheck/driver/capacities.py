@@ -33,7 +33,7 @@ Probe: TypeAlias = Callable[[Check, int | None], Outcome]
 """Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
 
 
-def with_enough_room(check: Check, search: Search, probe: Probe | None = None) -> Outcome:
+def with_enough_capacity(check: Check, search: Search, probe: Probe | None = None) -> Outcome:
     """The outcome of `search` with inferred bounds that are large enough.
 
     probe  None for an engine that claims neither that something holds nor that a trace is shortest

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from attrs import evolve
 
-from modelcheck.driver.capacities import with_enough_room
+from modelcheck.driver.capacities import with_enough_capacity
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.model import Check
 from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
@@ -68,7 +68,7 @@ def search(
     try:
         # The engines stop by themselves. This covers what is evaluated before and between them.
         with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
-            outcome = with_enough_room(check, look_up, probe)
+            outcome = with_enough_capacity(check, look_up, probe)
     except OutOfTime:
         return broken_off(check, NOTHING if told is None else told.last, deadline.reason)
     except KeyboardInterrupt:

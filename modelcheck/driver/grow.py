@@ -64,7 +64,7 @@ def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:
     return ((*sizes[:i], size + by, *sizes[i + 1 :]) for i, size in enumerate(sizes))
 
 
-def lack_of_room(outcome: Outcome) -> str | None:
+def lack_of_capacity(outcome: Outcome) -> str | None:
     """A bound of the file that is too small, unless a trace shows something worse."""
     shown = [each for each in outcome.found if each.verdict is Verdict.FAILS and each.trace]
     if any(each.kind not in ("range", "capacity", "always possible") for each in shown):

@@ -13,7 +13,7 @@ from time import monotonic
 from attrs import evolve
 
 from modelcheck.diagnostics import Refused
-from modelcheck.driver.grow import LEAST_SECONDS_TO_TRY, lack_of_room
+from modelcheck.driver.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
 from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.model import Check, ExpectCount, ExpectProperty
@@ -62,7 +62,7 @@ def shrink(
             tried = search(sizes, limits)
         except Refused:
             tried = None
-        if tried is None or (not tried.outcome.as_expected and lack_of_room(tried.outcome)):
+        if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
             if found.fits is None and sizes.keys() - plain:  # a type may need its whole range
                 row = list(candidates(plain)) or row
         elif INTERRUPTION in tried.outcome.limits:

@@ -50,7 +50,7 @@ class Module:
         self._declarations: dict[str, str] = {}
         self._tables: dict[tuple[int, ...], str] = {}
         self._functions: list[str] = []
-        self._room = 0
+        self._frame_words = 0
         self.parts: list[str] = []
         """The parts of the kernel that it calls by itself."""
         self.addresses = ""
@@ -84,9 +84,9 @@ class Module:
 
     def add(self, function: Function) -> None:
         """A function that has been written to its end. Raises Unsupported if it needs much room."""
-        self._room += function.room
-        if self._room > _MOST_ROOM:
-            raise Unsupported(f"terms whose values take {self._room * 8:,} bytes at a time")
+        self._frame_words += function.frame_words
+        if self._frame_words > _MOST_ROOM:
+            raise Unsupported(f"terms whose values take {self._frame_words * 8:,} bytes at a time")
         self._functions.append(function.text())
 
     def text(self) -> str:
@@ -97,9 +97,9 @@ class Module:
 class Function:
     """One function, written from its entry block on.
 
-    room     how many words its frame has
-    heading  all between `define` and the brace:
-             `internal i64 @twice(i64 %x) alwaysinline`
+    frame_words  how many words its frame has
+    heading      all between `define` and the brace:
+                 `internal i64 @twice(i64 %x) alwaysinline`
     """
 
     def __init__(self, module: Module, heading: str) -> None:
@@ -108,7 +108,7 @@ class Function:
         self._allocas: list[str] = []
         self._lines: list[str] = []
         self._numbers = 0
-        self.room = 0
+        self.frame_words = 0
         self._countdown: str | None = None
         self._targets: set[str] = set()
         self.block = "entry"
@@ -161,7 +161,7 @@ class Function:
     def alloca(self, words: int = 1, hint: str = "cell") -> str:
         """Room for `words` i64 in the function's frame, one for all passes of a loop."""
         name = self.name(hint)
-        self.room += words
+        self.frame_words += words
         kind = "i64" if words == 1 else f"[{words} x i64]"
         self._allocas.append(f"  {name} = alloca {kind}, align 8")
         return name

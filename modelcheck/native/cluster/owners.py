@@ -40,13 +40,13 @@ class Owners:
     mask: int
     parts: Sequence[int]
 
-    def outbox(self, own: int, store: Store, enough: int, room: int) -> Struct:
+    def outbox(self, own: int, store: Store, enough: int, capacity: int) -> Struct:
         """The kernel's `Outbox` for a thread of a part. Raises OutOfMemory."""
-        shape, box = store.shape, struct("Outbox", own=own, enough=enough, capacity=room)
+        shape, box = store.shape, struct("Outbox", own=own, enough=enough, capacity=capacity)
         box.point("mask", state_words(self.mask % (1 << 64 * shape.words), shape.words))
         table = (ctypes.c_uint32 * C.BUCKETS)(*self.parts)
         as_bytes(box.allocate("owners", C.BUCKETS // 2))[:] = bytes(table)
-        box.allocate("states", room * shape.words)
+        box.allocate("states", capacity * shape.words)
         box.allocate("recent", shape.compressed * shape.recent * (shape.words + 1))
         return box
 

@@ -227,7 +227,7 @@ class Searcher:
             worker.c.next = worker.c.checked
 
     def _make_room(self) -> None:
-        self._store.make_room(self.pool)
+        self._store.ensure_capacity(self.pool)
 
     def _stop(self) -> None:
         if self.store is not None:

@@ -105,7 +105,7 @@ class Stepper:
         self._known_arguments: list[dict[tuple[int, ...], tuple[Value, ...]]] = [
             {} for _ in model.actions
         ]
-        self.make_room(64)
+        self.ensure_capacity(64)
 
     def new_struct(self) -> Struct:
         """The kernel's `Stepper` without a list; each thread needs its own."""
@@ -116,7 +116,7 @@ class Stepper:
         c.allocate("record", self.program.record_words + 1)
         return c
 
-    def make_room(self, entries: int) -> None:
+    def ensure_capacity(self, entries: int) -> None:
         """An empty list for so many records."""
         self.entries, self.c.capacity = (
             self.c.allocate("list", entries * self.entry_words + 1),
@@ -168,7 +168,7 @@ class Stepper:
                 self._histories.raise_if_broken()
             if self.c.count <= self.c.capacity:
                 return bool(answer), list(self._read(self.c.count))
-            self.make_room(2 * self.c.count)
+            self.ensure_capacity(2 * self.c.count)
 
     def _read(self, count: int) -> Iterator[Record]:
         before: Mapping[int, int] = {}

@@ -206,7 +206,7 @@ class Store:
 
     # --- growth ---
 
-    def make_room(self, pool: ThreadPool) -> None:
+    def ensure_capacity(self, pool: ThreadPool) -> None:
         """Grow until every thread can reserve a block.
 
         Raises OutOfMemory, with nothing lost; Stopped, with a table that is not sound.

@@ -47,7 +47,7 @@ class Replayer:
         self.program, self._filter = self._stepper.program, struct("Filter")
         self._label = self._filter.allocate("label", self.program.argument_words + 2)
         self._stepper.c.filter = self._filter.address
-        self._stepper.make_room(_ROOM)
+        self._stepper.ensure_capacity(_ROOM)
 
     @property
     def work(self) -> int:

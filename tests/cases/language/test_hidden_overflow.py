@@ -9,7 +9,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import Check, Limits, Outcome, Verdict, api
-from modelcheck.driver.capacities import with_enough_room
+from modelcheck.driver.capacities import with_enough_capacity
 from modelcheck.reference import engine as reference
 from modelcheck.results.agreement import Agreement
 from modelcheck.results.reasons import NotWithinSteps, Undecided
@@ -100,7 +100,7 @@ def test_a_length_is_undecided_if_a_limit_stops_the_probe(
     def probe(check: Check, depth: int | None) -> Outcome:
         return reference.check(check, Limits(states=1))
 
-    outcome = with_enough_room(check_of(f"Low fails in {steps} steps"), reference.check, probe)
+    outcome = with_enough_capacity(check_of(f"Low fails in {steps} steps"), reference.check, probe)
     assert (outcome["Low"].steps, outcome.as_expected) == (3, as_expected)
 
 
