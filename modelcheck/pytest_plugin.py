@@ -342,7 +342,7 @@ def _failure(
     from modelcheck.api.readable import describe
     from modelcheck.diagnostics import Refused
     from modelcheck.report.proof import title
-    from modelcheck.report.summary import told
+    from modelcheck.report.summary import result_text
     from modelcheck.text import visible
 
     width = _width(node.config)
@@ -351,7 +351,7 @@ def _failure(
         case NotAsExpected(outcome=outcome):
             assert isinstance(node, CheckItem)
             text = describe(outcome, command=node.command, width=width)
-            message = told(outcome, flagged=False)
+            message = result_text(outcome, flagged=False)
             if outcome.as_expected is None:
                 text += "\n\n" + UNDECIDED
                 message = f"not decided: {message}"

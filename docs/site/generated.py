@@ -142,7 +142,7 @@ def _gallery() -> str:
         cards = [
             f'<a href="{each.file}.html#{each.check.lower()}">'
             f'<img loading="lazy" alt="" src="../{picture}">'
-            f"<b>{Path(each.file).name}: {each.check}</b> {escape(run.said)}</a>"
+            f"<b>{Path(each.file).name}: {each.check}</b> {escape(run.text)}</a>"
             for each in records
             for run in each.runs
             if (picture := pictures().get((each.file, each.check, run.name)))
@@ -162,9 +162,9 @@ def _counterexamples(records: list[Recorded]) -> str:
         record = json.loads((ROOT / f"counterexamples/{file}/{each.check}.json").read_bytes())
         for run, finding in zip(each.runs, record["findings"], strict=True):
             command = f"modelcheck trace {file} {each.check} {run.name}"
-            parts += [f"**{run.said}**", f"```text\n{command}\n```"]
+            parts += [f"**{run.text}**", f"```text\n{command}\n```"]
             if picture := pictures().get((file, each.check, run.name)):
-                parts.append(f"![{run.said}](../../{picture})")
+                parts.append(f"![{run.text}](../../{picture})")
             elif run.trace:
                 parts += [_steps(run), _end(run, finding["loop"])]
     return "\n\n".join(parts)

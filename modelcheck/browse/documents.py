@@ -156,7 +156,7 @@ def matrix_document(file: api.File, matrix: Matrix) -> Document:
 
 
 def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
-    said: Document = {"place": cell.place, "verdict": tables.told(cell, outcome)}
+    said: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
     found, here = tables.nearest(outcome), tables.at(matrix, cell)
     if found is None:
         return said

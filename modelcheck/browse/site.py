@@ -137,7 +137,7 @@ class Site:
             outcome = self._outcome(asked["file"], check)
             traced = [each for each in outcome.found if each.trace is not None]
             wanted = [each for each in traced if each.name == asked.get("property")]
-            first = words.most_telling(outcome) if outcome.verdict == "violated" else []
+            first = words.most_relevant(outcome) if outcome.verdict == "violated" else []
             found = next((each for each in (*wanted, *first) if each.trace), None)
             title = words.finding(first[0]) if first else f"{check.name}: {outcome.verdict}"
             live["verdict"] = summary.line(outcome, summary.Columns.of([]), None)

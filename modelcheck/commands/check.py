@@ -72,7 +72,7 @@ class Checking:
         chosen = [each for each in file.checks if not names or each.name in names]
         self.out.outcomes.setdefault(file.path, [])
         if not file.checks:
-            self.out.tell(file.warnings)
+            self.out.report(file.warnings)
             self.report_if_no_checks(file)
             return
         columns = summary.Columns.of(
@@ -160,7 +160,7 @@ class Checking:
     def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
         """Say what came of the file's checks, of which so many were to run."""
         outcomes = self.out.outcomes[file.path]
-        self.out.tell(file.warnings)
+        self.out.report(file.warnings)
         vacuous = 0
         with self.out.guarded(f"looking over {file.path}"):
             vacuous = self._look_over(file, outcomes)
@@ -184,8 +184,8 @@ class Checking:
             return 0
         found = vacuity.file_warnings(outcomes, error=wanted == "error")
         errors = [each for each in found if each.severity is Severity.ERROR]
-        self.out.tell([each for each in found if each.severity is Severity.WARNING])
-        self.out.tell(errors, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
+        self.out.report([each for each in found if each.severity is Severity.WARNING])
+        self.out.report(errors, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
         return len(errors)
 
     def run(
@@ -200,7 +200,7 @@ class Checking:
             return None
         unfair = no_fairness(check)
         if unfair is not None:
-            self.out.tell([unfair])
+            self.out.report([unfair])
         keep_going = self.options.search.keep_going
         until = until if _are_known(check, until) and not keep_going else ()
         with self.out.guarded(f"search of {name} of {file.path}"):

@@ -88,7 +88,7 @@ class Console:
 
     def record(self, case: Case) -> None:
         """Enter a case for the reports, in the place of an earlier one of the same check."""
-        self._cases[case.path, case.name, case.at.start if case.at else case.said] = case
+        self._cases[case.path, case.name, case.at.start if case.at else case.description] = case
 
     def empty_reports(self) -> bool:
         """Let no older report stand if this process is killed; False if one cannot be written."""
@@ -141,7 +141,7 @@ class Console:
         self._apart = self._said
         self.say(text, blank_after=True)
 
-    def tell(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+    def report(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
         """Show diagnostics, each once. An error counts with this exit code."""
         for diagnostic in diagnostics:
             if diagnostic.severity is Severity.ERROR:
@@ -190,7 +190,7 @@ class Console:
             self.codes.append(NOT_DECIDED)
             complain(f"stopped by --seconds: {stage}")
         except Refused as refused:
-            self.tell(refused.diagnostics)
+            self.report(refused.diagnostics)
         except MemoryError:
             self.codes.append(NOT_DECIDED)
             complain(f"out of memory: {visible(stage)}")

@@ -63,7 +63,7 @@ class Loader:
         for word in bare_words:
             is_name = word in self._names(*self.files)
             if is_name and (path := self._hidden_path(word, selection)):
-                self.out.tell([ambiguous_argument(word, path.as_posix(), proof=self.proofs)])
+                self.out.report([ambiguous_argument(word, path.as_posix(), proof=self.proofs)])
                 return []
             if not is_name and shipped.look_up(word):
                 self.load_path(word)
@@ -71,7 +71,7 @@ class Loader:
                 words.append(word)
         known = self._names(*self.files)
         if not self.out.codes:  # else the name may be in a file that cannot be read
-            self.out.tell(
+            self.out.report(
                 unknown_proof(w, known) if self.proofs else api.unknown_check(w, self.files)
                 for w in words
                 if w not in known

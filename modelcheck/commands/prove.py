@@ -73,7 +73,7 @@ class Proving:
             self.out.files.setdefault(file.path, {"proofs": []})
             passed_over = file in loader.inside and any(each.proofs for each in loader.files)
             if not file.proofs and not passed_over:
-                self.out.tell([no_proofs(file.path)])
+                self.out.report([no_proofs(file.path)])
             for name in names or [each.name for each in file.proofs]:
                 interruption.leave()
                 self.out.start_item()
@@ -137,7 +137,7 @@ class Proving:
         for file, names in Loader(self.out).to_check(selection):
             self.out.files[file.path] = {"checks": []}
             if not file.checks:
-                self.out.tell([no_checks(file.path, library=file.protocol is None)])
+                self.out.report([no_checks(file.path, library=file.protocol is None)])
             for name in names or file:
                 interruption.leave()
                 if check := instance(self.options, self.out, file, name):
@@ -157,7 +157,7 @@ class Proving:
             command = self._command(file, check.name, "--bounded", str(bound))
             self.out.show_findings(outcome, found, lambda _: command)
             if self.out.wants_cases:
-                told = f"{bounded.verdict(outcome, bound)}: {bounded.told(outcome, bound)}"
+                told = f"{bounded.verdict(outcome, bound)}: {bounded.result_text(outcome, bound)}"
                 case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], told)
                 self.out.record(cases.with_violations(case, outcome, lambda _: command))
 

@@ -81,7 +81,7 @@ class Replay:
             return
         self.fitting += 1
         self.out.codes.append(AS_EXPECTED)
-        steps = ", ".join(run.said for run in recorded.runs)
+        steps = ", ".join(run.text for run in recorded.runs)
         self.out.say(visible(f"fits     {name}: {steps}"))
 
     def _check(self, recorded: Recorded, path: Path) -> Check:

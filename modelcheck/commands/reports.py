@@ -51,7 +51,7 @@ def of_diagnostic(diagnostic: Diagnostic, code: int) -> Case:
 def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     """`code` is that of the search together with `--cross-check` and `--grow`."""
     # If the check is as expected, whatever else is violated does not count.
-    found, grown = summary.told(outcome, with_others=not outcome.as_expected), outcome.grown
+    found, grown = summary.result_text(outcome, with_others=not outcome.as_expected), outcome.grown
     if outcome.verdict != "violated" and not outcome.unmet:
         found = f"{outcome.verdict}: {found}"
     told = [_BUG] * (code == BUG) + [found]

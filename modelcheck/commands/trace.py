@@ -53,7 +53,7 @@ class Tracing:
         line = summary.line(outcome, summary.Columns.of([]), line_width())
         self.out.say("\n".join([line, *remarks(outcome)]))
         with self.out.guarded(f"report of {name} of {file.path}"):
-            chosen = self._findings(outcome, wanted) if wanted else words.most_telling(outcome)
+            chosen = self._findings(outcome, wanted) if wanted else words.most_relevant(outcome)
             if unknown := unknown_lanes(outcome, self.only):
                 raise Refused(unknown)
             traced = [each for each in chosen if each.trace is not None]
@@ -70,7 +70,7 @@ class Tracing:
 
     def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[Found]:
         known = {each.name: each for each in outcome.found}
-        self.out.tell(unknown_property(outcome, name) for name in wanted if name not in known)
+        self.out.report(unknown_property(outcome, name) for name in wanted if name not in known)
         return [known[name] for name in wanted if name in known]
 
     def _picture(self, check: Check, found: Found) -> Picture:

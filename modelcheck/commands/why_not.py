@@ -59,13 +59,13 @@ _MOST_FROM_STATE = 20_000
 class _Place:
     """The state that is asked about.
 
-    said   where it is: "in the initial state"
+    text   where it is: "in the initial state"
     trace  of which property's trace it is a state, None for an initial state by itself
     step   after which step of that trace
     """
 
     state: State
-    said: str
+    text: str
     initial: bool
     trace: str | None = None
     step: int = 0
@@ -152,7 +152,7 @@ class WhyNot:
             "never": None,
             "undecided": None,
         }
-        self.out.say(f"{name} {word} {place.said}")
+        self.out.say(f"{name} {word} {place.text}")
         if tried:
             self.out.say_apart(reasons(action, place.state, enabled or tried, terminal_width()))
         else:

@@ -119,8 +119,8 @@ class _Recorder(Console):
     def say_apart(self, text: str) -> None:
         self.calls.append(("say_apart", text, {}))
 
-    def tell(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
-        self.calls.append(("tell", list(diagnostics), {"code": code}))
+    def report(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+        self.calls.append(("report", list(diagnostics), {"code": code}))
 
 
 def _work(options: Options, out: Console, files: Files, results: Sequence[Path]) -> None:

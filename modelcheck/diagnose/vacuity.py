@@ -99,8 +99,8 @@ def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
 
 def _said(results: Sequence[Found]) -> tuple[Coverage, ...] | None:
     """What came up of each line in any check; None if it holds in none, or that is not known."""
-    known = [each.said for each in results if each.said]
-    unknown = any(each.verdict in VIOLATED and not each.said for each in results)
+    known = [each.coverage for each in results if each.coverage]
+    unknown = any(each.verdict in VIOLATED and not each.coverage for each in results)
     holds = any(each.verdict is Verdict.HOLDS for each in results)
     if not holds or unknown or not known:
         return None

@@ -110,7 +110,7 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, Found]:
     walk = _Walk(semantics, met)
     walk.run()
     found = find_all(Case(walk.seen, Undecided.ONLY_SOME_RUNS))
-    told = {each.name: evolve(each, said=()) for each in found if each.trace is not None}
+    told = {each.name: evolve(each, coverage=()) for each in found if each.trace is not None}
     for name, each in met.items():
         steps = told[name].steps if name in told else None
         if steps != each.steps:

@@ -59,7 +59,7 @@ def with_searches(
     each: Concluded,
     among: Iterable[tuple[dict[str, int], Proof]],
     settings: Settings,
-    told: Callable[[str], None],
+    on_progress: Callable[[str], None],
 ) -> Iterator[Concluded]:
     """The conclusion after each search of one more instance, until a run breaks a goal.
 
@@ -81,7 +81,7 @@ def with_searches(
         label = ", ".join(f"{name} = {size}" for name, size in shown)
 
         def advance(so_far: Snapshot, label: str = label) -> None:
-            told(f"searching {label}, {so_far.distinct:,} states")
+            on_progress(f"searching {label}, {so_far.distinct:,} states")
 
         outcome = search_instance(instance, names, settings, progress=advance)
         if outcome is None:

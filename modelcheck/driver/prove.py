@@ -38,14 +38,14 @@ def prove(
     proof: Proof,
     instances: Instances,
     settings: Settings,
-    told: Callable[[str], None] | None = None,
+    on_progress: Callable[[str], None] | None = None,
     early: Callable[[Proved], None] | None = None,
 ) -> Proved:
     """The result of a proof, or what is known of it by the deadline of the settings.
 
-    told   called with what is being done, in a few words
-    early  called with the counterexamples to induction, if there are any, before larger instances
-           are searched and lemmas are looked for
+    on_progress  called with what is being done, in a few words
+    early        called with the counterexamples to induction, if there are any, before larger
+                 instances are searched and lemmas are looked for
 
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
@@ -53,7 +53,7 @@ def prove(
     certificate = None
     if settings.certificate is not None:
         certificate = Certificate(settings.certificate / proof.name, proof.name)
-    run = _Run(proof, instances, settings, certificate, told or (lambda _: None))
+    run = _Run(proof, instances, settings, certificate, on_progress or (lambda _: None))
     try:
         with settings.stopping():
             run.carry_out(early)
@@ -96,7 +96,7 @@ class _Run:
     instances: Instances
     settings: Settings
     certificate: Certificate | None
-    told: Callable[[str], None]
+    on_progress: Callable[[str], None]
     started: float = Factory(time.monotonic)
     lines: list[Concluded] = Factory(list)
     alive: dict[str, int] | None = None
@@ -135,7 +135,7 @@ class _Run:
             return
         if self.result().standing is Standing.PROVED and settings.self_check:
             assert self.alive is not None
-            self_check(proof, self.alive, self.instances, settings, self.told)
+            self_check(proof, self.alive, self.instances, settings, self.on_progress)
         if self.not_inductive and settings.suggest:
             if early is not None:
                 early(self.result())
@@ -150,7 +150,7 @@ class _Run:
         judged = self._judge(argument, self.known, self.instances)
         for each in self._conclusions(judged):
             if argument.rankings and each.standing is Standing.PROVED:  # only its lemmas are
-                how = self.instances, self.settings, self.certificate, self.told
+                how = self.instances, self.settings, self.certificate, self.on_progress
                 each = by_rank(self.proof, each, self.known, *how)
             self.lines[number] = each
         if self.lines[number].standing is Standing.NOT_INDUCTIVE and judged.example:
@@ -163,7 +163,7 @@ class _Run:
         self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
     ) -> engine.Judged:
         judge = prove_by_pdr if argument.method == "pdr" else engine.prove_by_induction
-        how = self.settings, self.certificate, self.told
+        how = self.settings, self.certificate, self.on_progress
         return judge(self.proof, argument, known, instances, *how)
 
     def _prove_no_runtime_errors(self) -> None:
@@ -222,7 +222,7 @@ class _Run:
             own = (dict(example.sizes), example.proof)
             small = [each for each in scopes(proof, self.instances, SMALL) if each[0] != own[0]]
             small = sorted([*small, own], key=lambda each: sum(each[0].values()))
-            for result in with_searches(proof, result, small, self.settings, self.told):  # noqa: B020
+            for result in with_searches(proof, result, small, self.settings, self.on_progress):  # noqa: B020
                 yield result
             if result.standing is Standing.NOT_INDUCTIVE:
                 yield _with_counterexample(result, _classified(met, example.proof, self.settings))
@@ -230,7 +230,7 @@ class _Run:
     def _in_larger(
         self, each: Concluded, among: Iterable[tuple[dict[str, int], Proof]]
     ) -> Iterator[Concluded]:
-        for each in with_searches(self.proof, each, among, self.settings, self.told):  # noqa: B020
+        for each in with_searches(self.proof, each, among, self.settings, self.on_progress):  # noqa: B020
             yield each
         yield evolve(each, searched_larger=not self.settings.deadline.has_expired)
 
@@ -245,7 +245,7 @@ class _Run:
             return
         met = each.counterexample
         assert met is not None
-        how = self.instances, settings, self.told
+        how = self.instances, settings, self.on_progress
         suggestion = suggest_lemma(proof, each.argument, line.known, example, *how)
         if suggestion is not None:
             yield evolve(each, counterexample=evolve(met, suggestion=suggestion))

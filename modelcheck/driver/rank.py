@@ -46,7 +46,7 @@ def by_rank(
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None,
-    told: Callable[[str], None],
+    on_progress: Callable[[str], None],
 ) -> Concluded:
     """What comes of the rankings of an argument whose lemmas are proved.
 
@@ -54,7 +54,7 @@ def by_rank(
     """
     each, assumed = lemmas, tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
     for ranking in lemmas.argument.rankings:
-        prover = Prover(proof, ranking, assumed, instances, settings, told)
+        prover = Prover(proof, ranking, assumed, instances, settings, on_progress)
         try:
             unmet: Condition | str | None = prover.unmet()
         except Unsupported as unsupported:
@@ -64,7 +64,7 @@ def by_rank(
             if certificate is not None:
                 certificate.add(asked, "unsat")
         if unmet is not None:
-            told(f"{ranking.name}: searching small instances")
+            on_progress(f"{ranking.name}: searching small instances")
             violated = _violated(proof, ranking, scopes(proof, instances), settings)
             if violated is None and isinstance(unmet, Condition):
                 # The solver's counterexample may need an instance that is not among the small ones.

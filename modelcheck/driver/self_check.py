@@ -25,7 +25,7 @@ def self_check(
     alive: Mapping[str, int],
     instances: Instances,
     settings: Settings,
-    told: Callable[[str], None],
+    on_progress: Callable[[str], None],
 ) -> None:
     """Raise Disagreement if a small instance contradicts a proof whose lines all went through.
 
@@ -34,7 +34,7 @@ def self_check(
     Cost: one short query, and searches of the smallest instance and of the one of size 2. Returns
     early at the deadline of the settings.
     """
-    told("checking the proof against small instances")
+    on_progress("checking the proof against small instances")
     if engine.refutes_initial_state(proof, alive, settings):
         raise Disagreement(f"the solver denies the initial states of {_named(proof, alive)}")
     for sizes, instance in _smallest(proof, instances):

@@ -141,5 +141,5 @@ def _lacks_something(small: Outcome, first: Outcome) -> bool:
     return any(
         there.triggered and not here.triggered
         for found in first.found
-        for there, here in zip(found.said, small[found.name].said, strict=False)
+        for there, here in zip(found.coverage, small[found.name].coverage, strict=False)
     )

@@ -36,17 +36,17 @@ def prove_by_pdr(
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None,
-    told: Callable[[str], None],
+    on_progress: Callable[[str], None],
 ) -> Judged:
     """What comes of an argument `by pdr`: of induction, with a lemma that was found.
 
-    known  invariants that arguments before have proved
-    told   called with what is being done, in a few words
+    known        invariants that arguments before have proved
+    on_progress  called with what is being done, in a few words
     """
     limited = settings.within(settings.pdr_seconds)
     try:
         with limited.stopping():
-            lines = Search(proof, argument, known, instances, limited, told).lemmas()
+            lines = Search(proof, argument, known, instances, limited, on_progress).lemmas()
     except Violated as violated:
         reason = "a run of a small instance breaks a goal or a lemma"
         return Judged(argument, (), unknown=reason, broken_in=(violated.sizes,))
@@ -62,7 +62,7 @@ def prove_by_pdr(
     lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)
     whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
     judged = prove_by_induction(
-        proof, whole, known, lambda sizes: None, settings, certificate, told
+        proof, whole, known, lambda sizes: None, settings, certificate, on_progress
     )
     if not (lines and judged.proved):
         return evolve(judged, argument=argument)
@@ -76,7 +76,7 @@ def suggest_lemma(
     example: Example,
     instances: Instances,
     settings: Settings,
-    told: Callable[[str], None],
+    on_progress: Callable[[str], None],
 ) -> Suggestion | None:
     """A lemma with which the argument goes through; else one that rules out the example's state.
 
@@ -89,7 +89,7 @@ def suggest_lemma(
         return Suggestion(declaration(Invariant(name, tuple(lines)), proof), proves)
 
     limited = settings.within(SUGGESTION_SECONDS)
-    whole = Search(proof, argument, known, instances, limited, told)
+    whole = Search(proof, argument, known, instances, limited, on_progress)
     with suppress(Violated, NoAnswer, OutOfTime, Unsupported):
         with suppress(NoAnswer, OutOfTime, Unsupported), limited.stopping():
             if lines := whole.lemmas():
@@ -98,7 +98,7 @@ def suggest_lemma(
 
         def search(*lemmas: Invariant) -> Search:
             alone = Argument((), lemmas, "induction")
-            return Search(proof, alone, known, instances, limited, told, whole)
+            return Search(proof, alone, known, instances, limited, on_progress, whole)
 
         with limited.stopping():
             for line in search().against(example):

@@ -55,9 +55,9 @@ Claim: TypeAlias = int | Clause
 class Search:
     """The search for the lemmas of one argument. Raises NoAnswer at the settings' deadline.
 
-    known    invariants that were proved before
-    told     called with what is being done, in a few words
-    earlier  a search in the same proof, whose atoms and reachable states are used again
+    known        invariants that were proved before
+    on_progress  called with what is being done, in a few words
+    earlier      a search in the same proof, whose atoms and reachable states are used again
     """
 
     def __init__(
@@ -67,11 +67,11 @@ class Search:
         known: tuple[Invariant, ...],
         instances: Instances,
         settings: Settings,
-        told: Callable[[str], None],
+        on_progress: Callable[[str], None],
         earlier: Search | None = None,
     ) -> None:
         self._proof, self._argument, self._known = proof, argument, known
-        self._instances, self._settings, self._told = instances, settings, told
+        self._instances, self._settings, self._told = instances, settings, on_progress
         self._goals: list[Goal] = [*argument.goals, *(e for e in argument.lemmas if e not in known)]
         self._vocabulary: Vocabulary = earlier._vocabulary if earlier else Vocabulary(proof)
         self._vocabulary.check_time = self._check_time

@@ -312,23 +312,23 @@ class Run:
 
     def _of_safety(self, number: int, each: Invariant | StepProperty | Claim) -> Found:
         kind = KINDS[type(each)]
-        said = self.what_was_said(number)
+        said = self.coverage_of(number)
         steps = self._steps(each.name, self.explored.first_hit)
         if steps is None:
             reason = self._why_undecided(number)
             verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-            return Found(each.name, kind, verdict, reason=reason, said=said)
+            return Found(each.name, kind, verdict, reason=reason, coverage=said)
         if self._is_foreseen(each.name, steps):
-            return Found(each.name, kind, Verdict.FAILS, steps, said=said)
+            return Found(each.name, kind, Verdict.FAILS, steps, coverage=said)
         if isinstance(each, StepProperty):
             way = self.way_or_reason(Goal(steps, stepping=number))
         else:
             way = self.way_or_reason(Goal(steps, checking=number))
         if isinstance(way, NoTrace):
-            return Found(each.name, kind, Verdict.FAILS, steps, reason=way, said=said)
+            return Found(each.name, kind, Verdict.FAILS, steps, reason=way, coverage=said)
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
         part = self._broken_line(number, parts, way)
-        return Found(each.name, kind, Verdict.FAILS, steps, way.trace, part, said=said)
+        return Found(each.name, kind, Verdict.FAILS, steps, way.trace, part, coverage=said)
 
     def _broken_line(self, number: int, parts: Sequence[Term], way: ShortestPath) -> Term | None:
         """The first line that is false; None if there is only one."""
@@ -367,9 +367,9 @@ class Run:
     def _why_undecided(self, number: int) -> Reason | None:
         return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
 
-    def what_was_said(self, number: int) -> tuple[Coverage, ...]:
+    def coverage_of(self, number: int) -> tuple[Coverage, ...]:
         """What came up of the lines of a property."""
-        return self.events.what_was_said(number, self._was_hit)
+        return self.events.coverage_of(number, self._was_hit)
 
     def _was_hit(self, event: int) -> bool:
         return self.explored.first_hit[event] != NEVER

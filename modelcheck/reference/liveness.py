@@ -24,7 +24,7 @@ from modelcheck.reference.possible import can_reach
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import Path, shortest_path, step_of, trace_of
 from modelcheck.reference.targets import Target, Targets
-from modelcheck.reference.vacuity import what_was_said
+from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.lasso import fair_loop
 from modelcheck.results.obligations import Broken, liveness_found
@@ -79,7 +79,7 @@ def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) ->
         broken = first_broken(run, each.obligations, view)
     except NoValue:
         return Found(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
-    said = what_was_said(run, each) if broken is None else ()
+    said = coverage_of(run, each) if broken is None else ()
     return liveness_found(each, broken, said)
 
 

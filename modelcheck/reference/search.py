@@ -111,7 +111,7 @@ class _Search:
         self.limits = limits
         self.decided = decided
         reports = Reports(progress)
-        self.deadline = deadline.interrupted_by(lambda: reports.tell(self._snapshot))
+        self.deadline = deadline.interrupted_by(lambda: reports.report(self._snapshot))
         self.level = range(0)
         self.expanded = 0
         self.numbers: dict[State, int] = {}

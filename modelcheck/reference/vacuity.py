@@ -24,7 +24,7 @@ from modelcheck.results.outcome import Coverage
 _Frames: TypeAlias = Callable[[], Iterable[Frame]]
 
 
-def what_was_said(run: Exploration, each: Property) -> tuple[Coverage, ...]:
+def coverage_of(run: Exploration, each: Property) -> tuple[Coverage, ...]:
     """For each line of the property, what came up of it in the states and steps seen."""
 
     def frames() -> Iterator[Frame]:

@@ -31,7 +31,7 @@ from modelcheck.reference.refinement import check_refinement
 from modelcheck.reference.safety import first_violated, step_frame
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import Path, shortest_path, trace_of
-from modelcheck.reference.vacuity import what_was_said
+from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.conclude import why_open
 from modelcheck.results.outcome import KINDS, Coverage, Found, FoundKind, Verdict
 from modelcheck.results.reasons import IN_INIT, NoTimeForTrace, Reason, Undecided
@@ -119,14 +119,16 @@ def _of_property(case: Case, each: Property) -> Found:
 
 def _of_safety(case: Case, each: Invariant | StepProperty, kind: FoundKind) -> Found:
     targets = case.run.safety.violated[each.name]
-    said = what_was_said(case.run, each)
+    said = coverage_of(case.run, each)
     if not targets:
         reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-        return Found(each.name, kind, verdict, reason=reason, said=said)
+        return Found(each.name, kind, verdict, reason=reason, coverage=said)
     path = shortest_path(case.run.graph, targets)
     part = first_violated(each.parts, case.run.semantics, _frame_at_end(case, each, path))
-    return Found(each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, said=said)
+    return Found(
+        each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, coverage=said
+    )
 
 
 def _of_claim(case: Case, each: Claim, kind: FoundKind) -> Found:
@@ -137,9 +139,9 @@ def _of_claim(case: Case, each: Claim, kind: FoundKind) -> Found:
     said = (Coverage(chosen=True, triggered=returned, needed=True),)
     if not targets:
         verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
-        return Found(each.name, kind, verdict, reason=case.why_open, said=said)
+        return Found(each.name, kind, verdict, reason=case.why_open, coverage=said)
     trace = case.trace(shortest_path(case.run.graph, targets))
-    return Found(each.name, kind, Verdict.FAILS, targets.steps, trace, said=said)
+    return Found(each.name, kind, Verdict.FAILS, targets.steps, trace, coverage=said)
 
 
 def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:

@@ -44,13 +44,13 @@ def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
 
     width  where a line is broken; None: nowhere
     """
-    head = f"{verdict(outcome, bound)}  {outcome.check.name}  {told(outcome, bound)}"
+    head = f"{verdict(outcome, bound)}  {outcome.check.name}  {result_text(outcome, bound)}"
     whole = f"{visible(head)}  {visible(settings(outcome.check.model.settings))}".rstrip()
     lines = [whole] if width is None else wrap(whole, width, _HANG)
     return "\n".join([*lines, *remarks(outcome)])
 
 
-def told(outcome: Outcome, bound: int) -> str:
+def result_text(outcome: Outcome, bound: int) -> str:
     """What was found, what was left open, and how far was looked."""
     surprise = unexpected(outcome)
     parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]

@@ -89,7 +89,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "name": outcome.check.name,
         "verdict": outcome.verdict,
         "as_expected": outcome.as_expected,
-        "summary": summary.told(outcome),
+        "summary": summary.result_text(outcome),
         "surprises": [_surprise(model, each) for each in surprises(outcome)],
         "expected": [expectation(expected) for expected in outcome.check.expectations],
         "unmet": [mismatch(expected, came) for expected, came in outcome.unmet],
@@ -236,7 +236,7 @@ def _vacuous(model: Model, found: Found) -> list[dict[str, Any]]:
             "reason": said.vacuity.value,
             "place": None if line.span is None else place(line.span),
         }
-        for number, (line, said) in enumerate(zip(lines, found.said, strict=False), start=1)
+        for number, (line, said) in enumerate(zip(lines, found.coverage, strict=False), start=1)
         if said.vacuity is not None
     ]
 

@@ -93,5 +93,5 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
 
 def _said(run: Run) -> str:
     if run.steps is None or run.verdict == "livelocks":
-        return run.said
-    return f"{run.said} after {plural(run.steps, 'step')}"
+        return run.text
+    return f"{run.text} after {plural(run.steps, 'step')}"

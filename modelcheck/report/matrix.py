@@ -26,7 +26,7 @@ def table(matrix: Matrix, width: int) -> str:
     rows, axes = _across(matrix), len(matrix.axes) - 1
     if _natural(rows) > width:
         rows, axes = [[axis.name for axis in matrix.axes] + ["verdict"]], len(matrix.axes)
-        rows += [[*cell.place, told(cell, outcome)] for cell, outcome in matrix.cells]
+        rows += [[*cell.place, result_text(cell, outcome)] for cell, outcome in matrix.cells]
     return "\n".join(_lines(_thinned(rows, axes - 1)))
 
 
@@ -37,7 +37,7 @@ def markdown(matrix: Matrix) -> str:
     return "\n".join(f"| {' | '.join(visible(each) for each in line)} |" for line in lines)
 
 
-def told(cell: Cell, outcome: Outcome) -> str:
+def result_text(cell: Cell, outcome: Outcome) -> str:
     """`holds`, `OneEffect fails, 5`, or `unfinished`; marked where the file expects another."""
     found = nearest(outcome)
     said = outcome.verdict if found is None else _clause(found)
@@ -102,7 +102,7 @@ def _across(matrix: Matrix) -> list[list[str]]:
     *down, across = matrix.axes
     rows: dict[tuple[str, ...], dict[str, str]] = {}
     for cell, outcome in matrix.cells:
-        rows.setdefault(cell.place[:-1], {})[cell.place[-1]] = told(cell, outcome)
+        rows.setdefault(cell.place[:-1], {})[cell.place[-1]] = result_text(cell, outcome)
     head = [axis.name for axis in down] + [f"{across.name} = {value}" for value in across.values]
     return [head] + [
         [*place, *(said.get(value, "") for value in across.values)] for place, said in rows.items()

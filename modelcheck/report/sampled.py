@@ -40,13 +40,13 @@ def line(sampled: Sampled, width: int | None = None) -> str:
     width  where a line is broken; None: nowhere
     """
     outcome = sampled.outcome
-    head = f"{verdict(sampled)}  {outcome.check.name}  {told(sampled)}"
+    head = f"{verdict(sampled)}  {outcome.check.name}  {result_text(sampled)}"
     whole = f"{visible(head)}  {visible(settings(outcome.check.model.settings))}".rstrip()
     lines = [whole] if width is None else wrap(whole, width, _HANG)
     return "\n".join([*lines, *remarks(outcome)])
 
 
-def told(sampled: Sampled) -> str:
+def result_text(sampled: Sampled) -> str:
     """What was found, what was left open, and how much was walked."""
     outcome = sampled.outcome
     surprise = unexpected(outcome)

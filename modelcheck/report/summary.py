@@ -94,7 +94,10 @@ def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
     width  where what does not fit goes to lines of its own, below the finding; None: nowhere
     """
     head = f"{outcome.verdict.ljust(_VERDICT_WIDTH)}  {outcome.check.name.ljust(columns.name)}"
-    finding, instance = visible(told(outcome)), visible(settings(outcome.check.model.settings))
+    finding, instance = (
+        visible(result_text(outcome)),
+        visible(settings(outcome.check.model.settings)),
+    )
     whole = f"{visible(head)}  {finding.ljust(columns.finding)}  {instance}".rstrip()
     if width is None or len(whole) <= width:
         return whole
@@ -103,7 +106,7 @@ def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
     return "\n".join(lines).rstrip()
 
 
-def told(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) -> str:
+def result_text(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) -> str:
     """The finding: counts for a check that holds, else what was violated or left open.
 
     flagged      whether an unexpected result begins with `NOT AS EXPECTED`

@@ -300,10 +300,10 @@ def _with_values(
         why = blame(part, frame)
     except (Failed, StopIteration):
         return _plain(headline, _span_of(parts, whole))
-    return told_by(headline, why, whole)
+    return explanation_of(headline, why, whole)
 
 
-def told_by(headline: str, why: Blame, whole: Span | None) -> Explanation:
+def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation:
     """The marks and notes that say why a predicate has the value that it has."""
     marks, notes = [], []
     if why.witnesses:

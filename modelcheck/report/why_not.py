@@ -32,7 +32,7 @@ from modelcheck.report.disabled import obstacle
 from modelcheck.report.json_output import place
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import call
-from modelcheck.report.violation import told_by
+from modelcheck.report.violation import explanation_of
 from modelcheck.results.itf import encode
 from modelcheck.source import Span, one_line
 from modelcheck.text import plural
@@ -78,7 +78,7 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
     match first.answer:
         case GuardFalse(guard, names):
             why = blame(guard.condition, Frame(state, dict(names)))
-            told = told_by(headline, why, guard.condition.span)
+            told = explanation_of(headline, why, guard.condition.span)
             notes = list(told.all_notes)
             if len({_values(each, state) for each in group}) > 1:
                 of = call(action.name, action.binders, first.arguments)

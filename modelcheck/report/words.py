@@ -99,7 +99,7 @@ def surprises(outcome: Outcome) -> list[Found]:
     return [found for found in beside(outcome) if found.kind in ERROR_KINDS]
 
 
-def most_telling(outcome: Outcome) -> list[Found]:
+def most_relevant(outcome: Outcome) -> list[Found]:
     """The first violation, or else the first example of something reachable.
 
     What the check did not expect comes before what it did, and that before what does not count.

@@ -29,13 +29,13 @@ class Broken:
         return self.trace.loop, self.steps
 
 
-def liveness_found(each: Liveness, broken: Broken | None, said: tuple[Coverage, ...]) -> Found:
+def liveness_found(each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]) -> Found:
     """The finding, when all is known.
 
-    said  what came up of each line, if nothing is broken
+    coverage  what came up of each line, if nothing is broken
     """
     if broken is None:
-        return Found(each.name, "liveness", Verdict.HOLDS, said=said)
+        return Found(each.name, "liveness", Verdict.HOLDS, coverage=coverage)
     part = broken.obligation if len(each.obligations) > 1 else None
     return Found(
         each.name, "liveness", broken.verdict, broken.steps, broken.trace, part, broken.binding

@@ -136,7 +136,7 @@ class Found:
     binding: tuple[tuple[str, Type, Value], ...] = ()
     failure: Failure | None = None
     reason: Reason | None = None
-    said: tuple[Coverage, ...] = ()
+    coverage: tuple[Coverage, ...] = ()
     """What came up of each line, in the order of the file; () if there is nothing to be asked."""
     treatment: tuple[LoopFairness, ...] = field(default=(), repr=False)
     """Of a livelock: how its loop is fair; filled in by whoever has checked that it is."""
@@ -153,7 +153,7 @@ class Found:
     @property
     def triggered(self) -> bool:
         """False if what the property speaks of never came up in any line: it holds vacuously."""
-        return not self.said or any(line.triggered for line in self.said)
+        return not self.coverage or any(line.triggered for line in self.coverage)
 
 
 def by_cause(found: Iterable[Found]) -> list[Found]:

@@ -84,7 +84,7 @@ class Reports:
         self._progress, self.ended = progress, False
         self._last = float("-inf")
 
-    def tell(self, snapshot: Callable[[], Snapshot]) -> bool:
+    def report(self, snapshot: Callable[[], Snapshot]) -> bool:
         """Tell how far it is, if that was not just done; whether the work is to end."""
         now = time.monotonic()
         if now - self._last > _BETWEEN_REPORTS_SECONDS:

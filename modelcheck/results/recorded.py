@@ -43,7 +43,7 @@ class Run:
         return self.verdict == "holds"
 
     @property
-    def said(self) -> str:
+    def text(self) -> str:
         """`NoLoss fails`, `TwoHolders is reached`"""
         return f"{self.name} {'is reached' if self.is_witness else self.verdict}"
 

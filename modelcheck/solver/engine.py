@@ -76,17 +76,17 @@ def prove_by_induction(
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None = None,
-    told: Callable[[str], None] | None = None,
+    on_progress: Callable[[str], None] | None = None,
 ) -> Judged:
     """What comes of one argument by induction or k-induction.
 
     known        invariants that arguments before have proved
     certificate  takes the questions that were answered as the proof needs them
-    told         called with what is being done, in a few words
+    on_progress  called with what is being done, in a few words
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
-    tell = told or (lambda _: None)
+    tell = on_progress or (lambda _: None)
     quick = settings.each_within(_QUICK)
     queries: list[Query] = []
     open_: dict[Question, Answer] = {}

@@ -72,14 +72,14 @@ class TraceOmitted:
 class LivenessResult:
     """What was found of some claims.
 
-    broken   the one that blocks soonest, or if none blocks the one that livelocks soonest
-    unclear  a predicate has no value somewhere
-    said     what came up of each line, if nothing is broken
+    broken    the one that blocks soonest, or if none blocks the one that livelocks soonest
+    unclear   a predicate has no value somewhere
+    coverage  what came up of each line, if nothing is broken
     """
 
     broken: Broken | TraceOmitted | None
     unclear: bool = False
-    said: tuple[Coverage, ...] = ()
+    coverage: tuple[Coverage, ...] = ()
 
 
 def order(broken: Broken | TraceOmitted) -> tuple[bool, bool, tuple[int, int]]:
@@ -120,7 +120,7 @@ class FairRuns:
 
     def pinning(self, members: Sequence[Member]) -> FairRuns:
         """The same for a new search, which does not rename these. Raises OutOfTime, OutOfMemory."""
-        run = self.run.pinning(members, self.monitor.deadline.remaining(), self.monitor.tell)
+        run = self.run.pinning(members, self.monitor.deadline.remaining(), self.monitor.report)
         if not run.explored.complete:
             self.monitor.check()
             raise OutOfMemory("there is no room for the search of one choice of names")
@@ -161,7 +161,9 @@ class Obligations:
             (looping if loops else settled).add(self._families[claim])
         if broken:
             return LivenessResult(min(broken, key=order))
-        return LivenessResult(None, said=tuple(self._said(line, claims) for line in range(lines)))
+        return LivenessResult(
+            None, coverage=tuple(self._said(line, claims) for line in range(lines))
+        )
 
     def _said(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
         """What came up of a line: see `analysis.antecedent`."""

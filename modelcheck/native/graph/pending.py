@@ -68,7 +68,7 @@ def shortest_pending(
         limits,
         decided=lambda first_hit: first_hit[0] != NEVER,
         threads=options.threads,
-        progress=monitor.tell,
+        progress=monitor.report,
         pinned=store.group.pinned,
     )
     if explored.first_hit[0] == NEVER:

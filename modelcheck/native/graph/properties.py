@@ -475,4 +475,4 @@ def _liveness_found(each: Liveness, answer: LivenessResult) -> Found:
     if isinstance(answer.broken, TraceOmitted):
         verdict, steps = answer.broken.verdict, answer.broken.steps
         return Found(each.name, "liveness", verdict, steps, reason=TraceTooLong(steps))
-    return liveness_found(each, answer.broken, answer.said)
+    return liveness_found(each, answer.broken, answer.coverage)

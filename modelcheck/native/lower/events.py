@@ -34,16 +34,16 @@ class Events:
         self.expanding = count + 4
         self.stepping = count + 8
         self.deadlock = count + 12
-        self.said = count + 13
-        self.unclear = self.said + 3 * self._before[-1]
+        self.coverage = count + 13
+        self.unclear = self.coverage + 3 * self._before[-1]
         self.initial = self.unclear + count
         self.count = self.initial + 4
 
     def of_line(self, number: int, index: int) -> int:
         """The first of the three events of a line of a property."""
-        return self.said + 3 * (self._before[number] + index)
+        return self.coverage + 3 * (self._before[number] + index)
 
-    def what_was_said(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Coverage, ...]:
+    def coverage_of(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Coverage, ...]:
         """What came up of the lines of a property, of which something has been judged."""
         lines = enumerate(self.lines[number])
         return tuple(self._said(number, index, line, was_hit) for index, line in lines)

@@ -37,7 +37,7 @@ class PassMonitor:
 
     def is_over(self) -> bool:
         """Whether to end; who waits is told how far it is."""
-        return self.reports.tell(self.snapshot) or self.deadline.has_expired
+        return self.reports.report(self.snapshot) or self.deadline.has_expired
 
     def check(self) -> None:
         """Raises OutOfTime."""
@@ -54,7 +54,7 @@ class PassMonitor:
             checking=self.about,
         )
 
-    def tell(self, search: Snapshot) -> bool:
+    def report(self, search: Snapshot) -> bool:
         """The progress of a search that is made for the judging."""
         self.done = search.stored
         return self.is_over()

@@ -390,7 +390,7 @@ class Search(Searcher):
 
     def _ending(self) -> Stop | None:
         """Time is up, or whoever waits has had enough."""
-        if self.reports.tell(self._snapshot):
+        if self.reports.report(self._snapshot):
             return INTERRUPTION
         if self.deadline.has_expired:
             return self.deadline.reason

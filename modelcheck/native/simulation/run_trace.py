@@ -62,7 +62,7 @@ class TraceBuilder:
         self.replayer = Replayer(model)
         self.events: Events = self.replayer.program.events
 
-    def tell_initial(self, event: int, state: int) -> RunTrace:
+    def build_initial(self, event: int, state: int) -> RunTrace:
         """Of a combination for which `init` has no value."""
         packed = state.to_bytes(8 * self.replayer.program.layout.words, "little")
         seen = self.replayer.culprit(packed, (record.INIT,), kind=event - self.events.initial)
@@ -86,7 +86,7 @@ class TraceBuilder:
     def shortener(self, event: int, path: Path, starts: Sequence[bytes]) -> Shortener:
         return Shortener(self.replayer, event, path, starts)
 
-    def tell(self, event: int, path: Path) -> RunTrace:
+    def build(self, event: int, path: Path) -> RunTrace:
         """The path as a trace, and what shows at its end."""
         states = [self.replayer.unpack(state) for state in path.states]
         steps = [

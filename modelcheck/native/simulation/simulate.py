@@ -180,7 +180,7 @@ class _Simulation:
         with pool:
             walkers = [self.walker() for _ in range(threads)]
             for each in walkers:
-                each.ignore(range(self.events.said, self.events.initial))
+                each.ignore(range(self.events.coverage, self.events.initial))
             try:
                 self._run(walkers, pool)
             except KeyboardInterrupt:
@@ -477,8 +477,8 @@ class _Verdicts:
         if met is not None:  # the runs that were counted may end before it
             return found
         hits = self.simulation.tally.hits
-        said = self.simulation.events.what_was_said(number, lambda event: bool(hits[event]))
-        return evolve(found, said=said)
+        said = self.simulation.events.coverage_of(number, lambda event: bool(hits[event]))
+        return evolve(found, coverage=said)
 
     def _of_event(self, name: str, kind: FoundKind, events: Sequence[int]) -> Found:
         """Of what is violated as soon as one of the events was met."""
@@ -518,7 +518,7 @@ class _Verdicts:
             self._teller = TraceBuilder(self.model)
         teller = self._teller
         if met.state is not None:
-            return teller.tell_initial(event, met.state), 0
+            return teller.build_initial(event, met.state), 0
         path = teller.path(self.simulation.path(met))
         shortener = teller.shortener(event, path, self.simulation.some_starts())
         try:
@@ -530,7 +530,7 @@ class _Verdicts:
             self.simulation.limits = self.simulation.limits or self._time_limit()
         except KeyboardInterrupt:
             self.interrupted = True
-        told = teller.tell(event, shortener.path)
+        told = teller.build(event, shortener.path)
         return told, met.step + len(told.trace.steps) - len(shortener.path)
 
 

@@ -57,29 +57,29 @@ class Problem:
 class Case:
     """A check, a proof, a diagnostic, or the reason why the whole call ended.
 
-    path      of its file; "" if it has none
-    said      the result in one line
-    text      the traces and excerpts, as the log has them
-    problems  at least one, unless it has passed
+    path         of its file; "" if it has none
+    description  the result in one line
+    text         the traces and excerpts, as the log has them
+    problems     at least one, unless it has passed
     """
 
     path: str
     name: str
     at: Span | None
     status: Status
-    said: str
+    description: str
     text: str = ""
     problems: tuple[Problem, ...] = ()
     seconds: float = 0.0
 
 
-def plain(path: str, name: str, at: Span | None, status: Status, said: str) -> Case:
+def plain(path: str, name: str, at: Span | None, status: Status, description: str) -> Case:
     """A case without a trace: its problem, if it has not passed, is what is said of it."""
     if status == "passed":
-        return Case(path, name, at, status, said)
+        return Case(path, name, at, status, description)
     title = "not as expected" if status == "failed" else status
-    problem = Problem(title.replace(" ", "-"), title, f"{name}: {said}", at)
-    return Case(path, name, at, status, said, problems=(problem,))
+    problem = Problem(title.replace(" ", "-"), title, f"{name}: {description}", at)
+    return Case(path, name, at, status, description, problems=(problem,))
 
 
 def of_diagnostic(diagnostic: Diagnostic, status: Status) -> Case:
@@ -109,14 +109,16 @@ def of_check(path: str, outcome: Outcome, status: Status, told: str) -> Case:
     """Without its violations. `told` is what the check's line in the log says."""
     check = outcome.check
     clauses = [told, words.settings(check.model.settings), *summary.remarks(outcome)]
-    said = "; ".join(each.strip() for each in clauses if each)
-    return evolve(plain(path, check.name, check.span, status, said), seconds=outcome.stats.seconds)
+    description = "; ".join(each.strip() for each in clauses if each)
+    return evolve(
+        plain(path, check.name, check.span, status, description), seconds=outcome.stats.seconds
+    )
 
 
 def of_proof(path: str, at: Span, proved: Proved, status: Status, command: str) -> Case:
     """A counterexample to induction is no run, so it has neither a flow nor a diagram."""
-    said = f"{proof.verdict(proved)}: {proof.title(proved.proof)}"
-    case = plain(path, proved.proof.name, at, status, said)
+    description = f"{proof.verdict(proved)}: {proof.title(proved.proof)}"
+    case = plain(path, proved.proof.name, at, status, description)
     problems = []
     for met in filter(None, (each.counterexample for each in proved.lines)):
         if met.unmet is not None:
@@ -180,11 +182,11 @@ def _flow(picture: Picture, places: list[Span]) -> Iterator[Label]:
             continue
         if row.number > before + 1:
             yield Label(places[before], f"{plural(row.number - before - 1, 'step')} left out")
-        said = [f"step {row.number}: {row.label}{' (fault)' * row.fault}"]
-        said += [f"{lane}: {text}" for lane, text in row.named.items()]
+        description = [f"step {row.number}: {row.label}{' (fault)' * row.fault}"]
+        description += [f"{lane}: {text}" for lane, text in row.named.items()]
         if picture.loop == row.number - 1:
-            said.append("the steps from here on repeat for ever")
-        yield Label(places[row.number - 1], "; ".join(said))
+            description.append("the steps from here on repeat for ever")
+        yield Label(places[row.number - 1], "; ".join(description))
         before = row.number
 
 

@@ -95,14 +95,14 @@ def _worst_first(cases: Sequence[Case]) -> list[Case]:
 
 
 def _row(case: Case) -> str:
-    return f"| {' | '.join(map(_words, (case.path, case.name, case.said)))} |"
+    return f"| {' | '.join(map(_words, (case.path, case.name, case.description)))} |"
 
 
 def _section(case: Case) -> str:
     where = f" in {_words(case.path)}" if case.path else ""
     parts = [f"### {_MARKS[case.status]} {_words(case.name)}{where}"]
-    if case.said not in case.text:
-        parts.append("\n".join(f"- {_words(clause)}" for clause in case.said.split("; ")))
+    if case.description not in case.text:
+        parts.append("\n".join(f"- {_words(clause)}" for clause in case.description.split("; ")))
     if drawn := next((each for each in case.problems if each.diagram), None):
         parts += [drawn.diagram, _code(drawn.excerpt)]
         parts += ["<details><summary>All traces as text</summary>", _code(case.text), "</details>"]

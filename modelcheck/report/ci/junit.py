@@ -22,13 +22,13 @@ def junit(cases: Sequence[Case]) -> str:
         # Jenkins takes what stands before a dot for a package.
         classname = name.removesuffix(".model")
         for case in here:
-            time, said = f"{case.seconds:.3f}", visible(case.said)
+            time, description = f"{case.seconds:.3f}", visible(case.description)
             test = SubElement(suite, "testcase", classname=classname, name=case.name, time=time)
             if case.status == "passed":
-                SubElement(test, "system-out").text = said
+                SubElement(test, "system-out").text = description
             else:
-                told = SubElement(test, _TAGS[case.status], type=case.status, message=said)
-                told.text = "\n".join([said, "", *visible_lines(case.text)]).rstrip()
+                told = SubElement(test, _TAGS[case.status], type=case.status, message=description)
+                told.text = "\n".join([description, "", *visible_lines(case.text)]).rstrip()
     indent(root)
     return tostring(root, "us-ascii", xml_declaration=True).decode()  # type: ignore[no-any-return]
 

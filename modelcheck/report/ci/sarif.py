@@ -32,16 +32,16 @@ def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
     for case in sorted(cases, key=lambda each: each.status == "warning"):
         for problem in case.problems:
             level = "warning" if case.status == "warning" else "error"
-            said = {"level": level, "message": _message(problem.message)}
+            description = {"level": level, "message": _message(problem.message)}
             if problem.at is None:
-                notifications.append(said)
+                notifications.append(description)
                 continue
             if problem.rule not in rules:
                 rules[problem.rule] = _rule(problem)
             seen[identity := _identity(case, problem, root)] += 1
             prints = {"primaryLocationLineHash": f"{identity}:{seen[identity]}"}
-            said |= _places(problem.at, problem, root)
-            results.append({"ruleId": problem.rule, **said, "partialFingerprints": prints})
+            description |= _places(problem.at, problem, root)
+            results.append({"ruleId": problem.rule, **description, "partialFingerprints": prints})
     succeeded = all(each["level"] != "error" for each in notifications)
     driver = {"name": "modelcheck", "version": version, "rules": list(rules.values())}
     kept = MOST_RESULTS

@@ -60,7 +60,7 @@ class Prover:
     assumed: Sequence[Invariant]
     instances: Instances
     settings: Settings
-    told: Callable[[str], None]
+    on_progress: Callable[[str], None]
     reliable: Reliable = ()
     answers: dict[Condition, tuple[Question, Answer]] = Factory(dict)
     needed: list[Condition] = Factory(list)
@@ -99,7 +99,7 @@ class Prover:
         if asked is None:
             self.answers.pop(condition, None)
             return True
-        self.told(f"{self.ranking.name}: {asked.about}")
+        self.on_progress(f"{self.ranking.name}: {asked.about}")
         answer = ask(asked, self.settings.each_within(_QUICK))
         if answer.status == "unknown" and not quickly and self.example(condition) is None:
             answer = ask(asked, self.settings)

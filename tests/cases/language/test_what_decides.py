@@ -156,7 +156,7 @@ check both
 check one_of_them
   expect Small fails, holds
 """)
-    assert {name: summary.told(each) for name, each in found.items()} == {
+    assert {name: summary.result_text(each) for name, each in found.items()} == {
         "alone": "Small fails after 2 steps, as expected; also undefined after 2 steps; "
         "at least 3 states",
         "both": "undefined after 2 steps, Small fails after 2 steps, as expected; "

@@ -44,7 +44,7 @@ def by_hand(file: str, check: str, steps: str) -> Picture:
 
 
 def found_in(check) -> Picture:
-    (found,) = words.most_telling(api.check(check))
+    (found,) = words.most_relevant(api.check(check))
     return picture_of_finding(check.model, found)
 
 

@@ -60,7 +60,7 @@ def test_a_violation_in_another_number_of_steps_is_not_as_expected() -> None:
     in_8 = ExpectProperty("NoLostUpdate", "fails", 8)
     unmet = ((in_8, "NoLostUpdate fails in 9 steps"),)
     result = outcome(NO_LOST_UPDATE, expect=(in_8,), as_expected=False, unmet=unmet)
-    assert summary.told(result) == (
+    assert summary.result_text(result) == (
         "NOT AS EXPECTED: expected NoLostUpdate fails in 8 steps, "
         "got NoLostUpdate fails in 9 steps; 1,080 states, depth 15"
     )
@@ -68,7 +68,7 @@ def test_a_violation_in_another_number_of_steps_is_not_as_expected() -> None:
 
 def test_what_breaks_beside_a_listed_failure_is_named() -> None:
     error = Found("range", "range", Verdict.FAILS, 3, TRACE)
-    assert summary.told(outcome(NO_LOST_UPDATE, error, expect=(FAILS,), complete=False)) == (
+    assert summary.result_text(outcome(NO_LOST_UPDATE, error, expect=(FAILS,), complete=False)) == (
         "NoLostUpdate fails after 9 steps, as expected; also range after 3 steps; "
         "at least 1,080 states"
     )
@@ -78,7 +78,7 @@ def test_what_breaks_unlisted_where_no_failure_is_listed_is_not_as_expected() ->
     count = ExpectCount("distinct", 9)
     unmet = ((HOLDS, "NoLostUpdate fails in 9 steps"), (count, "distinct 1080"))
     result = outcome(NO_LOST_UPDATE, expect=(count,), as_expected=False, unmet=unmet)
-    assert summary.told(result) == (
+    assert summary.result_text(result) == (
         "NOT AS EXPECTED: expected holds, got NoLostUpdate fails after 9 steps; "
         "expected distinct 9, got distinct 1080; 1,080 states, depth 15"
     )
@@ -89,7 +89,7 @@ def test_causes_come_first() -> None:
     stuck = Found("deadlock", "deadlock", Verdict.FAILS, 2, TRACE)
     error = Found("capacity", "capacity", Verdict.FAILS, 3, TRACE)
     result = outcome(blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet=((HOLDS, ""),))
-    assert summary.told(result).startswith(
+    assert summary.result_text(result).startswith(
         "NOT AS EXPECTED: expected holds, got capacity after 3 steps, "
         "NoLostUpdate fails after 9 steps, deadlock after 2 steps, Done blocks after 2 steps"
     )
@@ -109,7 +109,7 @@ def test_what_is_undecided_in_a_complete_search_is_told() -> None:
     undecided = Found("Reg", "linearizable", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     result = outcome(undecided, as_expected=None)
     assert result.verdict == "unfinished"
-    assert summary.told(result) == (
+    assert summary.result_text(result) == (
         "Reg is undecided: it has no value in some reachable state; 1,080 states, depth 15"
     )
 
@@ -119,7 +119,7 @@ def test_holds_is_said_only_of_a_complete_search() -> None:
     expected = (ExpectProperty("TwoLeaders", "holds"),)
     early = outcome(reached, OPEN, expect=expected, complete=False)
     assert early.verdict == "unfinished"
-    assert summary.told(early).startswith("TwoLeaders is reached after 5 steps, as expected")
+    assert summary.result_text(early).startswith("TwoLeaders is reached after 5 steps, as expected")
 
 
 def test_columns_are_wide_enough_for_what_is_expected() -> None:
@@ -139,7 +139,7 @@ def test_room_is_kept_for_how_soon_something_is_reached() -> None:
     early = evolve(
         outcome(reached, expect=expected, complete=False), stats=evolve(STATS, distinct=9)
     )
-    assert len(summary.told(early)) <= columns.finding
+    assert len(summary.result_text(early)) <= columns.finding
     assert summary.Columns.of([("small", expected)]).finding < columns.finding
 
 
@@ -147,7 +147,7 @@ def test_of_many_surprises_the_first_are_named() -> None:
     broken = [Found(f"P{i}", "invariant", Verdict.FAILS, 1, TRACE) for i in range(6)]
     came = ", ".join(f"P{i} fails in 1 step" for i in range(6))
     result = outcome(*broken, as_expected=False, unmet=((HOLDS, came),))
-    assert summary.told(result) == (
+    assert summary.result_text(result) == (
         "NOT AS EXPECTED: expected holds, got P0 fails after 1 step, P1 fails after 1 step, "
         "P2 fails after 1 step, and 3 more; 1,080 states, depth 15"
     )
@@ -225,16 +225,16 @@ def test_settings_that_rule_an_action_out_do_so_however_early_a_search_ends() ->
 
 
 def test_a_property_whose_trigger_never_came_up_is_vacuous() -> None:
-    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Coverage(False, False, True),))
+    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, coverage=(Coverage(False, False, True),))
     (warning,) = file_warnings([outcome(idle)])
     assert warning.id == "vacuous"
     assert "NoLostUpdate" in warning.headline
     assert not file_warnings(
-        [outcome(idle), outcome(evolve(idle, said=(Coverage(True, True, True),)))]
+        [outcome(idle), outcome(evolve(idle, coverage=(Coverage(True, True, True),)))]
     )
     assert not file_warnings([outcome(evolve(idle, verdict=Verdict.UNDECIDED))])
 
 
 def test_a_search_that_hit_a_limit_says_nothing_about_the_file() -> None:
-    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, said=(Coverage(False, False, True),))
+    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, coverage=(Coverage(False, False, True),))
     assert not file_warnings([outcome(idle, limits=(Stop(StopReason.STATES, 10),))])

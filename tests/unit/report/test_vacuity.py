@@ -98,7 +98,7 @@ def run(text: str, engine: str = "native") -> Outcome:
 def test_each_line_has_its_reason(text: str, expected: list[Vacuity | None], engine: str) -> None:
     found = run(text, engine)["P"]
     assert found.verdict.value == "holds"
-    assert [each.vacuity for each in found.said] == expected
+    assert [each.vacuity for each in found.coverage] == expected
     assert found.triggered is (not expected or any(e in (None, ALWAYS) for e in expected))
 
 
@@ -107,7 +107,7 @@ def test_a_condition_without_which_there_is_no_value_is_needed(engine: str) -> N
     # At first `box.x` is 0 and the set is empty; elsewhere the right side is true.
     text = "invariant P\n  box.x > 0 implies max({i | i in 1..box.x}) == box.x"
     outcome = run(text, engine)
-    assert outcome["P"].said[0].vacuity is None
+    assert outcome["P"].coverage[0].vacuity is None
     assert outcome["undefined"].verdict.value == "holds"
 
 
@@ -121,9 +121,9 @@ template Agree(Event: type, agrees(e: Event): bool, done: bool)
 use Agree(Event = Node, agrees(e) = {}, done = box.x == 3)
 """
     off = run(template.replace("{}", "true"), engine)["Agree.Same"]
-    assert [each.vacuity for each in off.said] == [None]
+    assert [each.vacuity for each in off.coverage] == [None]
     on = run(template.replace("{}", "e.n < 5"), engine)["Agree.Same"]
-    assert [each.vacuity for each in on.said] == [ALWAYS]
+    assert [each.vacuity for each in on.coverage] == [ALWAYS]
 
 
 def headlines(*texts: str) -> list[str]:
