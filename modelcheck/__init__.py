@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
     from modelcheck.report.reasons import reason_text
-    from modelcheck.results.outcome import Found, Outcome, Stats, Verdict
+    from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
     from modelcheck.results.proof import Proved, Standing
     from modelcheck.results.trace import Step, Trace
@@ -39,12 +39,12 @@ __all__ = [
     "Check",
     "Diagnostic",
     "File",
-    "Found",
     "Limits",
     "Model",
     "Outcome",
     "Plain",
     "Position",
+    "PropertyResult",
     "Proved",
     "Record",
     "Refused",
@@ -72,7 +72,7 @@ _HOME = {
     "load": "modelcheck.api",
     "Check": "modelcheck.model.model",
     "Model": "modelcheck.model.model",
-    "Found": "modelcheck.results.outcome",
+    "PropertyResult": "modelcheck.results.outcome",
     "Outcome": "modelcheck.results.outcome",
     "Stats": "modelcheck.results.outcome",
     "Verdict": "modelcheck.results.outcome",

@@ -21,7 +21,7 @@ from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.report.trace.cells import call, lanes, step_name
 from modelcheck.report.violation import event_names
-from modelcheck.results.outcome import KINDS, Found, Verdict
+from modelcheck.results.outcome import KINDS, PropertyResult, Verdict
 from modelcheck.results.trace import Step, Trace
 
 _MOST_ATTEMPTS = 300
@@ -100,7 +100,7 @@ class ManualStepper:
         tried = (one for each in actions for one in attempts(self.semantics, each, state))
         return next((t for t in tried if step.arguments[: len(t.arguments)] == t.arguments), None)
 
-    def broken(self, trace: Trace) -> Iterator[Found]:
+    def broken(self, trace: Trace) -> Iterator[PropertyResult]:
         """The error, invariants and step properties that the end of a run violates; no lemmas."""
         steps, last = len(trace.steps), trace.states[-1]
         if steps == len(trace.states):
@@ -119,11 +119,11 @@ class ManualStepper:
                 continue
             try:
                 if not all(self.semantics.meanings.of(part)(frame) for part in prop.parts):
-                    yield Found(prop.name, KINDS[type(prop)], Verdict.FAILS, steps, trace)
+                    yield PropertyResult(prop.name, KINDS[type(prop)], Verdict.FAILS, steps, trace)
             except Failed as failed:
                 yield _error(trace, failed.failure)
 
-    def finding(self, trace: Trace) -> Found | None:
+    def finding(self, trace: Trace) -> PropertyResult | None:
         """The first of these, or else a guard that has no value at the end."""
         unclear = (e.failure for e in self._successors(trace.states[-1]) if not e.enabled)
         return next(chain(self.broken(trace), (_error(trace, e) for e in unclear if e)), None)
@@ -162,9 +162,9 @@ class ManualStepper:
                 )
 
 
-def _error(trace: Trace, failure: Failure) -> Found:
+def _error(trace: Trace, failure: Failure) -> PropertyResult:
     kind = failure.kind
-    return Found(kind, kind, Verdict.FAILS, len(trace.steps), trace, failure=failure)
+    return PropertyResult(kind, kind, Verdict.FAILS, len(trace.steps), trace, failure=failure)
 
 
 def _judges(prop: StepProperty, step: Step) -> bool:

@@ -32,7 +32,7 @@ from modelcheck.diagnostics import Diagnostic, Refused, Severity
 from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
-from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
 
 if TYPE_CHECKING:
@@ -158,9 +158,9 @@ class Console:
     def show_findings(
         self,
         outcome: Outcome,
-        findings: Sequence[Found],
+        findings: Sequence[PropertyResult],
         command: Callable[[str], str],
-        notes: Callable[[Found], Sequence[str]] = lambda _: (),
+        notes: Callable[[PropertyResult], Sequence[str]] = lambda _: (),
         **how: Any,
     ) -> None:
         """Show findings, a shared trace once. `command` shows the one of that name again."""

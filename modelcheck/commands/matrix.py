@@ -21,7 +21,7 @@ from modelcheck.report import markup, summary, violation
 from modelcheck.report import matrix as tables
 from modelcheck.report.words import settings
 from modelcheck.results.matrix import Cell, Matrix
-from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
 
 
@@ -110,7 +110,13 @@ class MatrixSearch:
             self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 
     def _show_cell(
-        self, path: str, name: str, matrix: Matrix, cell: Cell, outcome: Outcome, found: Found
+        self,
+        path: str,
+        name: str,
+        matrix: Matrix,
+        cell: Cell,
+        outcome: Outcome,
+        found: PropertyResult,
     ) -> None:
         """The trace of a violated cell, below its name."""
         place = tables.at(matrix, cell)

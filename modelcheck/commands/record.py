@@ -17,7 +17,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ExpectHolds
 from modelcheck.report import markdown, recorded, summary
 from modelcheck.results.expectations import is_listed, wanted
-from modelcheck.results.outcome import VIOLATED, Found, Outcome
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded
 from modelcheck.text import plural, visible
 
@@ -58,7 +58,7 @@ class Recording:
         place = PurePath(called)
         directory = self.into.joinpath(*(p for p in place.parts if p not in ("..", place.anchor)))
         left = set(file)
-        written: list[Found] = []
+        written: list[PropertyResult] = []
         others: list[str] = []
         for name in [each for each in file if not names or each in names]:
             if interruption.came:
@@ -102,7 +102,7 @@ class Recording:
                 write_file(self.into / INDEX, markdown.index(found))
 
 
-def worth_keeping(file: api.File, outcome: Outcome) -> list[Found]:
+def worth_keeping(file: api.File, outcome: Outcome) -> list[PropertyResult]:
     """What is recorded of a check: its violations, then witnesses of `reachable` properties.
 
     Those are the ones that it lists, and all if it is the first of its file that is to hold.
@@ -117,14 +117,14 @@ def worth_keeping(file: api.File, outcome: Outcome) -> list[Found]:
     ]
 
 
-def _counted(written: Sequence[Found]) -> str:
+def _counted(written: Sequence[PropertyResult]) -> str:
     """`2 counterexamples, 1 witness`"""
     witnesses = sum(each.kind == "reachable" for each in written)
     said = plural(len(written) - witnesses, "counterexample")
     return f"{said}, {witnesses} witness{'es' * (witnesses > 1)}" if witnesses else said
 
 
-def violations(outcome: Outcome) -> list[Found]:
+def violations(outcome: Outcome) -> list[PropertyResult]:
     """What the check expects to be violated, and a run violates; the shortest trace first."""
     found = [
         each

@@ -23,7 +23,7 @@ from modelcheck.report.refusals import unknown_lanes
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import Theme, svg
-from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
 
 
@@ -68,15 +68,15 @@ class Tracing:
             elif not chosen and not wanted:
                 self.out.say_apart("there is no trace to show")
 
-    def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[Found]:
+    def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[PropertyResult]:
         known = {each.name: each for each in outcome.found}
         self.out.report(unknown_property(outcome, name) for name in wanted if name not in known)
         return [known[name] for name in wanted if name in known]
 
-    def _picture(self, check: Check, found: Found) -> Picture:
+    def _picture(self, check: Check, found: PropertyResult) -> Picture:
         return picture_of_finding(check.model, found, full=self.full, only=self.only)
 
-    def _write(self, file: api.File, check: Check, traced: Sequence[Found]) -> None:
+    def _write(self, file: api.File, check: Check, traced: Sequence[PropertyResult]) -> None:
         if not traced or (trace := traced[0].trace) is None:
             self.out.say("there is no trace, so nothing was written")
             return

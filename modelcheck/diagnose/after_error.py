@@ -12,7 +12,7 @@ from modelcheck.diagnostics import listing
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.notes import note
-from modelcheck.results.outcome import VIOLATED, Found, Outcome
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 
 
 def unexpected_errors(outcome: Outcome) -> list[str]:
@@ -29,7 +29,7 @@ def unexpected_errors(outcome: Outcome) -> list[str]:
     ]
 
 
-def possible_cause(outcome: Outcome, found: Found) -> str | None:
+def possible_cause(outcome: Outcome, found: PropertyResult) -> str | None:
     """A note that the finding may only follow from a runtime error; None if it cannot."""
     errors = unexpected_errors(outcome)
     if not errors or not found.misses_a_goal:

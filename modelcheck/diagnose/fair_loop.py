@@ -15,7 +15,7 @@ from modelcheck.model.model import Action, Model
 from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import Found, Outcome, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.trace import Disabled, How, LoopFairness, Taken, Trace
 
 _Key: TypeAlias = tuple[int, tuple[Value, ...]]
@@ -35,7 +35,7 @@ def with_treatment(outcome: Outcome) -> Outcome:
     return evolve(outcome, found=found)
 
 
-def _treated(semantics: Semantics, found: Found) -> Found:
+def _treated(semantics: Semantics, found: PropertyResult) -> PropertyResult:
     if found.verdict is not Verdict.LIVELOCKS or found.trace is None:
         return found
     return evolve(found, treatment=treatment(semantics, found.trace))

@@ -11,7 +11,7 @@ from modelcheck.model.model import Model
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.expectations import matters
 from modelcheck.results.notes import note
-from modelcheck.results.outcome import Found, Outcome, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 
 _MOST_STATES = 300
 """That are looked at behind the end of a trace."""
@@ -41,7 +41,7 @@ def with_edge(outcome: Outcome) -> Outcome:
     )
 
 
-def _behind(found: Found, model: Model, reached: Collection[str]) -> list[str]:
+def _behind(found: PropertyResult, model: Model, reached: Collection[str]) -> list[str]:
     """The limits that may be why a goal is not reached. In doubt, all that the search has met."""
     if not found.misses_a_goal:
         return []

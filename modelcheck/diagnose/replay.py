@@ -20,7 +20,7 @@ from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.itf import encode, encode_state
-from modelcheck.results.outcome import Found, Outcome, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.recorded import Entry, Run, shown
 from modelcheck.results.trace import Step, Trace
 
@@ -83,7 +83,7 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
         _require_lasso(semantics, Trace(tuple(states), steps, run.loop), found)
 
 
-def _require_lasso(semantics: Semantics, trace: Trace, found: Found) -> None:
+def _require_lasso(semantics: Semantics, trace: Trace, found: PropertyResult) -> None:
     """The search may have found another run; this one must still be a counterexample too.
 
     Raises Departure.

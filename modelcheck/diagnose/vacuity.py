@@ -27,7 +27,7 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.terms import Exists, Let, Term
-from modelcheck.results.outcome import VIOLATED, Coverage, Found, Outcome, Vacuity, Verdict
+from modelcheck.results.outcome import VIOLATED, Coverage, Outcome, PropertyResult, Vacuity, Verdict
 from modelcheck.source import Span, one_line
 
 _SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
@@ -97,7 +97,7 @@ def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
     return evolve(warning, notes=tuple(f"{note}, as far as they went" for note in warning.notes))
 
 
-def _said(results: Sequence[Found]) -> tuple[Coverage, ...] | None:
+def _said(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
     """What came up of each line in any check; None if it holds in none, or that is not known."""
     known = [each.coverage for each in results if each.coverage]
     unknown = any(each.verdict in VIOLATED and not each.coverage for each in results)

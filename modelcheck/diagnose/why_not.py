@@ -11,7 +11,7 @@ from modelcheck.model.arguments import Wanted, fits
 from modelcheck.model.model import Action, Check
 from modelcheck.model.types import Type
 from modelcheck.model.values import MOST, Value, cardinality, show, values_of
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural
 
 _MOST_NAMED = 8
@@ -116,7 +116,7 @@ def has_trace(outcome: Outcome, name: str | None) -> bool:
     return all(each.trace for each in outcome.found if each.name == name)
 
 
-def traced_result(outcome: Outcome, name: str | None) -> Found:
+def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
     """The finding whose trace is meant. Raises Refused."""
     check = outcome.check.name
     if name is not None:
@@ -133,7 +133,7 @@ def traced_result(outcome: Outcome, name: str | None) -> Found:
     return traced[0]
 
 
-def _came(found: Found) -> str:
+def _came(found: PropertyResult) -> str:
     return "is undecided" if found.verdict is Verdict.UNDECIDED else found.verdict.value
 
 
@@ -145,7 +145,7 @@ def _no_trace(headline: str) -> Diagnostic:
     )
 
 
-def no_such_step(found: Found, at: int, last: int) -> Diagnostic:
+def no_such_step(found: PropertyResult, at: int, last: int) -> Diagnostic:
     return Diagnostic(
         "no-trace",
         f"there is no state after step {at} of the trace of `{found.name}`",

@@ -26,7 +26,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.verdicts import Case, find_all
 from modelcheck.results.conclude import conclude
 from modelcheck.results.graph import Edge, Graph
-from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
 from modelcheck.results.reasons import NoFormula, NotWithinSteps, Reason, SolverGaveUp, Undecided
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import CHECKED_KINDS, Bounded, Witness
@@ -79,22 +79,22 @@ def outcome(check: Check, found: Bounded, nothing: Reason = Undecided.NO_TIME) -
     told = retraced(check.model, found.met)
     said = tuple(
         told.get(name)
-        or Found(name, kind, Verdict.UNDECIDED, reason=_open(name, kind, found) or nothing)
+        or PropertyResult(name, kind, Verdict.UNDECIDED, reason=_open(name, kind, found) or nothing)
         for name, kind in _asked(check)
     )
     stats = Stats(0, 0, 0, (), found.seconds)
     return conclude(check, said, stats, complete=False, limits=found.limits, outside=0)
 
 
-def _asked(check: Check) -> list[tuple[str, FoundKind]]:
+def _asked(check: Check) -> list[tuple[str, PropertyKind]]:
     """Name and kind of what an outcome has a finding for, in order."""
-    names: list[tuple[str, FoundKind]] = [
+    names: list[tuple[str, PropertyKind]] = [
         (each.name, KINDS[type(each)]) for each in check.model.properties
     ]
     return [*names, ("deadlock", "deadlock"), *((kind, kind) for kind in ERROR_KINDS)]
 
 
-def _open(name: str, kind: FoundKind, found: Bounded) -> Reason | None:
+def _open(name: str, kind: PropertyKind, found: Bounded) -> Reason | None:
     """Why nothing is known of a property; None if nothing was asked."""
     if kind in ("always possible", "liveness", "refines"):
         return Undecided.BEYOND_BOUNDED
@@ -103,7 +103,7 @@ def _open(name: str, kind: FoundKind, found: Bounded) -> Reason | None:
     return None if found.steps < 0 else NotWithinSteps(found.steps)
 
 
-def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, Found]:
+def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResult]:
     """A finding, with its trace, for all that the runs lead to. Raises NotARun."""
     properties: list[Property] = [e for e in model.properties if isinstance(e, CHECKED_KINDS)]
     semantics = Semantics(evolve(model, properties=tuple(properties)))

@@ -25,7 +25,7 @@ from modelcheck.model.limits import INTERRUPTION, StopReason
 from modelcheck.model.model import Check, ExpectHolds, Model
 from modelcheck.results.expectations import check_expectations, matters
 from modelcheck.results.notes import note
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import NotWithinSteps, Reason, SolverGaveUp, Stopped, Undecided
 
 Search: TypeAlias = Callable[[Check], Outcome]
@@ -88,11 +88,11 @@ class _Sizing:
                 return self._finished(so_far, still_small=True)
             self.sizes |= {each: _larger(each, self.sizes[each], error) for each in small}
 
-    def _errors(self, outcome: Outcome) -> list[Found]:
+    def _errors(self, outcome: Outcome) -> list[PropertyResult]:
         """The findings for the kinds of error that an inferred bound can cause."""
         return [outcome[kind] for kind in dict.fromkeys(each.kind for each in self.sizes)]
 
-    def _suspect(self, outcome: Outcome) -> Found | None:
+    def _suspect(self, outcome: Outcome) -> PropertyResult | None:
         """An error of the outcome that is not known to be the protocol's own."""
         for error in self._errors(outcome):
             if error.verdict not in VIOLATED:
@@ -111,7 +111,7 @@ class _Sizing:
                 first = min(first, error.steps)
         return first
 
-    def _probed(self, model: Model, outcome: Outcome) -> Outcome | Found:
+    def _probed(self, model: Model, outcome: Outcome) -> Outcome | PropertyResult:
         """For an outcome that shows no overflow: a hidden one, or else what can be claimed."""
         first = self._first_possible_overflow(outcome)
         if first == inf:
@@ -148,7 +148,7 @@ class _Sizing:
         found, warnings = [], list(outcome.warnings)
         for each in outcome.found:
             if not _stands(each, first) or (each.kind in unconfirmed and each.verdict in VIOLATED):
-                each = Found(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
+                each = PropertyResult(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
             elif each.shortest and each.steps is not None and each.steps > first:
                 each = evolve(each, shortest=False)
                 if matters(self.check, each.name):
@@ -172,7 +172,7 @@ class _Sizing:
         return outcome
 
 
-def _too_small(error: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
+def _too_small(error: PropertyResult, sizes: Mapping[Inferred, int]) -> list[Inferred]:
     """The inferred bounds that the error may be due to; [] if it is an error of the protocol.
 
     An error without a trace names no bound: then all of its kind that can still be raised.
@@ -183,14 +183,14 @@ def _too_small(error: Found, sizes: Mapping[Inferred, int]) -> list[Inferred]:
     return too_small(error.failure.overflow.type, sizes)
 
 
-def _steps_claimed(found: Found) -> int:
+def _steps_claimed(found: PropertyResult) -> int:
     """The length of the runs that a finding says something about, short of all runs."""
     if isinstance(found.reason, NotWithinSteps):
         return found.reason.steps
     return found.steps or 0
 
 
-def _is_absent(error: Found, depth: int | None) -> bool:
+def _is_absent(error: PropertyResult, depth: int | None) -> bool:
     """Whether a probe has shown that no run of up to `depth` steps (None: no run) has the error."""
     if error.verdict is not Verdict.UNDECIDED or depth is None:
         return error.verdict is Verdict.HOLDS
@@ -203,7 +203,7 @@ def _is_absent(error: Found, depth: int | None) -> bool:
             return False
 
 
-def _stands(found: Found, first: float) -> bool:
+def _stands(found: PropertyResult, first: float) -> bool:
     """Whether the verdict is right even if runs of `first` steps or more are missing."""
     if isinstance(found.reason, NotWithinSteps):
         return found.reason.steps < first
@@ -214,27 +214,27 @@ def _stands(found: Found, first: float) -> bool:
     return found.verdict is shown_by_a_run and found.kind != "always possible"
 
 
-def _maybe_not_shortest(found: Found) -> Diagnostic:
+def _maybe_not_shortest(found: PropertyResult) -> Diagnostic:
     return note(
         "maybe-not-shortest",
         f"`{found.name}` may have a shorter trace: an inferred bound may have been too small",
     )
 
 
-def _growing(small: Inferred, error: Found) -> Diagnostic:
+def _growing(small: Inferred, error: PropertyResult) -> Diagnostic:
     headline = f"`{small.owner}.{small.name}` was still growing{_by(error)}"
     if error.failure is None:
         headline = f"a `{error.kind}` error has no trace to tell what lacks room"
     return note("keeps-growing", headline)
 
 
-def _by(error: Found) -> str:
+def _by(error: PropertyResult) -> str:
     if error.trace is None or not error.trace.steps:
         return ""
     return f", by `{error.trace.steps[-1].action.name}`"
 
 
-def _larger(each: Inferred, size: int, error: Found) -> int:
+def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
     """The next size. Raises Refused if there is none."""
     if larger := each.after(size):
         return larger

@@ -13,7 +13,7 @@ from modelcheck.model.limits import StopReason
 from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.model.proof import Proof
 from modelcheck.results.agreement import Agreement, Disagreement
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.proof import Proved, Standing
 from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, Where
 from modelcheck.solver import bounded
@@ -117,7 +117,7 @@ def _against_bounded(
     return Agreement(found.steps, reason, tuple(found.unsolved))
 
 
-def _differ(outcome: Outcome, each: Found, found: Bounded) -> Disagreement | None:
+def _differ(outcome: Outcome, each: PropertyResult, found: Bounded) -> Disagreement | None:
     """Whether the two come to it after different numbers of steps, as far as both have looked."""
     met = found.met.get(each.name)
     theirs, ours = each.steps, None if met is None else met.steps
@@ -136,7 +136,7 @@ def _differ(outcome: Outcome, each: Found, found: Bounded) -> Disagreement | Non
     return Disagreement(each.name, _says(each), f"the bounded search {says}, of {_steps(looked)}")
 
 
-def _looked(outcome: Outcome, each: Found) -> int:
+def _looked(outcome: Outcome, each: PropertyResult) -> int:
     """The number of steps up to which the search has met all that there is."""
     if outcome.complete:
         return 1 << 62
@@ -148,7 +148,7 @@ def _looked(outcome: Outcome, each: Found) -> int:
     return last - 1 if each.kind == "deadlock" or each.kind in ERROR_KINDS else last
 
 
-def _is_late(outcome: Outcome, each: Found) -> bool:
+def _is_late(outcome: Outcome, each: PropertyResult) -> bool:
     """Whether an error was met in judging what a bounded search does not judge."""
     where = each.reason
     if not isinstance(where, Where) or where.part not in (Evaluated.PROPERTY, Evaluated.MAPPING):
@@ -160,7 +160,7 @@ def _says_of(outcome: Outcome, name: str) -> str:
     return next((_says(each) for each in outcome.found if each.name == name), "is not judged")
 
 
-def _says(each: Found) -> str:
+def _says(each: PropertyResult) -> str:
     """After "the search says that `Name`"."""
     after = "" if each.steps is None else f" after {_steps(each.steps)}"
     if each.kind == "deadlock" or each.kind in ERROR_KINDS:

@@ -22,12 +22,12 @@ from modelcheck.model.model import (
     Refinement,
 )
 from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import Found, Mark, Needs, Outcome, Verdict
+from modelcheck.results.outcome import Mark, Needs, Outcome, PropertyResult, Verdict
 
 Decide: TypeAlias = Callable[[Check], Outcome]
 """What searches a check."""
 
-Others: TypeAlias = "dict[str, Found]"
+Others: TypeAlias = "dict[str, PropertyResult]"
 """What became of each property under another fairness."""
 
 

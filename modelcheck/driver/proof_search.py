@@ -34,7 +34,7 @@ from modelcheck.model.visit import read_in
 from modelcheck.native.options import SearchOptions
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import Progress, Snapshot
 from modelcheck.results.proof import Concluded, Counterexample, Reach, Searched, Standing
 from modelcheck.results.trace import Trace
@@ -133,7 +133,7 @@ def search_instance(
     return _searched(check, settings, limits, progress, is_enough, symmetry=not instance.sampled)
 
 
-def first_finding(outcome: Outcome, names: Sequence[str]) -> Found | None:
+def first_finding(outcome: Outcome, names: Sequence[str]) -> PropertyResult | None:
     """The violation of the first of the named properties that has one with a trace."""
     errors = [outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED]
     for name in names:
@@ -150,7 +150,7 @@ def first_finding(outcome: Outcome, names: Sequence[str]) -> Found | None:
     return None
 
 
-def _is_artificial(error: Found) -> bool:
+def _is_artificial(error: PropertyResult) -> bool:
     """Whether the error may be due to a bound that only the finite instance has."""
     return error.failure is None or error.failure.exceeds_inferred_bound
 
@@ -172,7 +172,7 @@ def searchable_liveness(instance: Proof, name: str) -> bool:
 
 
 def as_counterexample(
-    instance: tuple[tuple[str, str], ...], model: Model, found: Found
+    instance: tuple[tuple[str, str], ...], model: Model, found: PropertyResult
 ) -> Counterexample:
     """A violation or runtime error that a search of the instance has found, with its run."""
     assert found.trace is not None

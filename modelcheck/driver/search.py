@@ -33,7 +33,7 @@ from modelcheck.reference.refinement import map_state, mapped_misfit
 from modelcheck.reference.replay import with_own_histories
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.conclude import broken_off, conclude
-from modelcheck.results.outcome import Found, Outcome, Stats
+from modelcheck.results.outcome import Outcome, PropertyResult, Stats
 from modelcheck.results.progress import Progress, Snapshot
 from modelcheck.results.reasons import NotAStep, NoTimeForTrace, NotInitial
 
@@ -138,7 +138,9 @@ def _with_judging(stats: Stats, seconds: float) -> Stats:
     return evolve(stats, measured=evolve(stats.measured, checking=seconds))
 
 
-def _all_found(run: Run, answers: Sequence[Answer], judge: GraphChecker | None) -> Iterator[Found]:
+def _all_found(
+    run: Run, answers: Sequence[Answer], judge: GraphChecker | None
+) -> Iterator[PropertyResult]:
     """For every property, for deadlock, and for the errors."""
     for each, answer in zip(run.model.properties, answers, strict=True):
         if answer is not None:
@@ -162,7 +164,7 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
-def _told(run: Run, each: Refinement, late: GraphFinding) -> Found:
+def _told(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
     """With the trace's states as mapped, and what is wrong with the last of them."""
     found, name = late.found, each.abstract.name
     if found.trace is None:

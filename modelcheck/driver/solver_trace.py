@@ -19,7 +19,7 @@ from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.reference.safety import step_frame
 from modelcheck.reference.semantics import Instance, Semantics
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.proof import Counterexample, Reach
 from modelcheck.results.trace import Step, Trace
 from modelcheck.solver.counterexample import Example
@@ -91,7 +91,7 @@ def _with_failing_step(
 
 def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Counterexample:
     kind, steps = failure.kind, len(trace.steps)
-    found = Found(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
+    found = PropertyResult(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
     return evolve(start, trace=trace, found=found)
 
 

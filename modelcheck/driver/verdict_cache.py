@@ -23,14 +23,22 @@ from modelcheck.model.failure import Failure, Overflow
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.reference.replay import with_own_histories
 from modelcheck.results.estimate import Estimate
-from modelcheck.results.outcome import Coverage, Found, Machines, Measured, Outcome, Stats, Verdict
+from modelcheck.results.outcome import (
+    Coverage,
+    Machines,
+    Measured,
+    Outcome,
+    PropertyResult,
+    Stats,
+    Verdict,
+)
 from modelcheck.results.reasons import Evaluated, Reason, Undecided
 from modelcheck.results.trace import Process, Step, Trace
 
 _CLASSES = {
     each.__name__: each
     for each in (
-        *(Outcome, Stats, Measured, Found, Verdict, Failure, Coverage),
+        *(Outcome, Stats, Measured, PropertyResult, Verdict, Failure, Coverage),
         *(Trace, Step, Process, ExpectHolds, Estimate, Machines),
         *(Overflow, Diagnostic, Severity, Evaluated, *get_args(Reason)),
     )

@@ -61,7 +61,15 @@ from modelcheck.native.shape import Shape
 from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 from modelcheck.results.conclude import why_open
 from modelcheck.results.expectations import all_decided, foresees, matters
-from modelcheck.results.outcome import KINDS, Coverage, Found, FoundKind, Measured, Stats, Verdict
+from modelcheck.results.outcome import (
+    KINDS,
+    Coverage,
+    Measured,
+    PropertyKind,
+    PropertyResult,
+    Stats,
+    Verdict,
+)
 from modelcheck.results.progress import NOTHING, Progress, Reports, Watch
 from modelcheck.results.reasons import (
     IN_CONSTRAINT,
@@ -113,7 +121,7 @@ class OrderMatters(Exception):
     """
 
 
-Answer: TypeAlias = "Found | None"
+Answer: TypeAlias = "PropertyResult | None"
 """What was found of a property; None if it is one of the whole graph."""
 
 
@@ -310,25 +318,25 @@ class Run:
             case _:
                 return None
 
-    def _of_safety(self, number: int, each: Invariant | StepProperty | Claim) -> Found:
+    def _of_safety(self, number: int, each: Invariant | StepProperty | Claim) -> PropertyResult:
         kind = KINDS[type(each)]
         said = self.coverage_of(number)
         steps = self._steps(each.name, self.explored.first_hit)
         if steps is None:
             reason = self._why_undecided(number)
             verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-            return Found(each.name, kind, verdict, reason=reason, coverage=said)
+            return PropertyResult(each.name, kind, verdict, reason=reason, coverage=said)
         if self._is_foreseen(each.name, steps):
-            return Found(each.name, kind, Verdict.FAILS, steps, coverage=said)
+            return PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=said)
         if isinstance(each, StepProperty):
             way = self.way_or_reason(Goal(steps, stepping=number))
         else:
             way = self.way_or_reason(Goal(steps, checking=number))
         if isinstance(way, NoTrace):
-            return Found(each.name, kind, Verdict.FAILS, steps, reason=way, coverage=said)
+            return PropertyResult(each.name, kind, Verdict.FAILS, steps, reason=way, coverage=said)
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
         part = self._broken_line(number, parts, way)
-        return Found(each.name, kind, Verdict.FAILS, steps, way.trace, part, coverage=said)
+        return PropertyResult(each.name, kind, Verdict.FAILS, steps, way.trace, part, coverage=said)
 
     def _broken_line(self, number: int, parts: Sequence[Term], way: ShortestPath) -> Term | None:
         """The first line that is false; None if there is only one."""
@@ -342,18 +350,18 @@ class Run:
             line = way.end.lines.get(number, 0)
         return parts[line - 1] if 0 < line <= len(parts) else None
 
-    def _of_reachable(self, number: int, each: Reachable) -> Found:
+    def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:
         steps = self._steps(each.name, self.explored.first_hit)
         if steps is not None and self.options.surprises:
-            return Found(each.name, "reachable", Verdict.HOLDS, steps)
+            return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
             way = self.way_or_reason(Goal(steps, checking=number))
             if isinstance(way, NoTrace):
-                return Found(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
-            return Found(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
+                return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
+            return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
         reason = self._why_undecided(number)
         verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
-        return Found(each.name, "reachable", verdict, reason=reason)
+        return PropertyResult(each.name, "reachable", verdict, reason=reason)
 
     def _is_foreseen(self, name: str, steps: int) -> bool:
         """Whether the trace of a violation is left out, since it is no surprise."""
@@ -374,37 +382,41 @@ class Run:
     def _was_hit(self, event: int) -> bool:
         return self.explored.first_hit[event] != NEVER
 
-    def deadlock(self) -> Found:
+    def deadlock(self) -> PropertyResult:
         """What was found of deadlock."""
         steps = self._steps("deadlock", self.explored.first_hit)
         if steps is None:
             return self._absent("deadlock")
         if self._is_foreseen("deadlock", steps):
-            return Found("deadlock", "deadlock", Verdict.FAILS, steps)
+            return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
         way = self.way_or_reason(Goal(steps, expanding=self.events.deadlock))
         if isinstance(way, NoTrace):
-            return Found("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
-        return Found("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
+            return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
+        return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
 
-    def error(self, kind: ErrorKind) -> Found:
+    def error(self, kind: ErrorKind) -> PropertyResult:
         """What was found of one of the four errors, while the search ran."""
         number = ERROR_KINDS.index(kind)
         if self._was_hit(self.events.initial + number):
             if (first := self.in_time(lambda: self._no_initial(kind))) is None:
-                return Found(kind, kind, Verdict.FAILS, 0, reason=NoTimeForTrace())
+                return PropertyResult(kind, kind, Verdict.FAILS, 0, reason=NoTimeForTrace())
             state, failure = first
             trace = Trace((state,), ())
-            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
+            return PropertyResult(
+                kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT
+            )
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
         way = self.way_or_reason(self.error_goal(kind, steps))
         if isinstance(way, NoTrace):
-            return Found(kind, kind, Verdict.FAILS, steps, reason=way)
+            return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=way)
         if (explained := self.in_time(lambda: self._explain(kind, way, steps))) is None:
-            return Found(kind, kind, Verdict.FAILS, steps, reason=NoTimeForTrace())
+            return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=NoTimeForTrace())
         failure, where = explained
-        return Found(kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where)
+        return PropertyResult(
+            kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where
+        )
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
         """The places where the error occurs that are so far away."""
@@ -419,9 +431,9 @@ class Run:
             events.stepping + number,
         )
 
-    def _absent(self, kind: FoundKind) -> Found:
+    def _absent(self, kind: PropertyKind) -> PropertyResult:
         verdict = Verdict.HOLDS if self.why_open is None else Verdict.UNDECIDED
-        return Found(kind, kind, verdict, reason=self.why_open)
+        return PropertyResult(kind, kind, verdict, reason=self.why_open)
 
     # --- states ---
 

@@ -28,7 +28,7 @@ from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.lasso import fair_loop
 from modelcheck.results.obligations import Broken, liveness_found
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import Reason, Undecided, Where, in_property
 from modelcheck.results.trace import Trace
 
@@ -68,17 +68,17 @@ class _Claim:
         return Broken(verdict, steps, trace, self.obligation, self.binding)
 
 
-def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> Found:
+def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> PropertyResult:
     """The finding for a liveness property."""
     if run.outside:
         why_open = Undecided.CONSTRAINED
     if why_open is not None:
-        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
+        return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
     view = View(run.graph.states, run.semantics.meanings.of, in_property(each.name))
     try:
         broken = first_broken(run, each.obligations, view)
     except NoValue:
-        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     said = coverage_of(run, each) if broken is None else ()
     return liveness_found(each, broken, said)
 

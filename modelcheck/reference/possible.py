@@ -12,17 +12,19 @@ from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
 from modelcheck.results.graph import Graph
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import Reason, Undecided, in_property
 
 
-def check_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reason | None) -> Found:
+def check_always_possible(
+    run: Exploration, each: AlwaysPossible, why_open: Reason | None
+) -> PropertyResult:
     """The finding; where it fails, the shortest trace to a state from which P is out of reach.
 
     Beyond a constraint nothing is known: it may be possible there, so that it holds is left open.
     """
     if why_open is not None:
-        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=why_open)
+        return PropertyResult(each.name, "always possible", Verdict.UNDECIDED, reason=why_open)
     graph, holds = run.graph, all_of(each.parts, run.semantics)
     goals, everywhere = [], True
     for number, state in polling(enumerate(graph.states)):
@@ -32,18 +34,22 @@ def check_always_possible(run: Exploration, each: AlwaysPossible, why_open: Reas
         if answer or not graph.inside[number]:
             goals.append(number)
     if not everywhere:
-        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return PropertyResult(
+            each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.NO_VALUE
+        )
     possible = can_reach(graph, goals)
     targets = Targets()
     for number, depth in enumerate(graph.depths):
         if number not in possible:
             targets.add(depth, Target(number))
     if not targets and run.outside:
-        return Found(each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
+        return PropertyResult(
+            each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED
+        )
     if not targets:
-        return Found(each.name, "always possible", Verdict.HOLDS)
+        return PropertyResult(each.name, "always possible", Verdict.HOLDS)
     trace = trace_of(graph, shortest_path(graph, targets), run.semantics.model.actions)
-    return Found(each.name, "always possible", Verdict.FAILS, targets.steps, trace)
+    return PropertyResult(each.name, "always possible", Verdict.FAILS, targets.steps, trace)
 
 
 def can_reach(graph: Graph, goals: Iterable[int]) -> set[int]:

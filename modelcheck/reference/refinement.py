@@ -28,7 +28,7 @@ from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
 from modelcheck.results.graph import Graph
 from modelcheck.results.obligations import Broken, refined_liveness_found
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import (
     Evaluated,
     MappedOutside,
@@ -42,24 +42,26 @@ from modelcheck.results.reasons import (
 from modelcheck.results.trace import Trace
 
 
-def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None) -> Found:
+def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None) -> PropertyResult:
     """The finding; where it fails, the shortest trace, with the states as mapped."""
     abstract = Semantics(without_budgets(each.abstract))
     mapped = _map_all(run, each)
     if mapped is None:
-        return Found(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     targets = _violations(run.graph, mapped, abstract)
     if targets:
         path = shortest_path(run.graph, targets)
         trace = trace_of(run.graph, path, run.semantics.model.actions)
         trace = evolve(trace, mapped=tuple(mapped[state] for state in path.states))
         reason = path.target.reason
-        return Found(each.name, "refines", Verdict.FAILS, targets.steps, trace, reason=reason)
+        return PropertyResult(
+            each.name, "refines", Verdict.FAILS, targets.steps, trace, reason=reason
+        )
     if why_open is not None:
-        return Found(each.name, "refines", Verdict.UNDECIDED, reason=why_open)
+        return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=why_open)
     if each.liveness:
         return _judge_its_liveness(run, each, abstract, mapped)
-    return Found(each.name, "refines", Verdict.HOLDS)
+    return PropertyResult(each.name, "refines", Verdict.HOLDS)
 
 
 # --- mapped states -----------------------------------------------------------------
@@ -177,10 +179,10 @@ class _Initial:
 
 def _judge_its_liveness(
     run: Exploration, each: Refinement, abstract: Semantics, mapped: Sequence[State]
-) -> Found:
+) -> PropertyResult:
     """The abstract model's liveness properties, on the runs of this one under its fairness."""
     if run.outside:
-        return Found(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
+        return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
     broken: list[tuple[str, Broken]] = []
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
@@ -189,7 +191,9 @@ def _judge_its_liveness(
             try:
                 found = first_broken(run, claimed.obligations, view)
             except NoValue:
-                return Found(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+                return PropertyResult(
+                    each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE
+                )
             if found is not None:
                 broken.append((name, found))
     judged = refined_liveness_found(each, broken)

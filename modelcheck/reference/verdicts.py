@@ -33,7 +33,7 @@ from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import Path, shortest_path, trace_of
 from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.conclude import why_open
-from modelcheck.results.outcome import KINDS, Coverage, Found, FoundKind, Verdict
+from modelcheck.results.outcome import KINDS, Coverage, PropertyKind, PropertyResult, Verdict
 from modelcheck.results.reasons import IN_INIT, NoTimeForTrace, Reason, Undecided
 from modelcheck.results.trace import Trace
 
@@ -52,12 +52,12 @@ class Case:
         return trace_of(self.run.graph, path, self.run.semantics.model.actions)
 
 
-def find_all(case: Case) -> tuple[Found, ...]:
+def find_all(case: Case) -> tuple[PropertyResult, ...]:
     """A finding for every property, for deadlock, and for the runtime errors. Raises OutOfTime."""
     return tuple(find(case) for _, _, find in _finders(case))
 
 
-def _finders(case: Case) -> Iterator[tuple[str, FoundKind, Callable[[Case], Found]]]:
+def _finders(case: Case) -> Iterator[tuple[str, PropertyKind, Callable[[Case], PropertyResult]]]:
     for each in case.run.semantics.model.properties:
         yield each.name, KINDS[type(each)], partial(_of_property, each=each)
     yield "deadlock", "deadlock", _of_deadlock
@@ -66,12 +66,14 @@ def _finders(case: Case) -> Iterator[tuple[str, FoundKind, Callable[[Case], Foun
         yield kind, kind, partial(_of_error, kind=kind)
 
 
-def find_in_time(case: Case, deadline: Deadline) -> tuple[tuple[Found, ...], tuple[Stop, ...]]:
+def find_in_time(
+    case: Case, deadline: Deadline
+) -> tuple[tuple[PropertyResult, ...], tuple[Stop, ...]]:
     """As `find_all`, but where `poll` raises, the finding is undecided or lacks its trace.
 
     The second result is then the reason of the time limit, as `Outcome.limits` has it.
     """
-    found: list[Found] = []
+    found: list[PropertyResult] = []
     cut: tuple[Stop, ...] = ()
     for name, kind, find in _finders(case):
         try:
@@ -84,18 +86,18 @@ def find_in_time(case: Case, deadline: Deadline) -> tuple[tuple[Found, ...], tup
     return tuple(found), cut
 
 
-def _without_time(case: Case, name: str, kind: FoundKind) -> Found:
+def _without_time(case: Case, name: str, kind: PropertyKind) -> PropertyResult:
     """What the search itself has seen, without a trace."""
     steps = None
     if kind not in ("always possible", "liveness", "refines"):
         steps = case.run.safety.steps(name)
     if steps is None:
-        return Found(name, kind, Verdict.UNDECIDED, reason=case.why_open)
+        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=case.why_open)
     verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
-    return Found(name, kind, verdict, steps, reason=NoTimeForTrace())
+    return PropertyResult(name, kind, verdict, steps, reason=NoTimeForTrace())
 
 
-def _of_property(case: Case, each: Property) -> Found:
+def _of_property(case: Case, each: Property) -> PropertyResult:
     match each:
         case Invariant():
             return _of_safety(case, each, "invariant")
@@ -117,21 +119,21 @@ def _of_property(case: Case, each: Property) -> Found:
             assert_never(each)
 
 
-def _of_safety(case: Case, each: Invariant | StepProperty, kind: FoundKind) -> Found:
+def _of_safety(case: Case, each: Invariant | StepProperty, kind: PropertyKind) -> PropertyResult:
     targets = case.run.safety.violated[each.name]
     said = coverage_of(case.run, each)
     if not targets:
         reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-        return Found(each.name, kind, verdict, reason=reason, coverage=said)
+        return PropertyResult(each.name, kind, verdict, reason=reason, coverage=said)
     path = shortest_path(case.run.graph, targets)
     part = first_violated(each.parts, case.run.semantics, _frame_at_end(case, each, path))
-    return Found(
+    return PropertyResult(
         each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, coverage=said
     )
 
 
-def _of_claim(case: Case, each: Claim, kind: FoundKind) -> Found:
+def _of_claim(case: Case, each: Claim, kind: PropertyKind) -> PropertyResult:
     targets, semantics = case.run.safety.violated[each.name], case.run.semantics
     assert semantics.tracker is not None, "a model with a claim has a history"
     claims = semantics.tracker.claims
@@ -139,9 +141,9 @@ def _of_claim(case: Case, each: Claim, kind: FoundKind) -> Found:
     said = (Coverage(chosen=True, triggered=returned, needed=True),)
     if not targets:
         verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
-        return Found(each.name, kind, verdict, reason=case.why_open, coverage=said)
+        return PropertyResult(each.name, kind, verdict, reason=case.why_open, coverage=said)
     trace = case.trace(shortest_path(case.run.graph, targets))
-    return Found(each.name, kind, Verdict.FAILS, targets.steps, trace, coverage=said)
+    return PropertyResult(each.name, kind, Verdict.FAILS, targets.steps, trace, coverage=said)
 
 
 def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:
@@ -153,35 +155,37 @@ def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Fra
     return step_frame(graph.states[path.states[-2]], edge, graph.states[edge.target], event)
 
 
-def _of_reachable(case: Case, each: Reachable) -> Found:
+def _of_reachable(case: Case, each: Reachable) -> PropertyResult:
     targets = case.run.safety.witnessed[each.name]
     if targets:
         trace = case.trace(shortest_path(case.run.graph, targets))
-        return Found(each.name, "reachable", Verdict.HOLDS, targets.steps, trace)
+        return PropertyResult(each.name, "reachable", Verdict.HOLDS, targets.steps, trace)
     reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
     verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
-    return Found(each.name, "reachable", verdict, reason=reason)
+    return PropertyResult(each.name, "reachable", verdict, reason=reason)
 
 
-def _of_deadlock(case: Case) -> Found:
+def _of_deadlock(case: Case) -> PropertyResult:
     targets = case.run.safety.deadlocks
     if not targets:
         return _absent(case, "deadlock")
     trace = case.trace(shortest_path(case.run.graph, targets))
-    return Found("deadlock", "deadlock", Verdict.FAILS, targets.steps, trace)
+    return PropertyResult("deadlock", "deadlock", Verdict.FAILS, targets.steps, trace)
 
 
-def _of_error(case: Case, kind: ErrorKind) -> Found:
+def _of_error(case: Case, kind: ErrorKind) -> PropertyResult:
     for state, raised in case.run.no_initial:
         failure = case.run.safety.errors.as_reported(raised)
         if failure.kind == kind:
             trace = Trace((state,), ())
-            return Found(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
+            return PropertyResult(
+                kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT
+            )
     targets = case.run.safety.errors.kinds[kind]
     if not targets:
         return _absent(case, kind)
     path = shortest_path(case.run.graph, targets)
-    return Found(
+    return PropertyResult(
         kind,
         kind,
         Verdict.FAILS,
@@ -192,6 +196,6 @@ def _of_error(case: Case, kind: ErrorKind) -> Found:
     )
 
 
-def _absent(case: Case, kind: FoundKind) -> Found:
+def _absent(case: Case, kind: PropertyKind) -> PropertyResult:
     verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
-    return Found(kind, kind, verdict, reason=case.why_open)
+    return PropertyResult(kind, kind, verdict, reason=case.why_open)

@@ -13,7 +13,7 @@ from typing import assert_never
 
 from modelcheck.model.values import show
 from modelcheck.report.trace.cells import call
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.trace import Disabled, How, LoopFairness, Taken
 from modelcheck.text import visible
 
@@ -21,7 +21,7 @@ _MOST_INSTANCES = 3  # of an action that are named in a line
 _MOST_LINES = 8
 
 
-def fair_loop(found: Found, most: int = _MOST_LINES) -> list[str]:
+def fair_loop(found: PropertyResult, most: int = _MOST_LINES) -> list[str]:
     """The lines; none if the finding is no livelock, or nothing fair is enabled on its loop."""
     if found.verdict is not Verdict.LIVELOCKS:
         return []

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.outcome import Found, Mark, Needs, Outcome, Verdict
+from modelcheck.results.outcome import Mark, Needs, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible
 
 _MARGIN = " " * 12
@@ -48,7 +48,7 @@ def _said(mark: Mark) -> str:
             )
 
 
-def _became(found: Found) -> str:
+def _became(found: PropertyResult) -> str:
     """`livelocks, its loop 3 steps away`, `blocks after 1 step`"""
     match found.verdict:
         case Verdict.LIVELOCKS:

@@ -17,7 +17,7 @@ from modelcheck.report.trace import timeline
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.report.trace.picture.data import Column, Finding, Operation, Picture, SourceLine
 from modelcheck.report.violation import abstract_of, explained, timeline_of
-from modelcheck.results.outcome import VIOLATED, Found
+from modelcheck.results.outcome import VIOLATED, PropertyResult
 from modelcheck.source import Source
 from modelcheck.text import prose, visible
 
@@ -26,7 +26,7 @@ _AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
 
 
 def picture_of_finding(
-    model: Model, found: Found, *, full: bool = False, only: Collection[str] = ()
+    model: Model, found: PropertyResult, *, full: bool = False, only: Collection[str] = ()
 ) -> Picture:
     """Of a finding that has a trace. The options are those of `picture_of`."""
     assert found.trace is not None
@@ -39,7 +39,7 @@ def picture_of_finding(
     return evolve(picture, lanes=lanes, operations=operations, finding=_finding(model, found))
 
 
-def _operations(model: Model, found: Found) -> Iterator[Operation]:
+def _operations(model: Model, found: PropertyResult) -> Iterator[Operation]:
     line = timeline_of(model, found)
     for each in () if line is None else timeline.record(line):
         text = f"{each['operation']}({', '.join(each['arguments'].values())})"
@@ -48,7 +48,7 @@ def _operations(model: Model, found: Found) -> Iterator[Operation]:
         )
 
 
-def _finding(model: Model, found: Found) -> Finding:
+def _finding(model: Model, found: PropertyResult) -> Finding:
     doc = prose(next((each.doc for each in model.properties if each.name == found.name), None))
     if found.verdict not in VIOLATED:
         return Finding(words.finding(found), False, doc)

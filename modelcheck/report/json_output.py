@@ -30,7 +30,7 @@ from modelcheck.report.words import expectation, mismatch, surprises
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.expectations import matters
 from modelcheck.results.itf import encode, encode_state
-from modelcheck.results.outcome import Found, Grown, Needs, Outcome, Proposal, Smaller
+from modelcheck.results.outcome import Grown, Needs, Outcome, PropertyResult, Proposal, Smaller
 from modelcheck.results.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.source import Span
 
@@ -118,7 +118,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
     }
 
 
-def _surprise(model: Model, found: Found) -> dict[str, Any]:
+def _surprise(model: Model, found: PropertyResult) -> dict[str, Any]:
     """A violation that was not expected, as the text report heads and places it."""
     told = explained(model, found)
     at = told.at or next((each.span for each in told.marks if each.primary), None)
@@ -189,7 +189,7 @@ def _promises(model: Model) -> int | None:
     return sum(each.count for each in promises(model))
 
 
-def _found(model: Model, found: Found) -> dict[str, Any]:
+def _found(model: Model, found: PropertyResult) -> dict[str, Any]:
     trace = found.trace
     abstract = next(
         (
@@ -226,7 +226,7 @@ def _listed(_: object, __: object, value: Any) -> Any:
     return list(value) if isinstance(value, tuple) else value
 
 
-def _vacuous(model: Model, found: Found) -> list[dict[str, Any]]:
+def _vacuous(model: Model, found: PropertyResult) -> list[dict[str, Any]]:
     """The lines that say nothing in this check, or less than it seems, counted from 1."""
     prop = next((each for each in model.properties if each.name == found.name), None)
     lines = () if prop is None else lines_of(prop)
@@ -256,7 +256,7 @@ def _treatment(treatment: LoopFairness) -> dict[str, Any]:
     }
 
 
-def _operations(model: Model, found: Found) -> dict[str, Any]:
+def _operations(model: Model, found: PropertyResult) -> dict[str, Any]:
     """The history of a violated claim; other findings have none."""
     line = timeline_of(model, found)
     return {} if line is None else {"operations": timeline.record(line)}

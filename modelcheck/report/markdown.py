@@ -13,7 +13,7 @@ from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.violation import by_trace, violation
 from modelcheck.report.words import finding, settings
-from modelcheck.results.outcome import VIOLATED, Found, Outcome
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded, Run
 from modelcheck.text import command_line, plural, visible
 
@@ -21,7 +21,9 @@ TITLE = "# Counterexamples"
 """The first line of an index."""
 
 
-def pages(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) -> dict[str, str]:
+def pages(
+    file: str, about: str, outcome: Outcome, findings: Sequence[PropertyResult]
+) -> dict[str, str]:
     """By file name: a page on what happened, and the picture of each trace on it."""
     check, made = outcome.check, dict[str, str]()
     parts = [f"# {plain(file)}: {check.name}"]

@@ -15,7 +15,7 @@ from typing import Any
 from modelcheck.report import json_output
 from modelcheck.report.words import beside, relevant_results
 from modelcheck.results.matrix import Cell, Matrix
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible
 
 _GAP = "  "
@@ -78,7 +78,7 @@ def at(matrix: Matrix, cell: Cell) -> list[tuple[str, str]]:
     return [(axis.name, value) for axis, value in zip(matrix.axes, cell.place, strict=True)]
 
 
-def nearest(outcome: Outcome) -> Found | None:
+def nearest(outcome: Outcome) -> PropertyResult | None:
     """The violation with the shortest trace, of those that count if there are any."""
     found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
         outcome
@@ -86,7 +86,7 @@ def nearest(outcome: Outcome) -> Found | None:
     return min(found, key=lambda each: (each.steps is None, each.steps or 0), default=None)
 
 
-def _clause(found: Found) -> str:
+def _clause(found: PropertyResult) -> str:
     name = found.name.rpartition(".")[2]
     said = name if found.kind == found.name else f"{name} {found.verdict.value}"
     if found.steps is None or found.verdict is Verdict.LIVELOCKS:

@@ -14,13 +14,13 @@ from modelcheck.model.values import State, Value, show
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.disabled import only_faults
 from modelcheck.report.snippet import Mark
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.trace import Trace
 from modelcheck.text import visible
 
 
 def broken_promise(
-    model: Model, prop: Liveness, found: Found
+    model: Model, prop: Liveness, found: PropertyResult
 ) -> tuple[tuple[Mark, ...], tuple[str, ...]]:
     """Marks on the obligation and notes about the run."""
     owed = _obligation(prop, found)
@@ -35,7 +35,7 @@ def broken_promise(
     return _marks(owed, found), tuple(notes)
 
 
-def _obligation(prop: Liveness, found: Found) -> Obligation | None:
+def _obligation(prop: Liveness, found: PropertyResult) -> Obligation | None:
     """The obligation that is broken: the one found, or the only one."""
     for each in prop.obligations:
         if found.part is not None and found.part.span == each.span:
@@ -43,7 +43,7 @@ def _obligation(prop: Liveness, found: Found) -> Obligation | None:
     return prop.obligations[0] if len(prop.obligations) == 1 else None
 
 
-def manner(model: Model, owed: Obligation | None, found: Found) -> tuple[str, ...]:
+def manner(model: Model, owed: Obligation | None, found: PropertyResult) -> tuple[str, ...]:
     """How it fails, in sentences: what keeps a run from the goal, or from staying there.
 
     owed  what is broken, if that is known
@@ -86,7 +86,7 @@ def _undone(owed: Obligation, trace: Trace, loop: int, names: dict[str, Value]) 
     return next((step for step, change in changes if change == (True, False)), None)
 
 
-def _marks(owed: Obligation, found: Found) -> tuple[Mark, ...]:
+def _marks(owed: Obligation, found: PropertyResult) -> tuple[Mark, ...]:
     goal = owed.goal.span
     if goal is None:
         return () if owed.span is None else (Mark(owed.span),)
@@ -102,7 +102,7 @@ def _marks(owed: Obligation, found: Found) -> tuple[Mark, ...]:
     return tuple(marks)
 
 
-def _since(owed: Obligation, found: Found) -> str:
+def _since(owed: Obligation, found: PropertyResult) -> str:
     """From which state on the goal of a `~>` is owed."""
     trace = found.trace
     assert owed.premise is not None
@@ -123,7 +123,7 @@ def _first_after(premise: Term, trace: Trace, index: int, names: dict[str, Value
     return next((i for i in later if _holds(premise, trace.states[i], names)), None)
 
 
-def _names(owed: Obligation, found: Found) -> dict[str, Value]:
+def _names(owed: Obligation, found: PropertyResult) -> dict[str, Value]:
     """Those that were chosen, and those that patterns after `where` bind."""
     frame = Frame((), {name: value for name, _, value in found.binding})
     for name, term in (each for binder in owed.binders for each in binder.lets):

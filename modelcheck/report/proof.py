@@ -26,7 +26,7 @@ from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import lanes, step_name
 from modelcheck.report.trace.table import table
 from modelcheck.report.violation import violation
-from modelcheck.results.outcome import Found, FoundKind, Verdict
+from modelcheck.results.outcome import PropertyKind, PropertyResult, Verdict
 from modelcheck.results.proof import (
     Concluded,
     Counterexample,
@@ -242,7 +242,7 @@ def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
     return excerpt(f"violated[initial-range]: {rejected_headline(of)}", marks, footers, width=width)
 
 
-def as_found(met: Counterexample) -> Found:
+def as_found(met: Counterexample) -> PropertyResult:
     """The counterexample as a search would have found it; not of a rank that fails."""
     run = run_of(met)
     trace = met.trace if run is None else run
@@ -250,8 +250,10 @@ def as_found(met: Counterexample) -> Found:
         return evolve(met.found, trace=trace, steps=len(trace.steps)) if met.witness else met.found
     prop = met.model.property(met.name)
     assert isinstance(prop, Invariant | StepProperty), "only these are proved"
-    kind: FoundKind = "invariant" if isinstance(prop, Invariant) else "step"
-    return Found(met.name, kind, Verdict.FAILS, len(trace.steps), trace, prop.parts[met.line])
+    kind: PropertyKind = "invariant" if isinstance(prop, Invariant) else "step"
+    return PropertyResult(
+        met.name, kind, Verdict.FAILS, len(trace.steps), trace, prop.parts[met.line]
+    )
 
 
 def _assumed(of: Concluded, met: Counterexample, known: Sequence[str]) -> str:

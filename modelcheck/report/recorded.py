@@ -19,7 +19,7 @@ from typing import Any
 from modelcheck.report.json_output import run_of
 from modelcheck.report.trace.cells import step_name
 from modelcheck.report.words import expectation
-from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.recorded import Entry, Recorded, Run
 
 SCHEMA = 1
@@ -33,7 +33,7 @@ class Unreadable(ValueError):
 # --- writing -------------------------------------------------------------------------
 
 
-def write(file: str, about: str, outcome: Outcome, findings: Sequence[Found]) -> str:
+def write(file: str, about: str, outcome: Outcome, findings: Sequence[PropertyResult]) -> str:
     """The text of the record of these findings, with a line end."""
     check = outcome.check
     document = {
@@ -55,7 +55,7 @@ def _printable(character: str) -> str:
     return character if is_safe else json.dumps(character)[1:-1]
 
 
-def _finding(outcome: Outcome, found: Found) -> dict[str, Any]:
+def _finding(outcome: Outcome, found: PropertyResult) -> dict[str, Any]:
     trace = found.trace
     entries = [] if trace is None else run_of(outcome.check.model, trace)
     before: dict[str, Any] = {}

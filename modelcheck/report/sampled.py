@@ -20,7 +20,7 @@ from modelcheck.report.reasons import stopped_by
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import beside, expectation, finding, relevant_results, settings
 from modelcheck.results.expectations import is_listed, wanted
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.sample import Sampled
 from modelcheck.text import plural, visible, wrap
 
@@ -102,7 +102,7 @@ def left_open(outcome: Outcome) -> list[str]:
     return told
 
 
-def _undecided(found: Found) -> str:
+def _undecided(found: PropertyResult) -> str:
     if found.kind in _NOT_JUDGED:
         return f"{found.name} is not judged"
     if found.kind == "reachable":
@@ -112,7 +112,7 @@ def _undecided(found: Found) -> str:
     return f"{found.name} held so far"
 
 
-def origin(sampled: Sampled, found: Found) -> list[str]:
+def origin(sampled: Sampled, found: PropertyResult) -> list[str]:
     """Where a violation was met, and what became of the walk: sentences for a report."""
     came = sampled.origin(found.name)
     if came is None or found.steps is None:

@@ -17,7 +17,7 @@ from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, Expect
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.words import beside, finding, mismatch, relevant_results, settings, surprises
 from modelcheck.results.expectations import is_listed, wanted
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible, wrap
 
 _VERDICT_WIDTH = len("unfinished")
@@ -166,7 +166,7 @@ def few(clauses: Sequence[str]) -> list[str]:
     return [*clauses[:kept], f"and {len(clauses) - kept} more"]
 
 
-def _is_told(found: Found, outcome: Outcome) -> bool:
+def _is_told(found: PropertyResult, outcome: Outcome) -> bool:
     listed = is_listed(outcome.check, found.name) and found.verdict is not Verdict.UNDECIDED
     return listed or found.verdict in VIOLATED
 

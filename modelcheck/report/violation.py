@@ -49,7 +49,7 @@ from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import step_name
 from modelcheck.report.trace.table import table
 from modelcheck.report.trace.timeline import time_line, why_unplaced
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Span
 from modelcheck.text import WIDTH, plural
@@ -80,7 +80,7 @@ class Explanation:
 
 def report(
     outcome: Outcome,
-    found: Found,
+    found: PropertyResult,
     *,
     command: str = "",
     full: bool = False,
@@ -124,7 +124,7 @@ def report(
     return "\n\n".join(parts)
 
 
-def timeline_of(model: Model, found: Found) -> Timeline | None:
+def timeline_of(model: Model, found: PropertyResult) -> Timeline | None:
     """The history that a violated claim has; None for other findings."""
     if found.trace is None or found.kind not in ("linearizable", "sequentially consistent"):
         return None
@@ -133,9 +133,9 @@ def timeline_of(model: Model, found: Found) -> Timeline | None:
     return if_time_allows(partial(timeline, model, claim, found.trace))
 
 
-def by_trace(findings: Sequence[Found]) -> list[list[Found]]:
+def by_trace(findings: Sequence[PropertyResult]) -> list[list[PropertyResult]]:
     """The findings in their order, those that have one trace together."""
-    groups: dict[object, list[Found]] = {}
+    groups: dict[object, list[PropertyResult]] = {}
     for number, found in enumerate(findings):
         trace = found.trace
         key: object = number
@@ -148,7 +148,7 @@ def by_trace(findings: Sequence[Found]) -> list[list[Found]]:
 
 def violation(
     model: Model,
-    found: Found,
+    found: PropertyResult,
     command: str = "",
     width: int = WIDTH,
     notes: Sequence[str] = (),
@@ -174,7 +174,7 @@ def violation(
     )
 
 
-def _witness(found: Found) -> str:
+def _witness(found: PropertyResult) -> str:
     """Of a trace that shows no violation: what it is an example of."""
     if found.kind == "reachable" and found.steps is not None:
         return f"reachable: {found.name}, after {plural(found.steps, 'step')}"
@@ -191,7 +191,7 @@ def abstract_of(model: Model, name: str) -> Model | None:
     return None
 
 
-def explained(model: Model, found: Found) -> Explanation:
+def explained(model: Model, found: PropertyResult) -> Explanation:
     """The headline, marks and notes of a violation.
 
     The interpreter may need hours for what machine code did in a second. If a time limit stops it,
@@ -203,7 +203,7 @@ def explained(model: Model, found: Found) -> Explanation:
     return evolve(told, notes=(*told.notes, "no time was left to explain it"))
 
 
-def _explained(model: Model, found: Found) -> Explanation:
+def _explained(model: Model, found: PropertyResult) -> Explanation:
     if found.kind == "deadlock":
         return _deadlock(model, found)
     if found.failure is not None:
@@ -220,7 +220,7 @@ def _explained(model: Model, found: Found) -> Explanation:
 # --- properties ----------------------------------------------------------------------
 
 
-def _property(model: Model, prop: Property, found: Found) -> Explanation:
+def _property(model: Model, prop: Property, found: PropertyResult) -> Explanation:
     kind = found.kind.replace(" ", "-")
     trace = found.trace
     whole = prop.span
@@ -289,7 +289,7 @@ def event_names(prop: StepProperty, trace: Trace) -> dict[str, Value]:
 
 
 def _with_values(
-    headline: str, found: Found, parts: tuple[Term, ...], frame: Frame, whole: Span | None
+    headline: str, found: PropertyResult, parts: tuple[Term, ...], frame: Frame, whole: Span | None
 ) -> Explanation:
     """The false part of a predicate, marked, with the values in it."""
     part = next((each for each in parts if each is found.part), None)
@@ -330,7 +330,7 @@ def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation
 # --- deadlock and the four errors ----------------------------------------------------
 
 
-def _deadlock(model: Model, found: Found) -> Explanation:
+def _deadlock(model: Model, found: PropertyResult) -> Explanation:
     headline = f"violated[deadlock]: no action can be taken {_after(found)}"
     if found.trace is None:
         return Explanation(headline)
@@ -350,7 +350,7 @@ def _deadlock(model: Model, found: Found) -> Explanation:
     return Explanation(headline, notes=notes)
 
 
-def _failure(found: Found) -> Explanation:
+def _failure(found: PropertyResult) -> Explanation:
     failure = found.failure
     assert failure is not None
     trace = found.trace
@@ -367,7 +367,7 @@ def _failure(found: Found) -> Explanation:
 # --- where in the trace --------------------------------------------------------------
 
 
-def _after(found: Found) -> str:
+def _after(found: PropertyResult) -> str:
     """A finding may lack its trace: that was too long, or the search was broken off."""
     trace = found.trace
     if not (found.steps if trace is None else trace.steps):
@@ -375,6 +375,6 @@ def _after(found: Found) -> str:
     return f"after step {found.steps if trace is None else len(trace.states) - 1}"
 
 
-def _in_step(found: Found) -> str:
+def _in_step(found: PropertyResult) -> str:
     steps = found.steps if found.trace is None else len(found.trace.steps)
     return f"in step {steps} of {steps}" if steps else "in the initial state"

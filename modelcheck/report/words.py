@@ -16,7 +16,7 @@ from modelcheck.model.model import (
 from modelcheck.model.settings import setting_text
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import VIOLATED, Found, Outcome, Verdict, by_cause
+from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, by_cause
 from modelcheck.text import plural
 
 
@@ -43,7 +43,7 @@ def settings(pairs: Iterable[tuple[str, str]]) -> str:
     return ", ".join(setting_text(*each) for each in pairs)
 
 
-def finding(found: Found) -> str:
+def finding(found: PropertyResult) -> str:
     """What became of a property: `NoLostUpdate fails after 9 steps`, `deadlock after 3 steps`."""
     if found.verdict is Verdict.UNDECIDED:
         return f"{found.name} is undecided" + (
@@ -73,18 +73,18 @@ def mismatch(expected: Expectation, came: str) -> str:
     return f"expected {expectation(expected)}, got {came}"
 
 
-def relevant_results(outcome: Outcome) -> list[Found]:
+def relevant_results(outcome: Outcome) -> list[PropertyResult]:
     """The findings that count, causes first."""
     return by_cause(each for each in outcome.found if matters(outcome.check, each.name))
 
 
-def beside(outcome: Outcome) -> list[Found]:
+def beside(outcome: Outcome) -> list[PropertyResult]:
     """The violations that were met and do not count, causes first."""
     found = by_cause(each for each in outcome.found if each.verdict in VIOLATED)
     return [each for each in found if not matters(outcome.check, each.name)]
 
 
-def surprises(outcome: Outcome) -> list[Found]:
+def surprises(outcome: Outcome) -> list[PropertyResult]:
     """The violations that explain why a check does not come out; causes first.
 
     If none that counts does, an error may: it cuts off what would come after it.
@@ -99,7 +99,7 @@ def surprises(outcome: Outcome) -> list[Found]:
     return [found for found in beside(outcome) if found.kind in ERROR_KINDS]
 
 
-def most_relevant(outcome: Outcome) -> list[Found]:
+def most_relevant(outcome: Outcome) -> list[PropertyResult]:
     """The first violation, or else the first example of something reachable.
 
     What the check did not expect comes before what it did, and that before what does not count.
@@ -111,7 +111,7 @@ def most_relevant(outcome: Outcome) -> list[Found]:
     return (with_trace or violated or examples)[:1]
 
 
-def _is_expected(found: Found, outcome: Outcome) -> bool:
+def _is_expected(found: PropertyResult, outcome: Outcome) -> bool:
     """Whether a violation is one that the check asks for, in the number of steps it asks for."""
     unmet = [expected for expected, _ in outcome.unmet]
     for expected in outcome.check.expectations:

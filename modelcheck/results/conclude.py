@@ -15,7 +15,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.results.expectations import check_expectations
 from modelcheck.results.notes import note
-from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
 from modelcheck.results.progress import Snapshot
 from modelcheck.results.reasons import Reason, Stopped, Undecided
 
@@ -31,7 +31,7 @@ def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
 
 def conclude(
     check: Check,
-    found: tuple[Found, ...],
+    found: tuple[PropertyResult, ...],
     stats: Stats,
     *,
     complete: bool,
@@ -55,13 +55,13 @@ def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Ou
     """
     reason = why_open(False, (limit,))
     violated = {found.name: found for found in so_far.violated}
-    kinds: list[tuple[str, FoundKind]] = [
+    kinds: list[tuple[str, PropertyKind]] = [
         *((each.name, KINDS[type(each)]) for each in check.model.properties),
         ("deadlock", "deadlock"),
         *((kind, kind) for kind in ERROR_KINDS),
     ]
     found = tuple(
-        violated.get(name, Found(name, kind, Verdict.UNDECIDED, reason=reason))
+        violated.get(name, PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason))
         for name, kind in kinds
     )
     stats = Stats(so_far.distinct, so_far.generated, so_far.depth, (), so_far.seconds)
@@ -69,7 +69,7 @@ def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Ou
     return Outcome(check, stats, False, (limit,), found, as_expected, unmet)
 
 
-def _warnings(model: Model, found: Sequence[Found], outside: int) -> list[Diagnostic]:
+def _warnings(model: Model, found: Sequence[PropertyResult], outside: int) -> list[Diagnostic]:
     holding = {each.name for each in found if each.verdict is Verdict.HOLDS}
     warnings = [
         note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere")

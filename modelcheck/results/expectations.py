@@ -13,7 +13,14 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
-from modelcheck.results.outcome import VIOLATED, Found, Stats, Verdict, by_cause, first_cause
+from modelcheck.results.outcome import (
+    VIOLATED,
+    PropertyResult,
+    Stats,
+    Verdict,
+    by_cause,
+    first_cause,
+)
 
 
 def wanted(expectations: Sequence[Expectation]) -> Sequence[Expectation]:
@@ -84,7 +91,7 @@ ExpectationResult = tuple[bool | None, tuple[tuple[Expectation, str], ...]]
 
 
 def check_expectations(
-    check: Check, found: Sequence[Found], stats: Stats, *, complete: bool
+    check: Check, found: Sequence[PropertyResult], stats: Stats, *, complete: bool
 ) -> ExpectationResult:
     """Whether the outcome is as expected, None if that is not known.
 
@@ -104,7 +111,9 @@ def check_expectations(
     return False, tuple((expected, came) for _, expected, came in unmet)
 
 
-def _about(expected: Expectation, check: Check, found: Sequence[Found]) -> Sequence[Found]:
+def _about(
+    expected: Expectation, check: Check, found: Sequence[PropertyResult]
+) -> Sequence[PropertyResult]:
     """The findings that an expectation speaks of: of `holds` those that the check does not list."""
     match expected:
         case ExpectHolds():
@@ -118,7 +127,7 @@ def _about(expected: Expectation, check: Check, found: Sequence[Found]) -> Seque
 
 
 def _meets(
-    expected: Expectation, about: Sequence[Found], stats: Stats, complete: bool
+    expected: Expectation, about: Sequence[PropertyResult], stats: Stats, complete: bool
 ) -> tuple[bool | None, str]:
     """Whether the expectation came out, None if that is not known; and what came."""
     match expected:
@@ -138,7 +147,7 @@ def _meets(
             assert_never(expected)
 
 
-def _all_hold(found: Sequence[Found]) -> tuple[bool | None, str]:
+def _all_hold(found: Sequence[PropertyResult]) -> tuple[bool | None, str]:
     broken = by_cause(each for each in found if each.verdict in VIOLATED)
     if broken:
         return False, ", ".join(clause(each) for each in broken)
@@ -147,7 +156,7 @@ def _all_hold(found: Sequence[Found]) -> tuple[bool | None, str]:
     return True, ""
 
 
-def _property(expected: ExpectProperty, found: Found) -> tuple[bool | None, str]:
+def _property(expected: ExpectProperty, found: PropertyResult) -> tuple[bool | None, str]:
     """`fails` covers the two ways in which a liveness property fails."""
     if found.verdict is Verdict.UNDECIDED:
         return None, clause(found)
@@ -161,13 +170,13 @@ def _property(expected: ExpectProperty, found: Found) -> tuple[bool | None, str]
     return expected.steps == found.steps, clause(found)
 
 
-def _occurs(found: Found) -> tuple[bool | None, str]:
+def _occurs(found: PropertyResult) -> tuple[bool | None, str]:
     if found.verdict is Verdict.UNDECIDED:
         return None, clause(found)
     return found.verdict in VIOLATED, clause(found)
 
 
-def clause(found: Found) -> str:
+def clause(found: PropertyResult) -> str:
     """What came: `P fails in 3 steps`, `P holds`, `no deadlock`, `range after 2 steps`."""
     if found.kind == found.name:
         if found.verdict in VIOLATED:
@@ -182,5 +191,5 @@ def clause(found: Found) -> str:
     return f"{found.name} {found.verdict.value}"
 
 
-def _steps(found: Found) -> str:
+def _steps(found: PropertyResult) -> str:
     return "1 step" if found.steps == 1 else f"{found.steps} steps"

@@ -8,7 +8,7 @@ from typing import Literal
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Liveness, Obligation, Refinement
 from modelcheck.model.values import Binding
-from modelcheck.results.outcome import Coverage, Found, Verdict
+from modelcheck.results.outcome import Coverage, PropertyResult, Verdict
 from modelcheck.results.reasons import AbstractLiveness
 from modelcheck.results.trace import Trace
 
@@ -29,29 +29,33 @@ class Broken:
         return self.trace.loop, self.steps
 
 
-def liveness_found(each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]) -> Found:
+def liveness_found(
+    each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]
+) -> PropertyResult:
     """The finding, when all is known.
 
     coverage  what came up of each line, if nothing is broken
     """
     if broken is None:
-        return Found(each.name, "liveness", Verdict.HOLDS, coverage=coverage)
+        return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage)
     part = broken.obligation if len(each.obligations) > 1 else None
-    return Found(
+    return PropertyResult(
         each.name, "liveness", broken.verdict, broken.steps, broken.trace, part, broken.binding
     )
 
 
-def refined_liveness_found(each: Refinement, broken: Sequence[tuple[str, Broken]]) -> Found:
+def refined_liveness_found(
+    each: Refinement, broken: Sequence[tuple[str, Broken]]
+) -> PropertyResult:
     """The finding for a refinement whose steps are in order.
 
     broken  what is broken of each liveness property of the abstract model, with its name
     """
     if not broken:
-        return Found(each.name, "refines", Verdict.HOLDS)
+        return PropertyResult(each.name, "refines", Verdict.HOLDS)
     blocking = [each for each in broken if each[1].verdict is Verdict.BLOCKS]
     name, worst = min(blocking or broken, key=lambda named: named[1].length())
-    return Found(
+    return PropertyResult(
         each.name,
         "refines",
         worst.verdict,

@@ -48,7 +48,7 @@ class Verdict(Enum):
 VIOLATED = frozenset({Verdict.FAILS, Verdict.BLOCKS, Verdict.LIVELOCKS})
 
 
-FoundKind: TypeAlias = Literal[
+PropertyKind: TypeAlias = Literal[
     "invariant",
     "step",
     "reachable",
@@ -65,7 +65,7 @@ FoundKind: TypeAlias = Literal[
 ]
 
 
-KINDS: dict[type, FoundKind] = {
+KINDS: dict[type, PropertyKind] = {
     Invariant: "invariant",
     StepProperty: "step",
     Reachable: "reachable",
@@ -116,7 +116,7 @@ class Coverage:
 
 
 @frozen
-class Found:
+class PropertyResult:
     """What a property's verdict rests on.
 
     steps    length of the shortest trace, of a lasso without the loop's return; None without one
@@ -128,7 +128,7 @@ class Found:
     """
 
     name: str
-    kind: FoundKind
+    kind: PropertyKind
     verdict: Verdict
     steps: int | None = None
     trace: Trace | None = field(default=None, repr=False)
@@ -156,12 +156,12 @@ class Found:
         return not self.coverage or any(line.triggered for line in self.coverage)
 
 
-def by_cause(found: Iterable[Found]) -> list[Found]:
+def by_cause(found: Iterable[PropertyResult]) -> list[PropertyResult]:
     """The findings, causes before what may follow from them; else in their order."""
     return sorted(found, key=_cause)
 
 
-def first_cause(found: Iterable[Found]) -> int:
+def first_cause(found: Iterable[PropertyResult]) -> int:
     """The place of findings by their first cause: lower for what may be why others come."""
     return min((_cause(each) for each in found if each.verdict in VIOLATED), default=_SAFETY)
 
@@ -169,7 +169,7 @@ def first_cause(found: Iterable[Found]) -> int:
 _ERROR, _SAFETY, _DEADLOCK, _LIVENESS = range(4)
 
 
-def _cause(found: Found) -> int:
+def _cause(found: PropertyResult) -> int:
     if found.verdict not in VIOLATED:
         return _SAFETY
     if found.kind in ERROR_KINDS:
@@ -189,8 +189,8 @@ class Mark:
 
     action: str
     strong: bool
-    weakened: Found | None
-    dropped: Found | None
+    weakened: PropertyResult | None
+    dropped: PropertyResult | None
 
     @property
     def needed(self) -> Literal["strong", "weak"] | None:
@@ -222,7 +222,7 @@ class Needs:
 
     name: str
     marks: tuple[Mark, ...]
-    without_any: Found | None
+    without_any: PropertyResult | None
 
 
 @frozen
@@ -319,7 +319,7 @@ class Outcome:
     stats: Stats
     complete: bool
     limits: tuple[Stop, ...]
-    found: tuple[Found, ...]
+    found: tuple[PropertyResult, ...]
     as_expected: bool | None
     unmet: tuple[tuple[Expectation, str], ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
@@ -354,7 +354,7 @@ class Outcome:
                 reasons.add(StopReason.MEMORY)
         return frozenset(reasons)
 
-    def __getitem__(self, name: str) -> Found:
+    def __getitem__(self, name: str) -> PropertyResult:
         """What was found of the property (or error kind) `name`."""
         for each in self.found:
             if each.name == name:

@@ -19,7 +19,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.expectations import all_decided, foresees
-from modelcheck.results.outcome import KINDS, Found, FoundKind, Machines, Verdict
+from modelcheck.results.outcome import KINDS, Machines, PropertyKind, PropertyResult, Verdict
 
 _BETWEEN_REPORTS_SECONDS = 0.1
 
@@ -47,7 +47,7 @@ class Snapshot:
     expanded: int
     bytes: int
     seconds: float
-    violated: tuple[Found, ...] = ()
+    violated: tuple[PropertyResult, ...] = ()
     checking: str | None = None
     stored: int = 0
     estimate: Estimate | None = None
@@ -122,14 +122,14 @@ class Watch:
         self._check, self._keep_going, self._until = check, keep_going, until
         self._progress = progress
         safety = Invariant | StepProperty | Linearizable | SequentiallyConsistent
-        self._kinds: dict[str, FoundKind] = {
+        self._kinds: dict[str, PropertyKind] = {
             each.name: KINDS[type(each)]
             for each in check.model.properties
             if isinstance(each, safety)
         }
         self._kinds["deadlock"] = "deadlock"
         self._kinds |= zip(ERROR_KINDS, ERROR_KINDS, strict=True)
-        self._violated: tuple[Found, ...] = ()
+        self._violated: tuple[PropertyResult, ...] = ()
         self._ended = False
 
     @property
@@ -150,7 +150,7 @@ class Watch:
         if any(steps(each.kind) is not None for each in self._check.model.inferred):
             return True
         self._violated = tuple(
-            Found(name, kind, Verdict.FAILS, away)
+            PropertyResult(name, kind, Verdict.FAILS, away)
             for name, kind in self._kinds.items()
             if (away := steps(name)) is not None and not foresees(self._check, name, away)
         )

@@ -16,7 +16,7 @@ from modelcheck.model.proof import (
 )
 from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
-from modelcheck.results.outcome import Found
+from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.query_subject import Subject
 from modelcheck.results.rank import Unmet
 from modelcheck.results.trace import Trace
@@ -102,7 +102,7 @@ class Counterexample:
     witness: Trace | None = field(default=None, repr=False)
     suggestion: Suggestion | None = None
     unmet: Unmet | None = None
-    found: Found | None = None
+    found: PropertyResult | None = None
     nearest: State | None = None
     action: str | None = None
 

@@ -47,7 +47,7 @@ from modelcheck.native.search.store import Stopped
 from modelcheck.native.search.trace import Backtracker, ShortestPath
 from modelcheck.results import reasons
 from modelcheck.results.obligations import Broken, liveness_found, refined_liveness_found
-from modelcheck.results.outcome import KINDS, VIOLATED, Found, Verdict
+from modelcheck.results.outcome import KINDS, VIOLATED, PropertyResult, Verdict
 from modelcheck.results.progress import ANY_VIOLATION, Reports
 from modelcheck.results.reasons import (
     IN_INIT,
@@ -92,7 +92,7 @@ class GraphFinding:
     last  what the trace of a refinement ends with: "state" or "step"; None for no such trace
     """
 
-    found: Found
+    found: PropertyResult
     last: str | None = None
 
 
@@ -165,7 +165,7 @@ class GraphChecker:
                     self._judged += [(p, in_property(each.name)) for p in lively.get(each.name, ())]
 
     def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: Reason) -> None:
-        found = Found(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
+        found = PropertyResult(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
         self.found[each.name] = GraphFinding(found)
 
     def _lacks_graph(self, *properties: AlwaysPossible | Refinement | Liveness) -> bool:
@@ -245,7 +245,7 @@ class GraphChecker:
                 if goal is None and run.explored.counts.outside:
                     self._undecided(each, Undecided.CONSTRAINED)
                     continue
-                found = Found(each.name, "always possible", Verdict.HOLDS)
+                found = PropertyResult(each.name, "always possible", Verdict.HOLDS)
                 if goal is not None:
                     trace = run.way(goal).trace
                     found = evolve(found, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
@@ -282,11 +282,11 @@ class GraphChecker:
                 self._undecided(each, Undecided.NO_VALUE)
             elif refined.initial is not None:
                 state = run.unpack(run.explored.initial_state(refined.initial))
-                found = Found(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
+                found = PropertyResult(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
                 self.found[each.name] = GraphFinding(found, "state")
             elif refined.goal is not None:
                 way = run.way_or_reason(refined.goal)
-                found = Found(each.name, "refines", Verdict.FAILS, refined.goal.steps)
+                found = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
                 self.found[each.name] = (
                     GraphFinding(evolve(found, reason=way))
                     if isinstance(way, NoTrace)
@@ -297,7 +297,9 @@ class GraphChecker:
             elif run.why_open is not None:
                 self._undecided(each, run.why_open)
             else:
-                self.found[each.name] = GraphFinding(Found(each.name, "refines", Verdict.HOLDS))
+                self.found[each.name] = GraphFinding(
+                    PropertyResult(each.name, "refines", Verdict.HOLDS)
+                )
 
         reason = self._within_limits(each.name, judge)
         if reason is not None:
@@ -356,7 +358,9 @@ class GraphChecker:
         if first is not None and isinstance(first[1], TraceOmitted):
             name, untold = first
             reason = AbstractLiveness(name, untold.verdict is Verdict.BLOCKS, has_trace=False)
-            found = Found(each.name, "refines", untold.verdict, untold.steps, reason=reason)
+            found = PropertyResult(
+                each.name, "refines", untold.verdict, untold.steps, reason=reason
+            )
         else:
             told = [(name, b) for name, b in broken if isinstance(b, Broken)]
             found = refined_liveness_found(each, told)
@@ -399,7 +403,7 @@ class GraphChecker:
 
     # --- errors ---
 
-    def error(self, kind: ErrorKind) -> Found:
+    def error(self, kind: ErrorKind) -> PropertyResult:
         """The finding of an error, whoever has come upon it."""
         found = self.run.error(kind)
         late, early = self.errors.get(kind), found.steps
@@ -408,9 +412,9 @@ class GraphChecker:
         if early == late and found.reason == IN_INIT:
             return found
         traced = self.run.in_time(lambda: self._traced_error(kind, late, met_early=early == late))
-        return traced or Found(kind, kind, Verdict.FAILS, late, reason=NoTimeForTrace())
+        return traced or PropertyResult(kind, kind, Verdict.FAILS, late, reason=NoTimeForTrace())
 
-    def _traced_error(self, kind: ErrorKind, late: int, *, met_early: bool) -> Found:
+    def _traced_error(self, kind: ErrorKind, late: int, *, met_early: bool) -> PropertyResult:
         """The finding of an error that was met here, `late` steps away. Raises OutOfTime."""
         stepper = self._stepper()
         goal = self._error_goal(kind, late, stepper, met_early=met_early)
@@ -420,11 +424,13 @@ class GraphChecker:
         try:
             way = backtracker.way(goal)
         except StatesLost:
-            return Found(kind, kind, Verdict.FAILS, late, reason=TraceLost())
+            return PropertyResult(kind, kind, Verdict.FAILS, late, reason=TraceLost())
         failure, where = self._explain(kind, way, expanded=goal.expanding is not None)
-        return Found(kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where)
+        return PropertyResult(
+            kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where
+        )
 
-    def unless_cut(self, found: Found) -> Found:
+    def unless_cut(self, found: PropertyResult) -> PropertyResult:
         """The finding of an error; it is not known to be absent if something was not evaluated in
         every state that may come upon it."""
         may_be = any(found.kind in kinds for kinds in self._unseen.values())
@@ -469,10 +475,10 @@ class GraphChecker:
         raise AssertionError("the last state has the failure that was seen there")
 
 
-def _liveness_found(each: Liveness, answer: LivenessResult) -> Found:
+def _liveness_found(each: Liveness, answer: LivenessResult) -> PropertyResult:
     if answer.unclear:
-        return Found(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     if isinstance(answer.broken, TraceOmitted):
         verdict, steps = answer.broken.verdict, answer.broken.steps
-        return Found(each.name, "liveness", verdict, steps, reason=TraceTooLong(steps))
+        return PropertyResult(each.name, "liveness", verdict, steps, reason=TraceTooLong(steps))
     return liveness_found(each, answer.broken, answer.coverage)

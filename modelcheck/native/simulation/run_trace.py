@@ -47,7 +47,7 @@ class Occurrence:
 
 @frozen(eq=False)
 class RunTrace:
-    """What a finding says; see `Found`."""
+    """What a finding says; see `PropertyResult`."""
 
     trace: Trace = field(repr=False)
     failure: Failure | None = None

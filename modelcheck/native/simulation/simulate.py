@@ -57,7 +57,7 @@ from modelcheck.native.threads import start_threads
 from modelcheck.results.conclude import broken_off
 from modelcheck.results.expectations import all_decided, check_expectations, matters
 from modelcheck.results.notes import note
-from modelcheck.results.outcome import KINDS, Found, FoundKind, Outcome, Stats, Verdict
+from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
 from modelcheck.results.progress import NOTHING
 from modelcheck.results.reasons import NoTimeForTrace, NotInRuns, Undecided
 from modelcheck.results.sample import Origin, Sampled
@@ -463,16 +463,18 @@ class _Verdicts:
 
     # --- findings ---
 
-    def _of_property(self, number: int, each: Property) -> Found:
+    def _of_property(self, number: int, each: Property) -> PropertyResult:
         kind = KINDS[type(each)]
         if isinstance(each, AlwaysPossible | Liveness | Refinement):
-            return Found(each.name, kind, Verdict.UNDECIDED, reason=Undecided.BEYOND_SIMULATION)
+            return PropertyResult(
+                each.name, kind, Verdict.UNDECIDED, reason=Undecided.BEYOND_SIMULATION
+            )
         met = self.met.get(number)
         if isinstance(each, Reachable):
             if met is not None:
-                return Found(each.name, kind, Verdict.HOLDS, met.step)
+                return PropertyResult(each.name, kind, Verdict.HOLDS, met.step)
             reason = NotInRuns(self.simulation.tally.runs, is_goal=True)
-            return Found(each.name, kind, Verdict.UNDECIDED, reason=reason)
+            return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
         found = self._of_event(each.name, kind, [number])
         if met is not None:  # the runs that were counted may end before it
             return found
@@ -480,24 +482,24 @@ class _Verdicts:
         said = self.simulation.events.coverage_of(number, lambda event: bool(hits[event]))
         return evolve(found, coverage=said)
 
-    def _of_event(self, name: str, kind: FoundKind, events: Sequence[int]) -> Found:
+    def _of_event(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
         """Of what is violated as soon as one of the events was met."""
         met = [(self.met[event].place, event) for event in events if event in self.met]
         if not met:
             reason = NotInRuns(self.simulation.tally.runs)
-            return Found(name, kind, Verdict.UNDECIDED, reason=reason)
+            return PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason)
         event = min(met)[1]
         place = self.met[event]
         if not (matters(self.check, name) or _may_need_room(self.check, name)):
-            return Found(name, kind, Verdict.FAILS, place.step)
+            return PropertyResult(name, kind, Verdict.FAILS, place.step)
         try:
             with self._tracing.applied():
                 told, steps = self._tell(event, place)
         except OutOfTime:
             self.simulation.limits = self.simulation.limits or self._time_limit()
-            return Found(name, kind, Verdict.FAILS, place.step, reason=NoTimeForTrace())
+            return PropertyResult(name, kind, Verdict.FAILS, place.step, reason=NoTimeForTrace())
         self.origins.append((name, Origin(place.run, steps)))
-        return Found(
+        return PropertyResult(
             name,
             kind,
             Verdict.FAILS,

@@ -18,7 +18,7 @@ from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
-from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.proof import Proved
 from modelcheck.source import Span
 from modelcheck.text import plural
@@ -144,7 +144,7 @@ def of_proof(path: str, at: Span, proved: Proved, status: Status, command: str) 
     )
 
 
-def _violated(case: Case, model: Model, found: Found, command: str) -> Problem:
+def _violated(case: Case, model: Model, found: PropertyResult, command: str) -> Problem:
     told, headline = violation.explained(model, found), words.finding(found)
     values = tuple(Label(m.span, f"{quoted(m.span)}: {m.text}") for m in told.marks if m.text)
     reasons = filter(

@@ -5,11 +5,11 @@ from __future__ import annotations
 from modelcheck.model.model import Model, Obligation
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from tests.fuzz.generate.stuttering import stutters
 
 
-def complaint(model: Model, obligation: Obligation, found: Found) -> str | None:
+def complaint(model: Model, obligation: Obligation, found: PropertyResult) -> str | None:
     """None if the trace replays, owes the goal and, for a livelock, goes round fairly."""
     trace, semantics = found.trace, Semantics(model)
     wrong = replay(model, trace)

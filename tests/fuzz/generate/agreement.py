@@ -19,7 +19,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.reference import engine
 from modelcheck.reference.replay import replay
-from modelcheck.results.outcome import Found, Outcome, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from tests.differential.liveness.check_lasso import complaint
 
 from .loading import fixed
@@ -92,7 +92,7 @@ def _traces(outcome: Outcome) -> Iterator[str]:
             yield f"the lasso of `{found.name}`: {wrong}"
 
 
-def _lasso(outcome: Outcome, found: Found) -> str | None:
+def _lasso(outcome: Outcome, found: PropertyResult) -> str | None:
     if found.kind != "liveness":
         finite = found.trace is not None and found.trace.loop is None
         if finite and found.trace is not None and found.steps != len(found.trace.steps):

@@ -16,7 +16,7 @@ import pytest
 
 from modelcheck.commands.interruption import Interruption
 from modelcheck.commands.terminal import progress
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.progress import Snapshot
 
 pytestmark = [
@@ -285,7 +285,7 @@ def test_a_violation_is_told_once(
     stream: type[io.StringIO], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sys, "stderr", stream())
-    found = Found("Small", "invariant", Verdict.FAILS, 3)
+    found = PropertyResult("Small", "invariant", Verdict.FAILS, 3)
     with progress("large") as advance:
         assert not advance(Snapshot(10, 20, 3, 5, 1, 0, 0.5, (found,)))  # may soon be over
         assert "Small fails" not in sys.stderr.getvalue()

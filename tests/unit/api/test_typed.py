@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import modelcheck
-from modelcheck import Found, Limits, Outcome, Plain, Record, Refused, Trace, Verdict
+from modelcheck import PropertyResult, Limits, Outcome, Plain, Record, Refused, Trace, Verdict
 
 
 def outcomes(path: Path) -> Iterator[Outcome]:
@@ -41,7 +41,7 @@ def tokens(outcome: Outcome, trace: Trace) -> list[Plain]:
     return found
 
 
-def first(outcome: Outcome) -> Found | None:
+def first(outcome: Outcome) -> PropertyResult | None:
     return next((each for each in outcome.found if each.verdict is Verdict.FAILS), None)
 
 

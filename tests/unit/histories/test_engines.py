@@ -7,7 +7,7 @@ import pytest
 from modelcheck import api
 from modelcheck.model.model import Check
 from modelcheck.reference import engine
-from modelcheck.results.outcome import Found, Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.trace import Trace
 from modelcheck.source import Source
 from tests.differential.native.agreement import compare
@@ -197,7 +197,7 @@ def said(outcome: Outcome) -> list[object]:
     return [counts, outcome.complete, *map(_found, outcome.found)]
 
 
-def _found(found: Found) -> tuple[object, ...]:
+def _found(found: PropertyResult) -> tuple[object, ...]:
     reason = None if found.failure is None else found.failure.reason
     span = None if found.failure is None else found.failure.span
     trace = None if found.trace is None else _steps(found.trace)

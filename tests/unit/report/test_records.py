@@ -10,11 +10,11 @@ from modelcheck.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set,
 from modelcheck.model.values import Value
 from modelcheck.report.json_output import document
 from modelcheck.results.itf import encode, encode_state
-from modelcheck.results.outcome import Found, Outcome, Stats, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
 
 from .fenced_leader_by_hand import CHECK, MODEL, NODE, ROLE, STATES, TRACE, WRITE, span
 
-FOUND = Found("NoLostUpdate", "step", Verdict.FAILS, 10, TRACE)
+FOUND = PropertyResult("NoLostUpdate", "step", Verdict.FAILS, 10, TRACE)
 OUTCOME = Outcome(
     CHECK, Stats(4740, 22911, 41, (("acquire", 3),), 1.23456), False, (), (FOUND,), True
 )

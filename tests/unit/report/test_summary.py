@@ -20,20 +20,22 @@ from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
 from modelcheck.report.snippet import diagnostic
 from modelcheck.report.words import expectation
-from modelcheck.results.outcome import Coverage, Found, Outcome, Stats, Verdict
+from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
 from modelcheck.results.reasons import Undecided
 
 from .fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 
 SMALL = evolve(MODEL, settings=(("Node", "2"),))
 STATS = Stats(1080, 4101, 15, ())
-NO_LOST_UPDATE = Found("NoLostUpdate", "step", Verdict.FAILS, 9, TRACE)
-OPEN = Found("CounterFull", "reachable", Verdict.UNDECIDED, reason=Undecided.ENDED_EARLY)
+NO_LOST_UPDATE = PropertyResult("NoLostUpdate", "step", Verdict.FAILS, 9, TRACE)
+OPEN = PropertyResult("CounterFull", "reachable", Verdict.UNDECIDED, reason=Undecided.ENDED_EARLY)
 HOLDS = ExpectHolds()
 FAILS = ExpectProperty("NoLostUpdate", "fails")
 
 
-def outcome(*found: Found, expect: tuple[Expectation, ...] = (HOLDS,), **more: object) -> Outcome:
+def outcome(
+    *found: PropertyResult, expect: tuple[Expectation, ...] = (HOLDS,), **more: object
+) -> Outcome:
     check = Check("small", SMALL, expect)
     fields = {"complete": True, "limits": (), "as_expected": True, **more}
     return Outcome(check, STATS, found=found, **fields)  # type: ignore[arg-type]
@@ -67,7 +69,7 @@ def test_a_violation_in_another_number_of_steps_is_not_as_expected() -> None:
 
 
 def test_what_breaks_beside_a_listed_failure_is_named() -> None:
-    error = Found("range", "range", Verdict.FAILS, 3, TRACE)
+    error = PropertyResult("range", "range", Verdict.FAILS, 3, TRACE)
     assert summary.result_text(outcome(NO_LOST_UPDATE, error, expect=(FAILS,), complete=False)) == (
         "NoLostUpdate fails after 9 steps, as expected; also range after 3 steps; "
         "at least 1,080 states"
@@ -85,9 +87,9 @@ def test_what_breaks_unlisted_where_no_failure_is_listed_is_not_as_expected() ->
 
 
 def test_causes_come_first() -> None:
-    blocks = Found("Done", "liveness", Verdict.BLOCKS, 2, TRACE)
-    stuck = Found("deadlock", "deadlock", Verdict.FAILS, 2, TRACE)
-    error = Found("capacity", "capacity", Verdict.FAILS, 3, TRACE)
+    blocks = PropertyResult("Done", "liveness", Verdict.BLOCKS, 2, TRACE)
+    stuck = PropertyResult("deadlock", "deadlock", Verdict.FAILS, 2, TRACE)
+    error = PropertyResult("capacity", "capacity", Verdict.FAILS, 3, TRACE)
     result = outcome(blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet=((HOLDS, ""),))
     assert summary.result_text(result).startswith(
         "NOT AS EXPECTED: expected holds, got capacity after 3 steps, "
@@ -106,7 +108,7 @@ def test_a_limit_is_told_and_counts_are_lower_bounds() -> None:
 
 
 def test_what_is_undecided_in_a_complete_search_is_told() -> None:
-    undecided = Found("Reg", "linearizable", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+    undecided = PropertyResult("Reg", "linearizable", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     result = outcome(undecided, as_expected=None)
     assert result.verdict == "unfinished"
     assert summary.result_text(result) == (
@@ -115,7 +117,7 @@ def test_what_is_undecided_in_a_complete_search_is_told() -> None:
 
 
 def test_holds_is_said_only_of_a_complete_search() -> None:
-    reached = Found("TwoLeaders", "reachable", Verdict.HOLDS, 5, TRACE)
+    reached = PropertyResult("TwoLeaders", "reachable", Verdict.HOLDS, 5, TRACE)
     expected = (ExpectProperty("TwoLeaders", "holds"),)
     early = outcome(reached, OPEN, expect=expected, complete=False)
     assert early.verdict == "unfinished"
@@ -133,7 +135,7 @@ def test_columns_are_wide_enough_for_what_is_expected() -> None:
 
 
 def test_room_is_kept_for_how_soon_something_is_reached() -> None:
-    reached = Found("Full", "reachable", Verdict.HOLDS, 4, TRACE)
+    reached = PropertyResult("Full", "reachable", Verdict.HOLDS, 4, TRACE)
     expected = (ExpectProperty("Full", "holds"),)
     columns = summary.Columns.of([("small", expected)], {"Full"})
     early = evolve(
@@ -144,7 +146,7 @@ def test_room_is_kept_for_how_soon_something_is_reached() -> None:
 
 
 def test_of_many_surprises_the_first_are_named() -> None:
-    broken = [Found(f"P{i}", "invariant", Verdict.FAILS, 1, TRACE) for i in range(6)]
+    broken = [PropertyResult(f"P{i}", "invariant", Verdict.FAILS, 1, TRACE) for i in range(6)]
     came = ", ".join(f"P{i} fails in 1 step" for i in range(6))
     result = outcome(*broken, as_expected=False, unmet=((HOLDS, came),))
     assert summary.result_text(result) == (
@@ -225,7 +227,9 @@ def test_settings_that_rule_an_action_out_do_so_however_early_a_search_ends() ->
 
 
 def test_a_property_whose_trigger_never_came_up_is_vacuous() -> None:
-    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, coverage=(Coverage(False, False, True),))
+    idle = PropertyResult(
+        "NoLostUpdate", "step", Verdict.HOLDS, coverage=(Coverage(False, False, True),)
+    )
     (warning,) = file_warnings([outcome(idle)])
     assert warning.id == "vacuous"
     assert "NoLostUpdate" in warning.headline
@@ -236,5 +240,7 @@ def test_a_property_whose_trigger_never_came_up_is_vacuous() -> None:
 
 
 def test_a_search_that_hit_a_limit_says_nothing_about_the_file() -> None:
-    idle = Found("NoLostUpdate", "step", Verdict.HOLDS, coverage=(Coverage(False, False, True),))
+    idle = PropertyResult(
+        "NoLostUpdate", "step", Verdict.HOLDS, coverage=(Coverage(False, False, True),)
+    )
     assert not file_warnings([outcome(idle, limits=(Stop(StopReason.STATES, 10),))])

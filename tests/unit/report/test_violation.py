@@ -10,7 +10,7 @@ from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Compare, Number, Read, Truth
 from modelcheck.model.types import INT
 from modelcheck.report.violation import report, violation
-from modelcheck.results.outcome import Found, Outcome, Stats, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
 from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 
@@ -26,7 +26,7 @@ from .fenced_leader_by_hand import (
     span,
 )
 
-FOUND = Found("NoLostUpdate", "step", Verdict.FAILS, 10, TRACE)
+FOUND = PropertyResult("NoLostUpdate", "step", Verdict.FAILS, 10, TRACE)
 STATS = Stats(4740, 22911, 41, ())
 
 
@@ -52,7 +52,9 @@ def test_the_report_is_the_trace_and_then_the_violation() -> None:
 
 
 def test_a_reached_state_is_no_violation() -> None:
-    found = Found("TwoLeaders", "reachable", Verdict.HOLDS, 2, Trace(STATES[:3], TRACE.steps[:2]))
+    found = PropertyResult(
+        "TwoLeaders", "reachable", Verdict.HOLDS, 2, Trace(STATES[:3], TRACE.steps[:2])
+    )
     outcome = Outcome(CHECK, STATS, True, (), (found,), True)
     assert report(outcome, found).endswith("\n\nreachable: TwoLeaders, after 2 steps")
 
@@ -73,7 +75,7 @@ def test_a_deadlock_says_why_each_action_is_disabled() -> None:
         ),
     )
     trace = Trace(STATES[:2], TRACE.steps[:1])
-    found = Found("deadlock", "deadlock", Verdict.FAILS, 1, trace)
+    found = PropertyResult("deadlock", "deadlock", Verdict.FAILS, 1, trace)
     assert violation(stuck, found).splitlines() == [
         "violated[deadlock]: no action can be taken after step 1",
         "  = note: `acquire(n1)`: `store.value + 1` is false (`store.value` is 1)",
@@ -87,7 +89,7 @@ def test_an_error_shows_its_places_and_the_step_that_was_not_taken() -> None:
     places = (span("w.value"), span("store.value + 1"))
     failure = Failure("two-writes", "`w.value` is written twice", *places)
     trace = Trace(STATES[:2], TRACE.steps[:2])
-    found = Found("two-writes", "two-writes", Verdict.FAILS, 2, trace, failure=failure)
+    found = PropertyResult("two-writes", "two-writes", Verdict.FAILS, 2, trace, failure=failure)
     assert violation(MODEL, found).splitlines() == [
         "violated[two-writes]: `w.value` is written twice, in step 2 of 2",
         " --> fenced_leader.model:2:3",
@@ -107,7 +109,9 @@ def test_liveness_says_what_was_owed_since_when_and_how_it_fails() -> None:
     prop = Liveness("Served", (owed,))
     model = evolve(MODEL, properties=(NO_LOST_UPDATE, prop))
     trace = Trace(STATES[:3], TRACE.steps[:2], loop=2)
-    found = Found("Served", "liveness", Verdict.BLOCKS, 2, trace, binding=(("n", NODE, 1),))
+    found = PropertyResult(
+        "Served", "liveness", Verdict.BLOCKS, 2, trace, binding=(("n", NODE, 1),)
+    )
     assert violation(model, found).splitlines() == [
         "violated[liveness]: Served blocks after step 2",
         " --> fenced_leader.model:2:14",
@@ -122,5 +126,5 @@ def test_liveness_says_what_was_owed_since_when_and_how_it_fails() -> None:
 
 
 def test_a_property_that_nothing_reaches_has_no_trace() -> None:
-    found = Found("NoSuch", "reachable", Verdict.FAILS)
+    found = PropertyResult("NoSuch", "reachable", Verdict.FAILS)
     assert violation(MODEL, found) == "violated[reachable]: NoSuch"

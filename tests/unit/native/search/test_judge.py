@@ -19,7 +19,7 @@ from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.reference import engine
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.outcome import Found, Outcome, Verdict
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.size import size_of
@@ -271,7 +271,7 @@ def test_a_refinement_is_judged_as_the_referee_does(small: None, kind: int) -> N
     agree(watch(kind), Limits(depth=6))
 
 
-def found_in_watch(kind: int) -> Found:
+def found_in_watch(kind: int) -> PropertyResult:
     return agree(watch(kind))["Clock"]
 
 

@@ -17,7 +17,7 @@ from modelcheck.report import recorded
 from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
-from modelcheck.results.outcome import Found, Verdict
+from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.trace import Step, Trace
 from tests.unit.report.runs import hostile
 
@@ -47,7 +47,7 @@ def diagrams(path: Path) -> Iterator[str]:
             states += [] if taken.after is None else [taken.after]
             steps.append(Step(taken.action, taken.arguments, taken.process, taken.result))
         trace = Trace(tuple(states), tuple(steps), data["loop"])
-        found = Found(run.name, data["kind"], Verdict(run.verdict), run.steps, trace)
+        found = PropertyResult(run.name, data["kind"], Verdict(run.verdict), run.steps, trace)
         if found.kind == "liveness":  # a record does not say for whom the promise is broken
             yield mermaid(picture_of(model, trace))
         else:

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from modelcheck.api import format_source
 from modelcheck.cli import program
-from modelcheck.results.outcome import FoundKind
+from modelcheck.results.outcome import PropertyKind
 from modelcheck.source import Source
 from tests.lint import lint
 
@@ -40,7 +40,7 @@ ONLY_NOTES = ("after-error", "at-limit", "maybe-not-shortest", "within-constrain
 
 def kinds_of_violations() -> set[str]:
     """What stands in `violated[...]`."""
-    return {kind.replace(" ", "-") for kind in get_args(FoundKind)}
+    return {kind.replace(" ", "-") for kind in get_args(PropertyKind)}
 
 
 def ids_in_the_code() -> set[str]:
