@@ -24,7 +24,7 @@ if TYPE_CHECKING:
         state_as_dict,
         walk,
     )
-    from modelcheck.diagnostics import Diagnostic, Refused
+    from modelcheck.diagnostics import Diagnostic, SpecError
     from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
     from modelcheck.report.reasons import reason_text
@@ -47,8 +47,8 @@ __all__ = [
     "PropertyResult",
     "Proved",
     "Record",
-    "Refused",
     "Snapshot",
+    "SpecError",
     "Standing",
     "Stats",
     "Step",
@@ -86,7 +86,7 @@ _HOME = {
     "Step": "modelcheck.results.trace",
     "Trace": "modelcheck.results.trace",
     "Diagnostic": "modelcheck.diagnostics",
-    "Refused": "modelcheck.diagnostics",
+    "SpecError": "modelcheck.diagnostics",
     "Plain": "modelcheck.api.readable",
     "Position": "modelcheck.api.readable",
     "Record": "modelcheck.api.readable",

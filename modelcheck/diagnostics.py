@@ -64,7 +64,7 @@ class Diagnostic:
         return (span.source.path, span.start, span.end, self.id, self.headline)
 
 
-class Refused(Exception):
+class SpecError(Exception):
     """The specification cannot be used; `diagnostics` says why, sorted by place."""
 
     def __init__(self, diagnostics: Iterable[Diagnostic]) -> None:
@@ -121,9 +121,9 @@ class Collector:
         )
 
     def refuse_if_any(self) -> None:
-        """Raise `Refused` if an error was reported."""
+        """Raise `SpecError` if an error was reported."""
         if self.errors:
-            raise Refused(self.errors)
+            raise SpecError(self.errors)
 
 
 def near(name: str, candidates: Iterable[str]) -> list[str]:

@@ -261,12 +261,12 @@ class CheckItem(_Item):
             return
         from modelcheck.api.readable import describe
         from modelcheck.diagnose.vacuity import file_warnings
-        from modelcheck.diagnostics import Refused, Severity
+        from modelcheck.diagnostics import Severity, SpecError
 
         found = file_warnings([outcome], error=wanted == "error")
         errors = [each for each in found if each.severity is Severity.ERROR]
         if errors:
-            raise Refused(errors)
+            raise SpecError(errors)
         for warning in found:
             self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
 
@@ -340,7 +340,7 @@ def _failure(
     """What is to be said of an exception; None if it is not one of ours."""
     from modelcheck import shipped
     from modelcheck.api.readable import describe
-    from modelcheck.diagnostics import Refused
+    from modelcheck.diagnostics import SpecError
     from modelcheck.report.proof import title
     from modelcheck.report.summary import result_text
     from modelcheck.text import visible
@@ -359,7 +359,7 @@ def _failure(
             assert isinstance(node, ProofItem)
             text = describe(proved, command=node.command, width=width)
             message = f"{proved.standing.value}: {title(proved.proof)}"
-        case Refused() as refused:
+        case SpecError() as refused:
             text = describe(refused, width=width)
             first, *others = refused.diagnostics
             message = f"error[{first.id}]: {first.headline}"

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Diagnostic, Refused, listing, near
+from modelcheck.diagnostics import Diagnostic, SpecError, listing, near
 from modelcheck.source import NotAModelFile
 
 SUFFIX = ".model"
@@ -54,7 +54,7 @@ def _directory(name: str) -> Path:
 
 
 def find(path: str) -> Path:
-    """The file or directory that `path` names; Refused if there is none."""
+    """The file or directory that `path` names; SpecError if there is none."""
     found = look_up(path)
     if found is not None:
         return found
@@ -69,7 +69,9 @@ def find(path: str) -> Path:
 
 
 def require_on_disk(path: str) -> None:
-    """Raises Refused unless `path` names a file or directory on disk. Shipped ones do not count."""
+    """Raises SpecError unless `path` names a file or directory on disk. Shipped ones do not
+    count.
+    """
     if on_disk(path) is None:
         raise _refused("no-such-file", f"no file `{path}`")
 
@@ -135,7 +137,7 @@ def called(path: str) -> str:
 
 
 def files(path: str) -> list[Path]:
-    """The files that `path` names: itself, or all in the directory, sorted; Refused if none."""
+    """The files that `path` names: itself, or all in the directory, sorted; SpecError if none."""
     found = find(path)
     if not found.is_dir():
         return [found]
@@ -148,7 +150,7 @@ def files(path: str) -> list[Path]:
 def _models_in(directory: Path) -> list[Path]:
     """Not the hidden ones, nor those in a virtual environment, which may hold the shipped files.
 
-    A broken link is among them, so that reading it fails. Raises Refused.
+    A broken link is among them, so that reading it fails. Raises SpecError.
     """
 
     def refuse(error: OSError) -> None:
@@ -167,7 +169,7 @@ def _models_in(directory: Path) -> list[Path]:
 
 
 def read(path: Path) -> bytes:
-    """The bytes of a file; Refused if it cannot be a specification."""
+    """The bytes of a file; SpecError if it cannot be a specification."""
     name = path.as_posix()
     if _exists(path) and not path.is_file():
         raise _refused("not-a-file", f"`{name}` is not a file")
@@ -235,7 +237,7 @@ def leads_to_model(path: Path) -> bool:
     return os.path.realpath(path).endswith(SUFFIX)
 
 
-def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) -> Refused:
+def noting_hidden(refused: SpecError, importing: str, origins: Mapping[str, str]) -> SpecError:
     """With a note where a name is missing since the user's file hides a shipped one.
 
     origins  for each imported name, the path as it is written
@@ -251,7 +253,7 @@ def noting_hidden(refused: Refused, importing: str, origins: Mapping[str, str]) 
                 is_missing = each.id in ("unknown-import", "unknown-template")
                 if is_missing and each.subject == name:
                     diagnostics[i] = evolve(each, notes=(*each.notes, note))
-    return Refused(diagnostics)
+    return SpecError(diagnostics)
 
 
 def imports_in(text: str) -> list[str]:
@@ -263,7 +265,7 @@ def stamp(paths: Iterable[Path]) -> str:
     """A text that changes whenever one of the files, or one that it imports, is saved."""
     digest, todo = sha256(), list(paths)
     for path in todo:  # which grows
-        with suppress(Refused, OSError, ValueError):
+        with suppress(SpecError, OSError, ValueError):
             saved, data = path.stat().st_mtime_ns, read(path)
             digest.update(repr((str(path), saved, len(data))).encode() + data)
             for name in imports_in(data.decode(errors="replace")):
@@ -301,15 +303,15 @@ def siblings(path: str) -> list[str]:
         return []
 
 
-def _unreadable(name: str, error: OSError) -> Refused:
+def _unreadable(name: str, error: OSError) -> SpecError:
     reason = (error.strerror or type(error).__name__).lower()
     return _refused("unreadable-file", f"cannot read `{name}`: {reason}")
 
 
 def _refused(
     id: str, headline: str, *, notes: tuple[str, ...] = (), help: tuple[str, ...] = ()
-) -> Refused:
-    return Refused([Diagnostic(id, headline, notes=notes, help=help)])
+) -> SpecError:
+    return SpecError([Diagnostic(id, headline, notes=notes, help=help)])
 
 
 def is_same_file(path: Path, other: str) -> bool:

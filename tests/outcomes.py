@@ -13,7 +13,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Model
 from modelcheck.native.budget import current_budget
@@ -69,8 +69,8 @@ def compare(check: Check, *ends: End, threads: tuple[int, ...] = THREADS) -> Non
     for how, limits in ends:
         try:
             right = api.check(check, limits, "referee", **how)
-        except Refused as refused:  # there is nothing to judge
-            with pytest.raises(Refused, match=re.escape(str(refused))):
+        except SpecError as refused:  # there is nothing to judge
+            with pytest.raises(SpecError, match=re.escape(str(refused))):
                 api.check(check, limits, "native", **how)
             continue
         for number in threads:

@@ -7,7 +7,7 @@
     ('violated', True)
 
 The stages are decode, parse, resolve, instantiate, search. Each raises
-`Refused` with everything it has found wrong, or hands on a result that the
+`SpecError` with everything it has found wrong, or hands on a result that the
 next one can rely on.
 """
 
@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING
 from attrs import evolve
 
 from modelcheck import shipped
-from modelcheck.diagnostics import Diagnostic, Refused, hint
+from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
@@ -74,7 +74,7 @@ def _refusing_long_chains() -> Iterator[None]:
     except RecursionError:
         from modelcheck.report.refusals import long_chain
 
-        raise Refused([long_chain()]) from None
+        raise SpecError([long_chain()]) from None
 
 
 @frozen
@@ -140,7 +140,7 @@ class File:
         return iter(each.name for each in self.checks)
 
     def require_checks(self) -> None:
-        """Raises Refused if the file has no checks: running nothing must not count as success.
+        """Raises SpecError if the file has no checks: running nothing must not count as success.
 
         >>> load("fencing/fenced_leader").require_checks()
         """
@@ -148,14 +148,14 @@ class File:
 
         if not self.checks:
             library = self.protocol is None
-            raise Refused([no_checks(self.path, library=library, unset=self.resolved.unset)])
+            raise SpecError([no_checks(self.path, library=library, unset=self.resolved.unset)])
 
     def _info(self, name: str) -> CheckInfo:
-        """What the file says of the check `name`. Raises Refused."""
+        """What the file says of the check `name`. Raises SpecError."""
         for each in self.checks:
             if each.name == name:
                 return each
-        raise Refused([unknown_check(name, [self])])
+        raise SpecError([unknown_check(name, [self])])
 
     @_refusing_long_chains()
     def proof_errors(self) -> tuple[Diagnostic, ...]:
@@ -170,13 +170,13 @@ class File:
         for each in self.proofs:
             try:
                 open_proof(self.resolved, each.name)
-            except Refused as refused:
+            except SpecError as refused:
                 for error in refused.diagnostics:
                     errors.setdefault(error.order, error)
         return tuple(errors.values())
 
     def __getitem__(self, name: str) -> Check:
-        """The check `name`, closed, as the file has it. Raises Refused."""
+        """The check `name`, closed, as the file has it. Raises SpecError."""
         return self.instance(name)
 
     @_refusing_long_chains()
@@ -188,7 +188,7 @@ class File:
         shown: Sequence[str] = (),
         without: Sequence[str] = (),
     ) -> Check:
-        """The check `name` with some settings and fault budgets replaced. Raises Refused.
+        """The check `name` with some settings and fault budgets replaced. Raises SpecError.
 
         settings  parameters and sorts by name, each with a value as the file would write it
         faults    budgets as `--faults` takes them: "crash=1,suspect=any", or "none"
@@ -219,7 +219,7 @@ class File:
         return tuple(self.resolved.table.rules)
 
     def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
-        """The parameters that span the file's matrix, without those that are set. Raises Refused.
+        """The parameters that span the file's matrix, without those that are set. Raises SpecError.
 
         >>> [axis.name for axis in load("streams/exactly_once_matrix").axes([("SINK", "Plain")])]
         ['MECHANISM', 'DETERMINISTIC']
@@ -230,7 +230,7 @@ class File:
         return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
 
     def matrix_axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
-        """The same. Raises Refused unless they span a matrix that can be searched and read.
+        """The same. Raises SpecError unless they span a matrix that can be searched and read.
 
         >>> len(load("streams/exactly_once_matrix").matrix_axes())
         3
@@ -239,9 +239,9 @@ class File:
 
         axes = self.axes(settings)
         if not axes or not self.checks:
-            raise Refused([no_axes(self.path, bool(self.checks))])
+            raise SpecError([no_axes(self.path, bool(self.checks))])
         if (total := prod(len(axis.values) for axis in axes)) > _MOST_CELLS:
-            raise Refused([too_many_cells(total)])
+            raise SpecError([too_many_cells(total)])
         return axes
 
     def cell(
@@ -251,7 +251,7 @@ class File:
         settings: Sequence[tuple[str, str]] = (),
         faults: str | None = None,
     ) -> Cell:
-        """The cell of the file's matrix at a place: a value for each axis. Raises Refused.
+        """The cell of the file's matrix at a place: a value for each axis. Raises SpecError.
 
         Where the file has a check for these values, the cell is that check; elsewhere it is like
         the check `name`, and expects that everything holds. The rest is as for `instance`.
@@ -270,7 +270,7 @@ class File:
         settings: Sequence[tuple[str, str]] = (),
         faults: str | None = None,
     ) -> tuple[Cell, ...]:
-        """As `cell`, but one for each check that the file has for the place. Raises Refused.
+        """As `cell`, but one for each check that the file has for the place. Raises SpecError.
 
         There is at least one. The check `name` comes first, the others in the order of the file.
 
@@ -318,7 +318,7 @@ class File:
         settings: ProofSettings | None = None,
         replaced: Sequence[tuple[str, str]] = (),
     ) -> tuple[Proved, ...]:
-        """What comes of the proof `name`, or of each of the file's. Raises Refused.
+        """What comes of the proof `name`, or of each of the file's. Raises SpecError.
 
         replaced  parameters and sorts by name, each with a value as the file would write it
 
@@ -330,7 +330,7 @@ class File:
 
 
 def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
-    """Settings as the command line has them, parsed. Raises Refused."""
+    """Settings as the command line has them, parsed. Raises SpecError."""
     from modelcheck.parse.fragments import parse_settings
 
     return tuple(
@@ -343,24 +343,24 @@ def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
 
 
 def load(path: str | os.PathLike[str]) -> File:
-    """The file at `path`, or a shipped one of that name. Raises Refused.
+    """The file at `path`, or a shipped one of that name. Raises SpecError.
 
     >>> load("fencing/fenced_leader").path
     'protocols/fencing/fenced_leader.model'
     >>> load("fencing/fence_leader")
     Traceback (most recent call last):
-    modelcheck.diagnostics.Refused: no file `fencing/fence_leader`
+    modelcheck.diagnostics.SpecError: no file `fencing/fence_leader`
     """
     return load_file(shipped.find(os.fspath(path)))
 
 
 def load_file(path: Path) -> File:
-    """The file at exactly this path. Raises Refused."""
+    """The file at exactly this path. Raises SpecError."""
     return load_source(read_source(path))
 
 
 def load_source(source: Source) -> File:
-    """A file whose text is at hand; its imports are read from disk. Raises Refused."""
+    """A file whose text is at hand; its imports are read from disk. Raises SpecError."""
     from modelcheck.parse.stored import parse
 
     allow_deep_recursion()
@@ -369,14 +369,14 @@ def load_source(source: Source) -> File:
 
 @_refusing_long_chains()
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
-    """A file whose tree is at hand; the rest is as for `resolve`. Raises Refused."""
+    """A file whose tree is at hand; the rest is as for `resolve`. Raises SpecError."""
     from modelcheck.parse.tree import Import
     from modelcheck.resolve.file import resolve
     from modelcheck.resolve.symbols.uses import UNWANTED
 
     try:
         resolved = resolve(source, parsed, read, shipped.importable, uses or UNWANTED)
-    except Refused as refused:
+    except SpecError as refused:
         imports = (each for each in parsed.declarations if isinstance(each, Import))
         origins = {name.name: each.path for each in imports for name in each.names}
         raise shipped.noting_hidden(refused, source.path, origins) from None
@@ -384,19 +384,19 @@ def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None =
 
 
 def read_source(path: Path) -> Source:
-    """The text of a file. Raises Refused."""
+    """The text of a file. Raises SpecError."""
     return decode(path.as_posix(), shipped.read(path))
 
 
 def decode(path: str, data: bytes) -> Source:
-    """The text in `data`, which was read from `path`. Raises Refused."""
+    """The text in `data`, which was read from `path`. Raises SpecError."""
     from modelcheck.parse.decode import decode
 
     return decode(path, data)
 
 
 def format_source(source: Source) -> str:
-    """The text in the one layout. Raises Refused if it does not parse."""
+    """The text in the one layout. Raises SpecError if it does not parse."""
     from modelcheck.parse.formatter import format_text
 
     allow_deep_recursion()
@@ -420,7 +420,7 @@ def check(
     hand_over: int | None = None,
     progress: Progress | None = None,
 ) -> Outcome:
-    """What a search of the check's model finds. Raises Refused if there is nothing to judge.
+    """What a search of the check's model finds. Raises SpecError if there is nothing to judge.
 
     engine      "native", or "referee": slow, and obviously right; they come to the same
     keep_going  search everything, even when all that the check lists is decided
@@ -468,7 +468,7 @@ def check(
 def check_with(check: Check, options: SearchOptions, progress: Progress | None = None) -> Outcome:
     """Search a check's model, as `check` does, with the options given as one value.
 
-    Raises Refused if there is nothing to check, and ValueError for an unknown engine or an option
+    Raises SpecError if there is nothing to check, and ValueError for an unknown engine or an option
     that the engine does not support.
 
     >>> check_with(load("fencing/fenced_leader")["fenced"], SearchOptions(threads=2)).verdict
@@ -490,7 +490,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     outcome = search(check, options, progress, annotate)
     nothing = nothing_to_check(outcome)
     if nothing is not None:
-        raise Refused([nothing])
+        raise SpecError([nothing])
     return with_possible_causes(outcome)
 
 
@@ -500,7 +500,7 @@ def simulate(
     settings: Settings | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Sampled:
-    """What random runs of the check's model show: never that it holds. Raises Refused.
+    """What random runs of the check's model show: never that it holds. Raises SpecError.
 
     progress  called now and then with the runs and steps so far
 
@@ -533,7 +533,7 @@ def prove(
     replaced: Sequence[tuple[str, str]] = (),
     early: Callable[[Proved], None] | None = None,
 ) -> tuple[Proved, ...]:
-    """What comes of the proof `name`, or of each of the file's. Raises Refused.
+    """What comes of the proof `name`, or of each of the file's. Raises SpecError.
 
     replaced  parameters and sorts by name, each with a value as the file would write it; what a
               proof holds for any of, it then holds for this value of
@@ -550,9 +550,9 @@ def prove(
     if name is not None and name not in names:
         from modelcheck.report.refusals import unknown_proof
 
-        raise Refused([unknown_proof(name, names)])
+        raise SpecError([unknown_proof(name, names)])
     if not names:
-        raise Refused([no_proofs(file.path)])
+        raise SpecError([no_proofs(file.path)])
     chosen = names if name is None else [name]
     return tuple(
         prove(
@@ -573,7 +573,7 @@ def bounded(
     settings: ProofSettings | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Outcome:
-    """What the solver finds in at most so many steps from an initial state. Raises Refused.
+    """What the solver finds in at most so many steps from an initial state. Raises SpecError.
 
     That nothing is found does not mean that anything holds: such an outcome is never complete.
     Every run that the solver finds is taken again by the referee.
@@ -633,7 +633,7 @@ def processors() -> int:
 
 
 def emit_ir(check: Check) -> str:
-    """The module of the check's search as LLVM IR, not optimised. Raises Refused."""
+    """The module of the check's search as LLVM IR, not optimised. Raises SpecError."""
     from modelcheck.driver.search import refusing_uncompiled
     from modelcheck.native.search.prepare import text_of
 
@@ -642,7 +642,7 @@ def emit_ir(check: Check) -> str:
 
 
 def emit_layout(check: Check) -> str:
-    """How a state of the check's model lies in words, as a table. Raises Refused."""
+    """How a state of the check's model lies in words, as a table. Raises SpecError."""
     from modelcheck.driver.search import refusing_uncompiled
     from modelcheck.native.layout import layout_of
 

@@ -20,7 +20,7 @@ from typing import TypeAlias, assert_never
 from attrs import field
 
 from modelcheck.diagnose.proof_variables import with_proof_variables
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.types import (
@@ -226,7 +226,7 @@ def arguments_as_dict(step: Step) -> dict[str, Plain]:
 
 
 def describe(
-    what: Outcome | Proved | Refused | Diagnostic, *, command: str = "", width: int = WIDTH
+    what: Outcome | Proved | SpecError | Diagnostic, *, command: str = "", width: int = WIDTH
 ) -> str:
     """What the command line prints, without a line end.
 
@@ -242,7 +242,7 @@ def describe(
             return _outcome(what, command, width)
         case Proved():
             return proof.report(what, command, width)
-        case Refused():
+        case SpecError():
             return "\n\n".join(diagnostic(each, width) for each in what.diagnostics)
         case Diagnostic():
             return diagnostic(what, width)

@@ -13,7 +13,7 @@ from modelcheck.browse.comparing import compared
 from modelcheck.browse.page import Document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnose.proof_variables import with_proof_variables
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Action, Check, ExpectHolds
 from modelcheck.model.settings import is_rule
 from modelcheck.model.statements import Effect
@@ -118,7 +118,7 @@ def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
     """The run in the file's other checks; first those that are expected to hold."""
     ours, rows = dict(check.model.settings), 0
     for info in sorted(file.checks, key=lambda each: each.expectations != (ExpectHolds(),)):
-        with contextlib.suppress(Refused):
+        with contextlib.suppress(SpecError):
             other = file[info.name]
             if (result := compared(check.model, trace, other)) is None:
                 continue

@@ -25,7 +25,7 @@ from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document, run_document
 from modelcheck.browse.page import Document, page
 from modelcheck.browse.stepping import ManualStepper
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Check
 from modelcheck.model.values import State, show
 from modelcheck.reference.semantics import Semantics
@@ -75,7 +75,7 @@ class Site:
                 document = self._run(
                     file, asked, [t for t in every.get("show", ()) if t.strip()], live
                 )
-        except Refused as refused:
+        except SpecError as refused:
             text = "\n\n".join(map(snippet.diagnostic, refused.diagnostics))
             document = {"kind": "refusal", "title": name, "file": name, "text": text}
         return page({**document, "live": live})
@@ -113,7 +113,7 @@ class Site:
                         "matrix": bool(file.axes()),
                     }
                 )
-            except Refused as refused:
+            except SpecError as refused:
                 entries.append({"file": name, "about": prose(f"error: {refused}"), "checks": []})
         return entries
 
@@ -172,7 +172,7 @@ def _by_hand(stepper: ManualStepper, asked: Mapping[str, str], live: Document) -
 
 
 def _start(semantics: Semantics, written: str, live: Document) -> State:
-    """The initial state with these choices, or else the first. Raises Refused."""
+    """The initial state with these choices, or else the first. Raises SpecError."""
     with contextlib.suppress(ValueError):
         if (state := semantics.initial_state(list(map(int, written.split("."))))) is not None:
             return state
@@ -180,7 +180,7 @@ def _start(semantics: Semantics, written: str, live: Document) -> State:
     for each in islice(semantics.combinations(), _MOST_STARTS):
         if semantics.initial_state(semantics.choices_in(each)) is not None:
             return each
-    raise Refused([Diagnostic("no-initial-state", "no initial state was found to begin with")])
+    raise SpecError([Diagnostic("no-initial-state", "no initial state was found to begin with")])
 
 
 def _initial_choices(stepper: ManualStepper, state: State) -> list[Document]:

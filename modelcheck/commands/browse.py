@@ -16,7 +16,7 @@ from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report import words
@@ -84,4 +84,4 @@ def _listening(port: int) -> Server:
     except OSError as error:
         headline = f"cannot listen on port {port}: {(error.strerror or str(error)).lower()}"
         help_ = ("without `--port` a free one is chosen",)
-        raise Refused([Diagnostic("bad-option", headline, help=help_)]) from None
+        raise SpecError([Diagnostic("bad-option", headline, help=help_)]) from None

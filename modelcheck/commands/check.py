@@ -291,7 +291,7 @@ def search(
     until: Sequence[str] = (),
     surprises: bool = False,
 ) -> Outcome:
-    """Search a check with the options of the command, and show a progress line. Raises Refused.
+    """Search a check with the options of the command, and show a progress line. Raises SpecError.
 
     The keyword arguments replace the fields of `SearchOptions` that depend on the purpose of the
     search. So `--keep-going` does not reach the extra searches that a command makes on its own.
@@ -305,7 +305,7 @@ def search(
 def _search_resized(
     options: Options, file: api.File, name: str, adapt: Callable[[Check], Check]
 ) -> Outcome:
-    """Search a larger or smaller instance of the check `name`. Raises Refused.
+    """Search a larger or smaller instance of the check `name`. Raises SpecError.
 
     options  has the sizes of the instance, and the limits of this try
     adapt    replaces the expectations that are about the original sizes

@@ -28,7 +28,7 @@ from modelcheck.commands.terminal import (
     terminal_width,
     worst,
 )
-from modelcheck.diagnostics import Diagnostic, Refused, Severity
+from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
@@ -189,7 +189,7 @@ class Console:
             interruption.leave()
             self.codes.append(NOT_DECIDED)
             complain(f"stopped by --seconds: {stage}")
-        except Refused as refused:
+        except SpecError as refused:
             self.report(refused.diagnostics)
         except MemoryError:
             self.codes.append(NOT_DECIDED)
@@ -203,7 +203,7 @@ class Console:
 
 
 def write_file(path: Path, text: str, mode: str = "w") -> None:
-    """Write a file, and the directories it lies in; `mode` is that of `open`. Raises Refused."""
+    """Write a file, and the directories it lies in; `mode` is that of `open`. Raises SpecError."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         with path.open(mode, encoding="utf-8", newline="\n") as file:
@@ -211,4 +211,4 @@ def write_file(path: Path, text: str, mode: str = "w") -> None:
     except OSError as error:
         reason = (error.strerror or type(error).__name__).lower()
         headline = f"cannot write `{path.as_posix()}`: {reason}"
-        raise Refused([Diagnostic("unwritable-file", headline)]) from None
+        raise SpecError([Diagnostic("unwritable-file", headline)]) from None

@@ -19,7 +19,7 @@ from modelcheck.commands.terminal import (
     worst,
     write,
 )
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.report import snippet
 from modelcheck.text import visible
 
@@ -33,12 +33,12 @@ def format_files(arguments: Sequence[str], only_check: bool) -> int:
                 codes.append(_format_input(only_check))
             else:
                 codes += [_format_file(path, only_check) for path in shipped.files(argument)]
-        except Refused as refused:
+        except SpecError as refused:
             codes.append(_refused(refused))
     return worst(codes)
 
 
-def _refused(refused: Refused) -> int:
+def _refused(refused: SpecError) -> int:
     for diagnostic in refused.diagnostics:
         complain(snippet.diagnostic(diagnostic) + "\n")
     return REFUSED
@@ -64,7 +64,7 @@ def _format_file(path: Path, only_check: bool) -> int:
             return AS_EXPECTED
         if not only_check:
             _replace(path, formatted)
-    except Refused as refused:
+    except SpecError as refused:
         return _refused(refused)
     write(f"{'would format' if only_check else 'formatted'} {visible(path.as_posix())}\n")
     return NOT_AS_EXPECTED if only_check else AS_EXPECTED
@@ -85,4 +85,4 @@ def _replace(path: Path, data: bytes) -> None:
             Path(temporary).unlink(missing_ok=True)
         reason = (error.strerror or type(error).__name__).lower()
         headline = f"cannot write `{path.as_posix()}`: {reason}"
-        raise Refused([Diagnostic("unwritable-file", headline)]) from None
+        raise SpecError([Diagnostic("unwritable-file", headline)]) from None

@@ -18,7 +18,7 @@ from modelcheck import api, shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options
-from modelcheck.diagnostics import Diagnostic, Refused, did_you_mean
+from modelcheck.diagnostics import Diagnostic, SpecError, did_you_mean
 from modelcheck.text import command_line, visible
 
 STARTERS = {
@@ -45,7 +45,7 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
         if os.path.lexists(path):
             other = _command("new", starter, path.with_stem(f"my_{path.stem}").as_posix())
             headline = f"cannot write `{name}`: it exists, and `new` replaces nothing"
-            raise Refused(
+            raise SpecError(
                 [Diagnostic("unwritable-file", headline, help=(f"name another file: `{other}`",))]
             )
         write_file(path, renamed(text_of(starter), path.stem), "x")

@@ -12,7 +12,7 @@ from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ExpectHolds
 from modelcheck.report import markdown, recorded, summary
@@ -42,7 +42,7 @@ class Recording:
         with self.out.guarded(f"looking into {self.into.as_posix()}"):
             index = self.into / INDEX
             if index.exists() and not _read(index).startswith(markdown.TITLE):
-                raise Refused([_not_ours(index)])
+                raise SpecError([_not_ours(index)])
         return not self.out.codes
 
     def record(self, file: api.File, names: Sequence[str] = ()) -> None:

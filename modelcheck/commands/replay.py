@@ -21,7 +21,7 @@ from modelcheck.diagnose.replay import (
     Departure,
     follow,
 )
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report.recorded import Unreadable, read
@@ -59,10 +59,10 @@ class Replay:
         try:
             recorded = read(path.read_text("utf-8"))
         except (Unreadable, UnicodeDecodeError) as error:
-            raise Refused([_not_recorded(path, str(error))]) from None
+            raise SpecError([_not_recorded(path, str(error))]) from None
         except OSError as error:
             reason = (error.strerror or type(error).__name__).lower()
-            raise Refused([_not_recorded(path, reason)]) from None
+            raise SpecError([_not_recorded(path, reason)]) from None
         name = f"{recorded.file} {recorded.check}"
         try:
             check = self._check(recorded, path)
@@ -95,7 +95,7 @@ class Replay:
             if called not in self._files:
                 self._files[called] = api.load(called)
             file = self._files[called]
-        except Refused as refused:
+        except SpecError as refused:
             first = refused.diagnostics[0]
             where = ", neither above the record nor from here" * (first.id == "no-such-file")
             raise Departure(0, first.headline + where) from None
@@ -121,11 +121,11 @@ def _specification(name: str, record: Path) -> str:
 
 
 def _records(path: Path) -> Sequence[Path]:
-    """The records that a path stands for. Raises Refused."""
+    """The records that a path stands for. Raises SpecError."""
     if path.is_dir():
         found = sorted(path.rglob("*.json"))
         if not found:
-            raise Refused([_not_recorded(path, "there is no record in it")])
+            raise SpecError([_not_recorded(path, "there is no record in it")])
         return found
     return [path]
 

@@ -16,7 +16,7 @@ from modelcheck.commands.terminal import (
     walking,
 )
 from modelcheck.diagnose.empty_check import no_initial_state
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
 from modelcheck.report import sampled, summary
 from modelcheck.report.words import relevant_results
@@ -39,7 +39,7 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
             result = api.simulate(check, how, advance)
         outcome, path = result.outcome, shipped.called(file.path)
         if result.empty and (nothing := no_initial_state(evolve(outcome, complete=True))):
-            raise Refused([nothing])
+            raise SpecError([nothing])
         out.count(outcome)
         out.files[file.path] = {"checks": [sampled.record(result)]}
         with out.guarded(f"report of {name} of {file.path}"):

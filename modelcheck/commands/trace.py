@@ -14,7 +14,7 @@ from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width
 from modelcheck.diagnose.why_not import unknown_property
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report import summary, words
@@ -55,7 +55,7 @@ class Tracing:
         with self.out.guarded(f"report of {name} of {file.path}"):
             chosen = self._findings(outcome, wanted) if wanted else words.most_relevant(outcome)
             if unknown := unknown_lanes(outcome, self.only):
-                raise Refused(unknown)
+                raise SpecError(unknown)
             traced = [each for each in chosen if each.trace is not None]
             if self.out.format == "mermaid":
                 for each in traced:

@@ -28,7 +28,7 @@ from modelcheck.commands.terminal import (
     REFUSED,
     write,
 )
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.report.summary import result
 from modelcheck.text import visible
@@ -123,7 +123,7 @@ class _Files:
     def _paths(self) -> list[Path]:
         paths: list[Path] = []
         for argument in filter(shipped.look_up, self.arguments):
-            with suppress(Refused, OSError):
+            with suppress(SpecError, OSError):
                 paths += shipped.files(argument)
         return paths
 

@@ -29,7 +29,7 @@ from modelcheck.diagnose.why_not import (
     traced_result,
     wanted_arguments,
 )
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.driver.nearest_enabled import Enabling, first_taken, nearest_from
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.arguments import Wanted
@@ -105,7 +105,7 @@ class WhyNot:
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
                 api.check(check, self.options.limits)  # raises if `init` is false everywhere
-                raise Refused([no_state_to_ask_about(check)])
+                raise SpecError([no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
             said = "in the first of the initial states" if more else "in the initial state"
             return _Place(first, said, True)
@@ -124,7 +124,7 @@ class WhyNot:
         last = len(found.trace.states) - 1
         at = last if question.at is None else question.at
         if at > last:
-            raise Refused([no_such_step(found, at, last)])
+            raise SpecError([no_such_step(found, at, last)])
         said = f"after step {at} of the trace of `{found.name}`" if at else "in the initial state"
         return _Place(found.trace.states[at], said, at == 0, found.name, at)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from modelcheck.diagnose.disabled import Attempt, NothingToChoose
-from modelcheck.diagnostics import Diagnostic, Refused, listing, near
+from modelcheck.diagnostics import Diagnostic, SpecError, listing, near
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.arguments import Wanted, fits
 from modelcheck.model.model import Action, Check
@@ -58,20 +58,20 @@ def attempts_with(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
 
 
 def action_named(check: Check, name: str) -> Action:
-    """The action called so. Raises Refused."""
+    """The action called so. Raises SpecError."""
     for action in check.model.actions:
         if action.name == name:
             return action
-    raise Refused([unknown_action(name, check.model.actions)])
+    raise SpecError([unknown_action(name, check.model.actions)])
 
 
 def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | None, ...]:
-    """The values that were written for the arguments. Raises Refused."""
+    """The values that were written for the arguments. Raises SpecError."""
     if not written:
         return tuple(None for _ in action.binders)
     if len(written) != len(action.binders):
         names = ", ".join(binder.name for binder in action.binders)
-        raise Refused(
+        raise SpecError(
             [
                 Diagnostic(
                     "why-not-arguments",
@@ -89,7 +89,7 @@ def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | No
 
 
 def _value(name: str, type_: Type, text: str) -> Value:
-    """The value that is shown as the text. Raises Refused."""
+    """The value that is shown as the text. Raises SpecError."""
     count = min(cardinality(type_), MOST)
     plain = "".join(text.split())
     shown: list[str] = []
@@ -106,7 +106,7 @@ def _value(name: str, type_: Type, text: str) -> Value:
     elif count <= _MOST_NAMED:
         note = f"`{name}` is {listing(shown, 'or')}"
     message = f"`{text}` is no value of `{name}`"
-    raise Refused([Diagnostic("why-not-arguments", message, notes=(note,), help=help)])
+    raise SpecError([Diagnostic("why-not-arguments", message, notes=(note,), help=help)])
 
 
 def has_trace(outcome: Outcome, name: str | None) -> bool:
@@ -117,19 +117,19 @@ def has_trace(outcome: Outcome, name: str | None) -> bool:
 
 
 def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
-    """The finding whose trace is meant. Raises Refused."""
+    """The finding whose trace is meant. Raises SpecError."""
     check = outcome.check.name
     if name is not None:
         found = next((each for each in outcome.found if each.name == name), None)
         if found is None:
-            raise Refused([unknown_property(outcome, name)])
+            raise SpecError([unknown_property(outcome, name)])
         if found.trace is None:
-            raise Refused([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(found)}")])
+            raise SpecError([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(found)}")])
         return found
     violated = [each for each in outcome.found if each.verdict in VIOLATED]
     traced = [each for each in violated if each.trace is not None]
     if not traced:
-        raise Refused([_no_trace(f"`{check}` violates nothing, so that it has no trace")])
+        raise SpecError([_no_trace(f"`{check}` violates nothing, so that it has no trace")])
     return traced[0]
 
 

@@ -18,7 +18,7 @@ from typing import TypeAlias
 from attrs import Factory, evolve
 
 from modelcheck.analysis.exceeded import too_small
-from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.limits import INTERRUPTION, StopReason
@@ -39,7 +39,7 @@ def with_enough_capacity(check: Check, search: Search, probe: Probe | None = Non
     probe  None for an engine that claims neither that something holds nor that a trace is shortest
 
     Costs a search each time that a bound is raised, and a probe as well if the protocol has a
-    `range` or `capacity` error of its own. Raises Refused if the largest bounds are too small.
+    `range` or `capacity` error of its own. Raises SpecError if the largest bounds are too small.
     """
     if check.resized is None or not check.model.inferred:
         return search(check)
@@ -235,7 +235,7 @@ def _by(error: PropertyResult) -> str:
 
 
 def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
-    """The next size. Raises Refused if there is none."""
+    """The next size. Raises SpecError if there is none."""
     if larger := each.after(size):
         return larger
     assert error.failure is not None
@@ -249,4 +249,4 @@ def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
             "see `modelcheck explain bounds`, and for time `modelcheck explain clock`",
         ),
     )
-    raise Refused([diagnostic])
+    raise SpecError([diagnostic])

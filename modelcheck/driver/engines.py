@@ -24,7 +24,7 @@ def search(
     progress: Progress | None = None,
     annotate: Callable[[Outcome], Outcome] = lambda outcome: outcome,
 ) -> Outcome:
-    """Search a check, again with larger inferred bounds where needed. Raises Refused.
+    """Search a check, again with larger inferred bounds where needed. Raises SpecError.
 
     annotate  adds explanations to the outcome; they are left out if the time limit ends it
     """

@@ -10,7 +10,7 @@ import heapq
 from collections.abc import Callable, Iterator
 from operator import ge
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION
 from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
@@ -24,7 +24,7 @@ def grow(
 ) -> Grown:
     """From an outcome that holds, for so many seconds.
 
-    search  from the sizes that differ, and the seconds that it may take. It may raise Refused
+    search  from the sizes that differ, and the seconds that it may take. It may raise SpecError
     """
     growth = first.check.growth()
     given, deadline = growth.sizes, Deadline(seconds)
@@ -40,7 +40,7 @@ def grow(
         changed = {name: n for name, n in zip(given, sizes, strict=True) if n != given[name]}
         try:
             outcome = search(changed, round(left / 2 if waiting else left, 1))
-        except Refused as refused:
+        except SpecError as refused:
             skipped.append((sizes, refused.diagnostics[0].headline))
             continue
         if INTERRUPTION in outcome.limits:

@@ -64,7 +64,7 @@ def first_taken(
     threads: int = 1,
     progress: Progress | None = None,
 ) -> Enabling:
-    """The nearest step of the action. Raises Refused."""
+    """The nearest step of the action. Raises SpecError."""
     asked = _asked(check, action, wanted)
     options = SearchOptions(limits=limits, threads=threads, symmetry=False)
     try:

@@ -8,7 +8,7 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.driver.engines import search
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.constant import constant
@@ -235,7 +235,7 @@ def _searched(
         options = evolve(shared, limits=_within(limits, settings), engine=engine)
         try:
             outcome = search(check, options, progress)
-        except Refused:
+        except SpecError:
             break
     return outcome
 

@@ -13,7 +13,7 @@ from contextlib import closing, contextmanager
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.histories.numbering import with_new_history
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame
@@ -42,7 +42,7 @@ _MANY_BYTES = 1 << 25
 
 @contextmanager
 def refusing_uncompiled() -> Iterator[None]:
-    """A model that has no machine code is refused. Raises Refused, MemoryError."""
+    """A model that has no machine code is refused. Raises SpecError, MemoryError."""
     try:
         yield
     except OutOfMemory as error:  # where no limit of the search applies: in a trace
@@ -55,7 +55,7 @@ def refusing_uncompiled() -> Iterator[None]:
             None if span is None else Label(span),
             help=("`modelcheck check --engine referee` searches it, slowly",),
         )
-        raise Refused([diagnostic]) from None
+        raise SpecError([diagnostic]) from None
 
 
 @refusing_uncompiled()
@@ -65,7 +65,7 @@ def native(
     progress: Progress | None = None,
     deadline: Deadline | None = None,
 ) -> Outcome:
-    """The outcome of a search in machine code. Raises Refused.
+    """The outcome of a search in machine code. Raises SpecError.
 
     deadline  replaces `options.limits.seconds`, if the time began to run before this search
     """
@@ -113,9 +113,9 @@ def _run(
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     except NoCheckpoint as error:
         help = ("try again, name another folder with `--checkpoint`, or leave it out",)
-        raise Refused([Diagnostic("no-checkpoint", str(error), help=help)]) from None
+        raise SpecError([Diagnostic("no-checkpoint", str(error), help=help)]) from None
     except NoCluster as error:
-        raise Refused([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
+        raise SpecError([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
 
 
 def _outcome(run: Run) -> Outcome:

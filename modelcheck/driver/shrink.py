@@ -12,7 +12,7 @@ from time import monotonic
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.driver.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
 from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
@@ -45,7 +45,7 @@ def shrink(
 ) -> Smaller:
     """From an outcome that was too large for the limits.
 
-    search  from the sizes that differ, within these limits. It may raise Refused
+    search  from the sizes that differ, within these limits. It may raise SpecError
     """
     plain, row = first.check.sizes(), list(candidates(first.check.sizes(ranges=True)))
     limits, found = _allowance(first, limits), Smaller()
@@ -60,7 +60,7 @@ def shrink(
         found, row = evolve(found, tried=found.tried + 1), larger
         try:
             tried = search(sizes, limits)
-        except Refused:
+        except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
             if found.fits is None and sizes.keys() - plain:  # a type may need its whole range

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 from attrs import evolve
 
 from modelcheck import api, shipped
-from modelcheck.diagnostics import Collector, Refused
+from modelcheck.diagnostics import Collector, SpecError
 from modelcheck.lsp.hover import written
 from modelcheck.lsp.index import declared_by
 from modelcheck.lsp.workspace import Analysis, Workspace
@@ -98,7 +98,7 @@ def _keywords(texts: Iterable[str]) -> list[Item]:
 
 
 def _importable(workspace: Workspace, path: str, imported: str) -> Iterator[Item]:
-    with suppress(Refused, NotAModelFile):
+    with suppress(SpecError, NotAModelFile):
         if parsed := workspace.read_import(path, imported):
             giving = (e for e in parsed[1].declarations if isinstance(e, _GIVES_NAMES))
             for node in (parsed[1], *giving):
@@ -154,7 +154,7 @@ def _probe(
     others = (each for each in analysis.parsed.declarations if isinstance(each, needed))
     declarations = (typed, *(each for each in others if _identity(each) != _identity(typed)))
     uses = Uses()
-    with suppress(Refused):
+    with suppress(SpecError):
         file = evolve(analysis.parsed, declarations=declarations)
         api.load_tree(analysis.source, file, workspace.read_import, uses)
     return uses.unknown.get(_PROBE, (None, None))

@@ -19,7 +19,7 @@ from typing import Any, Final
 from attrs import Factory
 
 from modelcheck import api
-from modelcheck.diagnostics import Diagnostic, Label, Refused, Severity
+from modelcheck.diagnostics import Diagnostic, Label, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.lsp.workspace import Analysis
 from modelcheck.source import Span
@@ -166,6 +166,6 @@ class Runs:
 
 
 def _saved(path: str) -> list[str] | None:
-    with suppress(Refused):
+    with suppress(SpecError):
         return api.read_source(Path(path)).text.splitlines()
     return None

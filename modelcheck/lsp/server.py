@@ -24,7 +24,7 @@ from pygls.lsp.server import LanguageServer
 from pygls.uris import from_fs_path, to_fs_path
 
 from modelcheck import api
-from modelcheck.diagnostics import Diagnostic, Refused, Severity
+from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.lsp import positions, rename
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.hover import hover
@@ -108,7 +108,7 @@ class Server(LanguageServer):
     def analysis(self, uri: str) -> Analysis:
         try:
             return self.files.analysis(_path(uri))
-        except Refused as refused:
+        except SpecError as refused:
             raise _Failed(str(refused)) from None
 
     def pointed(self, params: Any) -> tuple[Analysis, int]:
@@ -151,7 +151,7 @@ class Server(LanguageServer):
                     _ = each.index  # ready for the next request
                 each.close_checks(wanted)
                 soon(self.publish)
-        except Refused:
+        except SpecError:
             pass  # the file was closed meanwhile, and is not on disk
         except Exception as error:
             soon(self.report_server_error, error, FeatureNotificationError)
@@ -315,7 +315,7 @@ def _rename(ls: Server, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
         raise _Failed("there is no name here that has a meaning")
     try:
         spans = rename.rename(_with_folders(ls), analysis, symbol, params.new_name)
-    except (rename.NotRenamed, Refused) as refusal:
+    except (rename.NotRenamed, SpecError) as refusal:
         raise _Failed(str(refusal)) from None
     edits: dict[str, list[lsp.TextEdit]] = {}
     for each in map(ls.location, spans):
@@ -344,7 +344,7 @@ def _format(ls: Server, params: lsp.DocumentFormattingParams) -> list[lsp.TextEd
     source = ls.files.source(_path(params.text_document.uri))
     try:
         text = api.format_source(source).replace("\n", "\r\n" if "\r\n" in source.text else "\n")
-    except Refused:
+    except SpecError:
         return []  # its diagnostics say why
     whole = ls.range(Span(source, 0, len(source.text)))
     return [] if text == source.text else [lsp.TextEdit(whole, text)]

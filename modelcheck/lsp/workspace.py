@@ -13,7 +13,7 @@ from attrs import Factory
 
 from modelcheck import api, shipped
 from modelcheck.diagnose.lint import no_fairness
-from modelcheck.diagnostics import Collector, Diagnostic, Refused, Severity
+from modelcheck.diagnostics import Collector, Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.lsp.index import Index, index_of
 from modelcheck.model.model import Model
@@ -73,7 +73,7 @@ class Analysis:
                     continue
                 try:
                     check = self.file[name]
-                except Refused as refused:
+                except SpecError as refused:
                     self.models[name] = None
                     self.diagnostics += refused.diagnostics
                 else:
@@ -95,12 +95,12 @@ class Workspace:
     _analysing: threading.Lock = Factory(threading.Lock)
 
     def source(self, path: str) -> Source:
-        """Raises Refused."""
+        """Raises SpecError."""
         text = self.buffers.get(path)
         return Source(path, api.read_source(Path(path)).text if text is None else text)
 
     def analysis(self, path: str) -> Analysis:
-        """Of the present texts; the same object while none changes. Raises Refused if unread."""
+        """Of the present texts; the same object while none changes. Raises SpecError if unread."""
         with self._analysing:
             if path not in self.latest or not self.is_current(self.latest[path]):
                 self.latest[path] = self._analyse(self.source(path))
@@ -114,12 +114,12 @@ class Workspace:
         )
 
     def _text(self, path: str | None) -> str | None:
-        with suppress(Refused):
+        with suppress(SpecError):
             return None if path is None else self.source(path).text
         return None
 
     def read_import(self, importing: str, written: str) -> Parsed | None:
-        """What an import leads to. Raises Refused, NotAModelFile."""
+        """What an import leads to. Raises SpecError, NotAModelFile."""
         found = shipped.find_import(importing, written)
         if found is None:
             return None
@@ -140,7 +140,7 @@ class Workspace:
         try:
             made.file = api.load_tree(source, made.parsed, read, made.uses)
             made.diagnostics = (*made.file.warnings, *made.file.proof_errors())
-        except Refused as refused:
+        except SpecError as refused:
             made.diagnostics = refused.diagnostics
         if syntax.errors:
             made.file, made.diagnostics = None, tuple(syntax.errors)
@@ -190,7 +190,7 @@ def _parsed(path: str, text: str) -> Parsed:
 
 def _saved_imports(path: str) -> list[str]:
     """The paths that a file on disk imports, as written."""
-    with suppress(OSError, Refused):
+    with suppress(OSError, SpecError):
         status = os.stat(path)
         return _imports(path, status.st_mtime_ns, status.st_size)
     return []

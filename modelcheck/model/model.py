@@ -388,7 +388,7 @@ class Growth:
 class Check(Documented):
     """A model and what is expected of it.
 
-    resized  the model with other sizes for what it has `inferred`. Raises Refused
+    resized  the model with other sizes for what it has `inferred`. Raises SpecError
     sizes    gives the sorts, parameters and budgets to lower for a smaller instance, with their
              values; with `ranges=True` also the parameters at which a type of numbers ends
     growth   gives those to raise for a larger instance

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.source import Source, Span
 
 
 def decode(path: str, data: bytes) -> Source:
     """The text of a file, without a byte order mark.
 
-    Raises Refused with `not-utf8`; its place is the first character that cannot be read.
+    Raises SpecError with `not-utf8`; its place is the first character that cannot be read.
     """
     try:
         return Source(path, data.decode("utf-8-sig"))
@@ -18,7 +18,7 @@ def decode(path: str, data: bytes) -> Source:
         source = Source(path, data.decode("utf-8-sig", errors="replace"))
         at = len(data[: error.start].decode("utf-8-sig", errors="replace"))
         guess = _other_encoding(data)
-        raise Refused(
+        raise SpecError(
             [
                 Diagnostic(
                     "not-utf8",

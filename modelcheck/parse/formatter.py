@@ -74,7 +74,7 @@ class _Row:
 
 
 def format_text(source: Source) -> str:
-    """The text of `source` in canonical layout. Raises Refused if it does not parse.
+    """The text of `source` in canonical layout. Raises SpecError if it does not parse.
 
     Formatting a formatted text changes nothing, and formatting never changes the tree.
     """

@@ -6,7 +6,7 @@ from typing import Any
 
 import attrs
 
-from modelcheck.diagnostics import Diagnostic, Label, Refused
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.parse import tree
 from modelcheck.parse.stored import parse
 from modelcheck.source import Source, Span
@@ -16,7 +16,7 @@ _TAIL = "\n"
 
 
 def parse_settings(text: str, option: str) -> tuple[tree.Setting, ...]:
-    """`MAX = 3, Node = 2`; `option` names the place in diagnostics. Raises Refused."""
+    """`MAX = 3, Node = 2`; `option` names the place in diagnostics. Raises SpecError."""
     check = _check(text, option)
     if not check.settings or check.faults is not None:
         raise _refused(text, option, "setting", "write `NAME=value`")
@@ -24,7 +24,7 @@ def parse_settings(text: str, option: str) -> tuple[tree.Setting, ...]:
 
 
 def parse_budgets(text: str, option: str) -> tuple[tree.Budget, ...]:
-    """`crash = 2, suspect = any`, or `none`, which is empty. Raises Refused."""
+    """`crash = 2, suspect = any`, or `none`, which is empty. Raises SpecError."""
     check = _check(f"faults {text}", option)
     if check.faults is None or check.settings:
         raise _refused(text, option, "budget", "write `crash=2,suspect=any`, or `none`")
@@ -32,7 +32,7 @@ def parse_budgets(text: str, option: str) -> tuple[tree.Budget, ...]:
 
 
 def parse_term(text: str, option: str) -> tree.Term:
-    """`size(network.writes)`. Raises Refused."""
+    """`size(network.writes)`. Raises SpecError."""
     term: tree.Term = _declaration("let given = ", text, option).value
     return term
 
@@ -49,8 +49,8 @@ def _declaration(head: str, line: str, option: str) -> Any:
     own = Source(option, line)
     try:
         (declared,) = parse(Source(option, f"{head}{line}{_TAIL}")).declarations
-    except Refused as refused:
-        raise Refused(_moved(each, own, len(head)) for each in refused.diagnostics) from None
+    except SpecError as refused:
+        raise SpecError(_moved(each, own, len(head)) for each in refused.diagnostics) from None
     return _moved(declared, own, len(head))
 
 
@@ -69,7 +69,7 @@ def _moved(whole: Any, own: Source, by: int) -> Any:
     return whole
 
 
-def _refused(text: str, option: str, what: str, help_: str) -> Refused:
+def _refused(text: str, option: str, what: str, help_: str) -> SpecError:
     source = Source(option, text)
     label = Label(Span(source, 0, len(text)))
-    return Refused([Diagnostic("bad-option", f"no {what} in `{text}`", label, help=(help_,))])
+    return SpecError([Diagnostic("bad-option", f"no {what} in `{text}`", label, help=(help_,))])

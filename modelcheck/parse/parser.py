@@ -40,7 +40,7 @@ from modelcheck.source import Source, Span
 def parse(source: Source) -> t.File:
     """The tree of a file.
 
-    Raises Refused with all syntax errors, in general at most one for each declaration.
+    Raises SpecError with all syntax errors, in general at most one for each declaration.
     """
     collector = Collector()
     file = parse_partly(source, collector)

@@ -17,7 +17,7 @@ _MOST_VALUES = 100
 
 
 def axes(file: ResolvedFile) -> tuple[Axis, ...]:
-    """The file's axes in its order, rules last; () if it declares none. Raises Refused.
+    """The file's axes in its order, rules last; () if it declares none. Raises SpecError.
 
     What is refused is an axis of which the values cannot be listed before a check sets the rest.
     """

@@ -120,7 +120,7 @@ class ResolvedFile:
 def resolve(
     source: Source, file: tree.File, read: Read, names: Names | None = None, uses: Uses = UNWANTED
 ) -> ResolvedFile:
-    """The file with everything it imports. Raises Refused with all that is wrong.
+    """The file with everything it imports. Raises SpecError with all that is wrong.
 
     uses  gets the meaning of each name, as far as it is found, also if the file is refused
     """

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from attrs import evolve, field
 
 from modelcheck.analysis.exceeded import too_small
-from modelcheck.diagnostics import Collector, Diagnostic, Refused
+from modelcheck.diagnostics import Collector, Diagnostic, SpecError
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Action, Check, Model, Property
@@ -46,7 +46,7 @@ def instantiate(
     overrides: Overrides | None = None,
     capacities: dict[Inferred, int] | None = None,
 ) -> Check:
-    """The check `name`, closed. Raises Refused with all that its settings make wrong.
+    """The check `name`, closed. Raises SpecError with all that its settings make wrong.
 
     capacities  for what the file leaves to the run; raised here if a constant needs more
 
@@ -64,12 +64,12 @@ def instantiate(
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
-    except Refused as refused:
+    except SpecError as refused:
         if enlarge_for_constant(refused.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
         if capacities is None and used:  # the ample ones may be too many to go through
             return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
-        raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
+        raise SpecError(closing.with_settings(each) for each in refused.diagnostics) from None
     return evolve(
         made,
         model=evolve(made.model, inferred=tuple(used)),
@@ -157,7 +157,7 @@ class _Instance:
             protocol.elaborate()
             errors.refuse_if_any()
             return protocol.model(()).actions
-        except Refused:
+        except SpecError:
             return ()
 
     def shown(self, term: tree.Term, model: Model) -> Term:

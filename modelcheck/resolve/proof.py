@@ -7,7 +7,7 @@ from functools import cache
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.parse import tree
 from modelcheck.resolve.file import ResolvedFile
@@ -33,7 +33,7 @@ def proof_instance(
     """The proof `name` in which what it generalises has these sizes and values.
 
     A truth value is 0 or 1. Parameters that are sets or maps remain variables that no step writes.
-    Raises Refused if the file refuses the sizes, or an axiom is false for them.
+    Raises SpecError if the file refuses the sizes, or an axiom is false for them.
     """
     return elaborate_proof(file.module, file.proof_table, name, sizes, others)
 
@@ -45,7 +45,7 @@ def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()
     def instance(sizes: tuple[tuple[str, int], ...]) -> Proof | None:
         try:
             return proof_instance(file, name, dict(sizes), others)
-        except Refused:
+        except SpecError:
             return None
 
     return lambda sizes: instance(tuple(sizes.items()))

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from attrs import evolve, field
 
-from modelcheck.diagnostics import Collector, Label, Refused
+from modelcheck.diagnostics import Collector, Label, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
@@ -36,7 +36,7 @@ def elaborate_proof(
     others: Sequence[tree.Setting] = (),
     capacities: dict[Inferred, int] | None = None,
 ) -> Proof:
-    """The proof `name`. Raises Refused with all that is wrong with it, KeyError if there is none.
+    """The proof `name`. Raises SpecError with all that is wrong with it, KeyError if there is none.
 
     sizes   of an instance, for each sort, number and truth value that is generalised; else None
     others  values that replace the proof's; what they set is no longer generalised
@@ -65,15 +65,15 @@ def elaborate_proof(
     def resized(new: dict[Inferred, int]) -> Proof | None:
         try:
             return elaborate_proof(module, table, name, sizes, others, new)
-        except Refused:
+        except SpecError:
             return None
 
     try:
         proof = _Proving(module, table, declared, closing, sizes is not None).proof()
-    except Refused as refused:
+    except SpecError as refused:
         if enlarge_for_constant(refused.diagnostics[0], used):
             return elaborate_proof(module, table, name, sizes, others, used)
-        raise Refused(closing.with_settings(each) for each in refused.diagnostics) from None
+        raise SpecError(closing.with_settings(each) for each in refused.diagnostics) from None
     if not used:
         return proof
     return evolve(proof, capacities=tuple(used.items()), resized=resized, sampled=closing.truncated)
@@ -102,7 +102,7 @@ class _Proving:
         self.collector = self.closing.collector
 
     def proof(self) -> Proof:
-        """The proof. Raises Refused."""
+        """The proof. Raises SpecError."""
         protocol = Protocol(
             self.module, self.closing.terms, self.collector, only=self.table.wanted(self.declared)
         )

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def verdicts(path: Path) -> dict[str, Any]:
     """For each check and each proof of the file, by name, what is decided."""
-    from modelcheck import Refused, api
+    from modelcheck import SpecError, api
     from modelcheck.solver.queries import Settings
 
     file = api.load_file(path)
@@ -27,14 +27,14 @@ def verdicts(path: Path) -> dict[str, Any]:
     for name in file:
         try:
             decided[f"check {name}"] = _of_check(file[name])
-        except Refused as refused:
+        except SpecError as refused:
             decided[f"check {name}"] = [each.id for each in refused.diagnostics]
     for proof in file.proofs:
         try:
             (proved,) = api.prove(file, proof.name, Settings(suggest=False))
             lines = [each.standing.name for each in proved.concluded]
             decided[f"proof {proof.name}"] = [proved.standing.name, *lines]
-        except Refused as refused:
+        except SpecError as refused:
             decided[f"proof {proof.name}"] = [each.id for each in refused.diagnostics]
     return decided
 

@@ -14,7 +14,7 @@ from random import Random
 
 from attrs import frozen
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, Liveness, Refinement
 from modelcheck.native.layout import Unsupported
@@ -146,7 +146,7 @@ def draw(seed: int) -> tuple[str, Check]:
             try:
                 files = {"main.model": text, "wider.model": f"protocol Wider\n{wider}"}
                 return text, load(files).check("it")
-            except Refused as refused:
+            except SpecError as refused:
                 lines = {_line(each.primary.span) for each in refused.diagnostics if each.primary}
                 kept = [each for each in chosen if lines.isdisjoint(each.split("\n"))]
                 chosen = kept if kept != chosen else []

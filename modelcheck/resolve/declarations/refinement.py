@@ -13,7 +13,7 @@ from functools import partial
 from attrs import evolve
 
 from modelcheck.analysis.equations import any_value
-from modelcheck.diagnostics import Collector, Label, Refused, did_you_mean, hint, listing
+from modelcheck.diagnostics import Collector, Label, SpecError, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.model import Property, Refinement
 from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
@@ -98,7 +98,7 @@ def _first_usable(
     """The first sizes that cause no error, such as a sum beyond 64 bits; else the last."""
     for sizes in candidates[:-1]:
         trial = Collector()
-        with suppress(Refused):
+        with suppress(SpecError):
             elaborate(trial, sizes)
             trial.refuse_if_any()
             return sizes

@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
@@ -48,7 +48,7 @@ def refused(text: str) -> list[str]:
         file = loaded(text)
         for name in file:
             file[name]
-    except Refused as refusal:
+    except SpecError as refusal:
         return [each.id for each in refusal.diagnostics]
     return []
 

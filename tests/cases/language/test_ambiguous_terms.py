@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import Refused, api
+from modelcheck import SpecError, api
 
 TYPES = "type R(a: 0..3, c: 0..3)\ntype U = A(x: bool) | B(x: bool?)\n"
 
@@ -17,6 +17,6 @@ TYPES = "type R(a: 0..3, c: 0..3)\ntype U = A(x: bool) | B(x: bool?)\n"
     ],
 )
 def test_it_is_refused(term: str, id: str) -> None:
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         api.load_source(api.decode("a.model", f"{TYPES}let it(u: U) = {term}\n".encode()))
     assert [each.id for each in refused.value.diagnostics] == [id]

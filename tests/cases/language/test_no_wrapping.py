@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check
 
 TWO = {
@@ -33,7 +33,7 @@ def check(declared: str, claim: str) -> Check:
 def test_what_fits_is_computed_and_what_may_not_is_refused(where):
     declared, two = TWO[where]
     assert api.check(check(declared, f"{two} * {2**60} == {2**61}")).verdict == "holds"
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         api.check(check(declared, f"{two} * {2**62} < 0"))
     assert [each.id for each in refused.value.diagnostics] == ["number-too-large"]
 

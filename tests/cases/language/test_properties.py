@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.source import Source
 
 from .small import names, refused, run, verdicts
@@ -254,7 +254,7 @@ def test_a_step_that_returns_nothing_is_not_judged_by_a_property_that_reads_the_
     found = api.check(client(tmp_path, exact)["only"])["P"]
     assert (found.verdict.value, found.triggered) == ("holds", True)
     # The result is what it is; it is no variable, and knows no after.
-    with pytest.raises(Refused):
+    with pytest.raises(SpecError):
         client(tmp_path, "invariant P\n  result == 0\n")["only"]
 
 

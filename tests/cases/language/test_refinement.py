@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
@@ -147,7 +147,7 @@ def test_its_liveness_is_claimed_only_where_that_is_said(
     ],
 )
 def test_it_is_refused(tmp_path: Path, mapping: str) -> None:
-    with pytest.raises(Refused):
+    with pytest.raises(SpecError):
         refinement(tmp_path, mapping=mapping)
 
 

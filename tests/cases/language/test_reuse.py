@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
@@ -189,14 +189,14 @@ def test_such_an_import_is_refused(
     tmp_path: Path, types: str, paint: str, more: dict[str, str]
 ) -> None:
     library = LIBRARY.replace("Colour, Red, Green, Paint", "Colour, Paint")
-    with pytest.raises(Refused):
+    with pytest.raises(SpecError):
         user(tmp_path, types, paint, **{"paint": library, **more})
 
 
 def test_a_library_has_no_state_actions_or_checks(tmp_path: Path) -> None:
     for text in ("state\n  box\n    x: bool = true\n", "invariant P\n  true\n",
                  "check c\n  expect holds\n", "stops when true\n"):  # fmt: skip
-        with pytest.raises(Refused):
+        with pytest.raises(SpecError):
             api.load_source(Source("library.model", text))
     assert not api.load_source(Source("library.model", "type T = A | B\n")).checks
 
@@ -221,5 +221,5 @@ check only
 """
     source = Source(str(tmp_path / "user.model"), text)
     assert api.check(api.load_source(source)["only"]).as_expected
-    with pytest.raises(Refused):
+    with pytest.raises(SpecError):
         api.load_source(Source(str(inner / "user.model"), text))

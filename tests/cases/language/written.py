@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.parse.formatter import format_text
 from modelcheck.results.agreement import Agreement
 from modelcheck.source import Source
@@ -28,7 +28,7 @@ def comes_out(text: str, *, solver: bool = True) -> None:
 
 def refusal(text: str) -> str:
     """The id and the help of the first error."""
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         for name in (file := load(text)):
             api.check(file[name])
     first = next(each for each in refused.value.diagnostics if each.severity.value == "error")

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Verdict
 
 ABSTRACT = """\
@@ -83,6 +83,6 @@ def test_the_refinement_holds_exactly_if_the_guard_allows_both_steps(
 
 def test_a_variable_of_the_abstract_protocol_still_needs_its_bounds(tmp_path: Path) -> None:
     file = concrete(tmp_path, GUARDS["a comparison"].format(2), stores_a_pair=True)
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         file["small"]
     assert [each.id for each in refused.value.diagnostics] == ["not-finite"]

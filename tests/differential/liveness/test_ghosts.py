@@ -13,7 +13,7 @@ from attrs import evolve
 from modelcheck import api
 from modelcheck.api import readable
 from modelcheck.diagnose.replay import follow
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, ExpectHolds, Initial, Model
 from modelcheck.model.terms import If, Term
@@ -118,7 +118,7 @@ def compare_on_models(seeds: Iterable[int], engine: str) -> int:
         plain = fixed(load(generated(seed).files).checks()[0])
         try:
             right = api.check(plain, Limits(states=100), "referee", keep_going=True)
-        except Refused:  # there is no initial state, or no step
+        except SpecError:  # there is no initial state, or no step
             continue
         if not right.complete:
             continue

@@ -17,7 +17,7 @@ from itertools import product
 from attrs import evolve, frozen
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Model
 from modelcheck.model.values import State, Value, values_of
 from modelcheck.source import Source
@@ -121,7 +121,7 @@ class Family:
             try:
                 file = api.load_source(Source("tiny.model", self.protocol(kept)))
                 return file["only"].model, len(kept)
-            except Refused as refused:
+            except SpecError as refused:
                 wrong = {each.primary.span.start for each in refused.diagnostics}
                 kept = self._without(kept, wrong)
         raise AssertionError("refused again and again")

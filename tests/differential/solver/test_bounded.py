@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.driver import bounded as bounding
 from modelcheck.driver import cross_check
 from modelcheck.model.limits import Limits
@@ -58,7 +58,7 @@ def of_draft(seed: int) -> None:
     try:
         if model is not None:
             compare(Check("draft", model, (ExpectHolds(),)))
-    except Refused:
+    except SpecError:
         return  # no initial state
     except AssertionError as different:
         raise AssertionError(f"seed {seed}: {different}") from different

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check, Model
 
 from .chance import Stuck
@@ -41,7 +41,7 @@ def draft(seed: int) -> Model | None:
         chosen = settings(d, base=True)
         claims(d)
         return fixed(_closed(d, chosen)).model
-    except (Stuck, Refused):
+    except (Stuck, SpecError):
         return None
 
 
@@ -73,13 +73,13 @@ def _is_accepted(d: Draft, chosen: dict[str, str]) -> bool:
     """Whether the file may be checked under these settings."""
     try:
         _closed(d, chosen)
-    except Refused:
+    except SpecError:
         return False
     return True
 
 
 def _closed(d: Draft, chosen: dict[str, str]) -> Check:
-    """The file under these settings. Raises Refused."""
+    """The file under these settings. Raises SpecError."""
     lines = check_lines("probe", None, chosen, [], ["holds"])
     return load(_files(d, [*d.blocks, Block("check", "probe", tuple(lines))])).check("probe")
 

@@ -27,16 +27,16 @@ class Loaded:
     trees: dict[str, tree.File]
 
     def check(self, name: str) -> Check:
-        """A check, closed. Raises Refused."""
+        """A check, closed. Raises SpecError."""
         return instantiate(self.resolved, name)
 
     def checks(self) -> list[Check]:
-        """All checks, closed. Raises Refused."""
+        """All checks, closed. Raises SpecError."""
         return [self.check(info.name) for info in self.resolved.checks]
 
 
 def load(files: Mapping[str, str]) -> Loaded:
-    """The model among the files. Raises Refused."""
+    """The model among the files. Raises SpecError."""
     allow_deep_recursion()
     trees: dict[str, tree.File] = {}
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from attrs import Factory, define
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.parse.parser import parse
@@ -52,7 +52,7 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
     try:
         file = _load(drawn.text)
         proved = (provers.whole_pipeline if is_whole else provers.verdicts_only)(file, drawn)
-    except Refused:
+    except SpecError:
         result.counts["rejected protocols"] += 1
         return result
     except Exception:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits
@@ -67,7 +67,7 @@ def refuted_in(
     """All claims that a search refutes in one instance; None if `check` rejects the instance."""
     try:
         model = _instance(file, drawn, settings)
-    except Refused:
+    except SpecError:
         return None
     semantics = _Watched(model)
     run = explore(semantics, limits, lambda _: False)

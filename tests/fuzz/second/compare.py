@@ -163,7 +163,7 @@ def tier(protocol: Protocol) -> tuple[int, int]:
 
 
 def by_tool(protocol: Protocol, engine: str) -> Result:
-    """What the tool finds. Raises Refused."""
+    """What the tool finds. Raises SpecError."""
     runs: list[Run] = []
 
     class Kept(Run):

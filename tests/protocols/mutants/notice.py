@@ -8,7 +8,7 @@ from attrs import frozen
 
 from modelcheck import api
 from modelcheck.diagnose.vacuity import file_warnings
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, ExpectError
 from modelcheck.parse.parser import parse
@@ -65,7 +65,7 @@ def noticed(original: Original, mutant: Mutant, *, late: bool = False) -> str | 
     """
     try:
         return _noticed_at_all(_file(original, mutant), original, late)
-    except Refused as refused:
+    except SpecError as refused:
         return f"refused: {refused.diagnostics[0].id}"
 
 
@@ -73,7 +73,7 @@ def noticed_soon(original: Original, mutant: Mutant) -> str | None:
     """As `noticed`, but only by short searches."""
     try:
         return _noticed_soon(_file(original, mutant))
-    except Refused as refused:
+    except SpecError as refused:
         return f"refused: {refused.diagnostics[0].id}"
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import shipped
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 
 
 @pytest.fixture
@@ -25,7 +25,7 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def refusal(path: str) -> Diagnostic:
-    with pytest.raises(Refused) as caught:
+    with pytest.raises(SpecError) as caught:
         shipped.files(path)
     (diagnostic,) = caught.value.diagnostics
     return diagnostic
@@ -91,16 +91,16 @@ def test_what_cannot_be_read_is_refused_with_a_reason(
 ) -> None:
     (here / "big.model").write_bytes(b"#" * 11)
     monkeypatch.setattr(shipped, "LARGEST_FILE", 10)
-    with pytest.raises(Refused, match=r"`big\.model` is too large"):
+    with pytest.raises(SpecError, match=r"`big\.model` is too large"):
         shipped.read(Path("big.model"))
-    with pytest.raises(Refused, match="is not a file"):
+    with pytest.raises(SpecError, match="is not a file"):
         shipped.read(here)
 
     def refuse(*_: object, **__: object) -> None:
         raise PermissionError(13, "Permission denied")
 
     monkeypatch.setattr(Path, "open", refuse)
-    with pytest.raises(Refused, match=r"cannot read `big\.model`: permission denied"):
+    with pytest.raises(SpecError, match=r"cannot read `big\.model`: permission denied"):
         shipped.read(Path("big.model"))
 
 
@@ -127,6 +127,6 @@ def test_a_directory_passes_over_no_link_in_silence(tmp_path: Path) -> None:
 
 def test_a_broken_link_is_not_offered_in_its_own_place(tmp_path: Path) -> None:
     (link := tmp_path / "gone.model").symlink_to("nowhere")
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         shipped.find(str(link))
     assert not refused.value.diagnostics[0].help

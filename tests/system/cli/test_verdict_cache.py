@@ -164,7 +164,7 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
         try:
             source = Source("a.model", text[: place.start()] + other + text[place.end() :])
             check = api.load_source(source)["fenced"]
-        except api.Refused:
+        except api.SpecError:
             continue
         assert models.setdefault(Content(check).text, check) == check
     assert len(models) > 5

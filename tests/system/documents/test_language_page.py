@@ -84,7 +84,7 @@ def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:
         for name in [*chapter.beside]:
             modelcheck.load(tmp_path / name)
         outcomes = [modelcheck.check(file[name]) for name in file]
-    except modelcheck.Refused as refused:
+    except modelcheck.SpecError as refused:
         pytest.fail("\n".join(explained(each) for each in refused.diagnostics))
     for outcome in outcomes:
         assert outcome.as_expected, (outcome.check.name, outcome.unmet, outcome.found)

@@ -112,7 +112,7 @@ def test_a_diagnostic_of_the_command_line_is_at_the_same_place(
 
 
 def _no_search(*_: object, **__: object) -> None:
-    raise api.Refused([])
+    raise api.SpecError([])
 
 
 @pytest.mark.slow

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from types import FrameType
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 
 PATIENCE_SECONDS = 60.0
@@ -51,18 +51,18 @@ def answer(
     with patience(seconds):
         try:
             file = api.load_source(api.decode("test.model", data))
-        except Refused as refused:
+        except SpecError as refused:
             return ids(refused)
         said: set[str] = set()
         for name in file:
             try:
                 said.add(api.check(file.instance(name), limits).verdict)
-            except Refused as refused:
+            except SpecError as refused:
                 said |= ids(refused)
         return said
 
 
-def ids(refused: Refused) -> set[str]:
+def ids(refused: SpecError) -> set[str]:
     assert refused.diagnostics
     return {diagnostic.id for diagnostic in refused.diagnostics}
 

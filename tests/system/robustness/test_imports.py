@@ -13,7 +13,7 @@ from click.testing import CliRunner
 from modelcheck import api, shipped
 from modelcheck.api import readable
 from modelcheck.cli import program
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.lsp.workspace import Workspace
 
 pytestmark = [
@@ -73,7 +73,7 @@ def test_an_import_of_another_kind_of_file_is_rejected_unread(
     folder: Path, path: str, error: str
 ) -> None:
     file = importing(folder, path)
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         api.load_file(file)
     assert [each.id for each in refused.value.diagnostics] == [error]
     assert f'import "{path}"' in readable.describe(refused.value)
@@ -97,6 +97,6 @@ def test_a_record_cannot_name_another_kind_of_file(folder: Path) -> None:
 
 def test_a_link_that_is_named_like_a_model_is_rejected_unread(folder: Path) -> None:
     assert folder / "link.model" in shipped.files(str(folder))
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         api.load_file(folder / "link.model")
     assert [each.id for each in refused.value.diagnostics] == ["not-a-model-file"]

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.parse.tokens import scan
 from tests.seeds import NewSeeds
 
@@ -134,11 +134,11 @@ def read(path: Path, data: bytes) -> None:
     with patience():
         try:
             file = api.load_source(api.decode(path.as_posix(), data))
-        except Refused as refused:
+        except SpecError as refused:
             assert ids(refused)
             return
         for name in file:
             try:
                 file.instance(name)
-            except Refused as refused:
+            except SpecError as refused:
                 assert ids(refused)

@@ -35,9 +35,9 @@ def test_a_limit_leaves_the_verdict_open() -> None:
 
 
 def test_an_unknown_check_and_a_missing_file_are_refused() -> None:
-    with pytest.raises(modelcheck.Refused, match="no check `fence`"):
+    with pytest.raises(modelcheck.SpecError, match="no check `fence`"):
         modelcheck.load("fencing/fenced_leader")["fence"]
-    with pytest.raises(modelcheck.Refused, match="no file `nowhere`"):
+    with pytest.raises(modelcheck.SpecError, match="no file `nowhere`"):
         modelcheck.load("nowhere")
 
 
@@ -98,7 +98,7 @@ check small
 def test_a_check_without_an_initial_state_is_refused(tmp_path: Path, engine: str) -> None:
     path = tmp_path / "nothing.model"
     path.write_text(NOTHING, encoding="utf-8")
-    with pytest.raises(modelcheck.Refused, match="`small` has no initial state"):
+    with pytest.raises(modelcheck.SpecError, match="`small` has no initial state"):
         modelcheck.check(modelcheck.load(path)["small"], engine=engine)
 
 
@@ -106,7 +106,7 @@ def test_a_check_without_an_initial_state_is_refused(tmp_path: Path, engine: str
 def test_a_check_in_which_nothing_happens_is_refused(tmp_path: Path, engine: str) -> None:
     path = tmp_path / "still.model"
     path.write_text(NOTHING.replace("init\n  lamp.lit\n\n", ""), encoding="utf-8")
-    with pytest.raises(modelcheck.Refused, match="no step is enabled from the initial state"):
+    with pytest.raises(modelcheck.SpecError, match="no step is enabled from the initial state"):
         modelcheck.check(modelcheck.load(path)["small"], engine=engine)
 
 

@@ -209,7 +209,7 @@ def test_a_refusal_is_described_with_place_reason_and_help(tmp_path: Path) -> No
     path.write_text(
         "protocol Lamp\n\nstate\n  lamp\n    on: bool = false\n    off: bool = lamp.onn\n", "utf-8"
     )
-    with pytest.raises(modelcheck.Refused) as caught:
+    with pytest.raises(modelcheck.SpecError) as caught:
         modelcheck.load(path)
     text = modelcheck.describe(caught.value)
     assert text.startswith("error[")

@@ -15,13 +15,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import modelcheck
-from modelcheck import PropertyResult, Limits, Outcome, Plain, Record, Refused, Trace, Verdict
+from modelcheck import PropertyResult, Limits, Outcome, Plain, Record, SpecError, Trace, Verdict
 
 
 def outcomes(path: Path) -> Iterator[Outcome]:
     try:
         file = modelcheck.load(path)
-    except Refused as refused:
+    except SpecError as refused:
         print(modelcheck.describe(refused), [each.id for each in refused.diagnostics])
         return
     for name in file:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.cases.language.small import loaded, refused
@@ -349,6 +349,6 @@ def test_a_set_may_be_returned_for_a_bag() -> None:
 def test_a_step_property_does_not_compare_values_of_two_types(claim: str, refusal: str) -> None:
     text = MIXED_UP.format("0..1", "n", "bool", "true", claim="linearizable")
     text += f"type Maybe = Client?\naction b(m in Maybe)\n  return 1 by 0\n{claim}\n"
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         api.load_source(Source("mixed.model", text))
     assert [each.id for each in refused.value.diagnostics if "unused" not in each.id] == [refusal]

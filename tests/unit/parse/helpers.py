@@ -7,7 +7,7 @@ from typing import Any
 
 import attrs
 
-from modelcheck.diagnostics import Diagnostic, Refused
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.parse import tree as t
 from modelcheck.parse.parser import parse
 from modelcheck.source import Source
@@ -24,7 +24,7 @@ def refusal(text: str) -> tuple[Diagnostic, ...]:
     """Why a text is refused; empty if it is not."""
     try:
         tree_of(text)
-    except Refused as refused:
+    except SpecError as refused:
         return refused.diagnostics
     return ()
 

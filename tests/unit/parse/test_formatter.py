@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.parse.formatter import format_text
 from modelcheck.parse.parser import grammar_text
 from modelcheck.parse.words import RESERVED
@@ -175,5 +175,5 @@ def test_a_name_is_laid_out_alike_whatever_it_is(word: str) -> None:
 
 
 def test_a_text_that_does_not_parse_is_refused() -> None:
-    with pytest.raises(Refused):
+    with pytest.raises(SpecError):
         formatted("sort a\n")

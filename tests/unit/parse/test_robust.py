@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.parse.decode import decode
 from modelcheck.parse.formatter import format_text
 from modelcheck.parse.parser import parse
@@ -59,7 +59,7 @@ def test_a_damaged_text_parses_or_is_refused(text: str) -> None:
     source = Source("test.model", text)
     try:
         file = parse(source)
-    except Refused as refused:
+    except SpecError as refused:
         assert refused.diagnostics
         for diagnostic in refused.diagnostics:
             assert diagnostic.primary is not None
@@ -85,7 +85,7 @@ def test_any_row_of_words_parses_or_is_refused(words: list[str]) -> None:
 def test_any_bytes_are_a_text_or_refused(data: bytes) -> None:
     try:
         decode("test.model", data)
-    except Refused as refused:
+    except SpecError as refused:
         assert [d.id for d in refused.diagnostics] == ["not-utf8"]
 
 
@@ -154,7 +154,7 @@ def test_a_byte_order_mark_is_passed_over() -> None:
 
 
 def test_bytes_that_are_not_utf8_are_refused_with_their_place() -> None:
-    with pytest.raises(Refused) as caught:
+    with pytest.raises(SpecError) as caught:
         decode("test.model", "sort A # ä\nsort B # ".encode() + b"\xe4\n")
     (found,) = caught.value.diagnostics
     assert found.id == "not-utf8"
@@ -164,6 +164,6 @@ def test_bytes_that_are_not_utf8_are_refused_with_their_place() -> None:
 
 
 def test_utf16_is_recognised() -> None:
-    with pytest.raises(Refused) as caught:
+    with pytest.raises(SpecError) as caught:
         decode("test.model", "sort A\n".encode("utf-16"))
     assert "UTF-16" in caught.value.diagnostics[0].notes[0]

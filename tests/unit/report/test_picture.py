@@ -15,7 +15,7 @@ from modelcheck import api
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.cli import program
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.report import words
 from modelcheck.report.finding_picture import picture_of_finding
@@ -173,7 +173,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
         return
     try:
         outcome = api.check(check, Limits(states=200), keep_going=True)
-    except Refused as refused:  # a constraint may cut off every initial state
+    except SpecError as refused:  # a constraint may cut off every initial state
         assert refused.diagnostics[0].id == "no-step" and check.model.constraint is not None
         return
     for found in outcome.found:

@@ -42,7 +42,7 @@ def ids(text: str, path: str | Path = "example.model") -> list[str]:
     """The ids of what is wrong with the file, when it is read and with each check."""
     try:
         file = opened(text, path)
-    except modelcheck.Refused as refused:
+    except modelcheck.SpecError as refused:
         return [each.id for each in refused.diagnostics]
     found = []
     for name in file:
@@ -54,7 +54,7 @@ def problems(file: File, check: str) -> list[str]:
     """The ids of what is wrong with one check."""
     try:
         file.instance(check)
-    except modelcheck.Refused as refused:
+    except modelcheck.SpecError as refused:
         return [each.id for each in refused.diagnostics]
     return []
 

@@ -67,7 +67,7 @@ def test_the_command_line_overrides_a_check() -> None:
     ],
 )
 def test_an_override_is_judged_like_a_setting(name: str, value: str, expected: str) -> None:
-    with pytest.raises(modelcheck.Refused) as refused:
+    with pytest.raises(modelcheck.SpecError) as refused:
         opened(COUNTER).instance("small", ((name, value),))
     assert [each.id for each in refused.value.diagnostics] == [expected]
 
@@ -101,14 +101,14 @@ def test_one_faulty_check_leaves_the_others_usable() -> None:
 
 def test_a_diagnostic_that_depends_on_settings_tells_them() -> None:
     file = opened(COUNTER.replace("value: 0..MAX = 0", "value: 0..MAX = 4"))
-    with pytest.raises(modelcheck.Refused) as refused:
+    with pytest.raises(modelcheck.SpecError) as refused:
         file.instance("small")
     (found,) = refused.value.diagnostics
     assert "in the check `small`, with Node = 2, MAX = 2, STRICT = true" in found.notes
 
 
 def test_an_unknown_check_is_refused_with_near_names() -> None:
-    with pytest.raises(modelcheck.Refused) as refused:
+    with pytest.raises(modelcheck.SpecError) as refused:
         opened(COUNTER).instance("lager")
     assert refused.value.diagnostics[0].help == ("did you mean `larger`?",)
 

@@ -47,13 +47,13 @@ def mutated(chooser: random.Random, own: list[str], others: list[str]) -> str:
 def load_and_close(text: str, path: str) -> str:
     try:
         file = opened(text, path)
-    except modelcheck.Refused as refused:
+    except modelcheck.SpecError as refused:
         assert refused.diagnostics
         return "refused"
     for name in file:
         try:
             file.instance(name)
-        except modelcheck.Refused as refused:
+        except modelcheck.SpecError as refused:
             assert refused.diagnostics
     return "loaded"
 

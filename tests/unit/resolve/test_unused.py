@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck.api import load_file
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 
 from .files import opened
 
@@ -216,7 +216,7 @@ def test_no_file_of_ours_has_a_warning() -> None:
     for path in sorted(ROOT.rglob("*.model")):
         try:
             warnings = load_file(path).warnings
-        except Refused:
+        except SpecError:
             continue
         if warnings:
             warned[path.relative_to(ROOT).as_posix()] = [each.headline for each in warnings]

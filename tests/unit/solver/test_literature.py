@@ -16,7 +16,7 @@ from attrs import evolve, frozen
 
 from benchmarks.proofs import FILES, main, without_lemmas
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant
 from modelcheck.model.proof import Proof
@@ -101,7 +101,7 @@ def broken_variants(path: Path) -> Iterator[Broken]:
     for mutant in mutants(parse(source)):
         try:
             file = api.File(original.path, resolve(source, mutant.file, api._read_import))
-        except Refused:  # the guard has bound a name
+        except SpecError:  # the guard has bound a name
             continue
         instance = open_proof(file.resolved, proof.name, sizes)
         claims = {each.name: each for each in claims_of(instance)}

@@ -168,7 +168,7 @@ def test_an_instance_that_the_file_refuses_is_none() -> None:
 
 
 def test_an_axiom_that_is_false_in_an_instance_is_told() -> None:
-    with pytest.raises(modelcheck.Refused) as refused:
+    with pytest.raises(modelcheck.SpecError) as refused:
         sizes = {"Node": 2, "MAX": 1, "FAST": 1}
         proof_instance(opened(QUORUMS).resolved, "Bounds", sizes)
     assert [each.id for each in refused.value.diagnostics] == ["axiom-false"]
@@ -177,7 +177,7 @@ def test_an_axiom_that_is_false_in_an_instance_is_told() -> None:
 def test_axioms_hold_in_checks_too() -> None:
     text = QUORUMS + "\ncheck small\n  Node = 2, MAX = 2, LIMIT = 2, FAST = true\n"
     text += "  READERS = Node, WRITERS = Node, HOME = each n in Node: Near\n  expect holds\n"
-    with pytest.raises(modelcheck.Refused) as refused:
+    with pytest.raises(modelcheck.SpecError) as refused:
         opened(text)["small"]
     assert [each.id for each in refused.value.diagnostics] == ["axiom-false"]
     assert opened(text.replace("MAX = 2, LIMIT = 2", "MAX = 2, LIMIT = 1"))["small"]

@@ -237,5 +237,5 @@ def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
     (again,) = tokens().prove("Fencing")
     assert again == proved
     assert modelcheck.describe(proved).startswith("proved         Fencing for any Node, MAX")
-    with pytest.raises(modelcheck.Refused):
+    with pytest.raises(modelcheck.SpecError):
         tokens().prove("Nothing")

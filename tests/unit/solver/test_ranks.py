@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
@@ -386,7 +386,7 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
     ids=lambda each: each if "\n" not in each else "",
 )
 def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         loaded(text)
     assert [each.id for each in refused.value.diagnostics] == [error]
 
@@ -402,7 +402,7 @@ def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
 def test_an_instance_in_which_a_choice_has_no_value_is_refused(most: int) -> None:
     text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
     assert came(proved(text)) == "unknown"
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         loaded(text + f"check one\n  Node = 1, MAX = {most}\n  expect holds\n")["one"]
     assert [each.id for each in refused.value.diagnostics] == ["undefined-constant"]
 
@@ -491,7 +491,7 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
     for text in lesser(whole):
         try:
             file = loaded(text)
-        except Refused:  # an action without a body, or a name that is not bound
+        except SpecError:  # an action without a body, or a name that is not bound
             continue
         if not holds(file, goal):
             false += 1

@@ -120,7 +120,7 @@ def test_a_word_that_the_language_lacks_leads_to_its_pattern(
 ) -> None:
     text = f"protocol A\nstate\n  box\n    timer: bool = true\naction a\n  when true\n{line}\n"
     (path := tmp_path / "example.model").write_text(text, "utf-8")
-    with pytest.raises(modelcheck.Refused) as refused:
+    with pytest.raises(modelcheck.SpecError) as refused:
         modelcheck.load(path)
     (diagnostic,) = refused.value.diagnostics
     named = re.findall(r"`modelcheck explain (\S+)`", "".join(diagnostic.help))

@@ -20,7 +20,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.native.search import breadth_first, checkpoint, packets
 from modelcheck.native.search.breadth_first import Search
@@ -126,7 +126,7 @@ def test_an_error_that_may_pass_deletes_nothing(
             raise OSError(errno.EIO, "Input/output error")
         return real(path, *how, **more)
 
-    with monkeypatch.context() as patched, pytest.raises(Refused, match="input/output error"):
+    with monkeypatch.context() as patched, pytest.raises(SpecError, match="input/output error"):
         patched.setattr(Path, "open", stale)
         api.check(check_of("one word"), checkpoint=tmp_path)
     assert [each.read_bytes() for each in files(tmp_path)] == before
@@ -249,7 +249,7 @@ def test_callers_keep_their_order_and_the_outcome_its_check(tmp_path: Path) -> N
 def test_a_folder_has_one_user(tmp_path: Path) -> None:
     api.check(check_of("one word"), checkpoint=tmp_path)
     other = checkpoint.Checkpoint(next(tmp_path.iterdir()))
-    with pytest.raises(Refused, match="another process is using"):
+    with pytest.raises(SpecError, match="another process is using"):
         api.check(check_of("one word"), checkpoint=tmp_path)
     other.close()
     assert api.check(check_of("one word"), checkpoint=tmp_path).as_expected

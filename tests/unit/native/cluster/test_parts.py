@@ -15,7 +15,7 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.commands import terminal
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.driver.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
@@ -421,7 +421,7 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
             (tmp_path / "saved").rename(tmp_path / "other")
             return super().start(make, answer, tick)
 
-    with pytest.raises(Refused, match="not every machine has the folder"):
+    with pytest.raises(SpecError, match="not every machine has the folder"):
         api.check(two_phase("n3"), cluster=Elsewhere(2), hand_over=1, checkpoint=tmp_path / "saved")
 
 

@@ -7,7 +7,7 @@ from attrs import evolve
 
 from modelcheck import load
 from modelcheck.api import simulate
-from modelcheck.diagnostics import Refused
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check
 from modelcheck.native.simulation.simulate import Settings
 from modelcheck.reference import engine
@@ -264,7 +264,7 @@ def test_time_is_a_limit() -> None:
 def test_a_model_that_has_no_native_code_is_refused() -> None:
     wide = "value: 0..3 = 0\n    list: seq of 0..255 up to 200000 = []"
     text = texts.ENDS.replace("value: 0..3 = 0", wide)
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(SpecError) as refused:
         simulate(texts.check_of(text))
     assert [each.id for each in refused.value.diagnostics] == ["not-native"]
 

@@ -85,7 +85,7 @@ def judge(path: str = MAIN) -> Judged:
 def _diagnostics(path: Path) -> Iterator[Diagnostic]:
     try:
         file = load_file(path)
-    except modelcheck.Refused as refused:
+    except modelcheck.SpecError as refused:
         yield from refused.diagnostics
         return
     if errors := file.proof_errors():
@@ -96,7 +96,7 @@ def _diagnostics(path: Path) -> Iterator[Diagnostic]:
     for name in file:
         try:
             file.instance(name)
-        except modelcheck.Refused as refused:
+        except modelcheck.SpecError as refused:
             for each in refused.diagnostics:
                 if each.order not in seen:
                     seen.add(each.order)
