@@ -118,7 +118,7 @@ class ManualStepper:
             else:
                 continue
             try:
-                if not all(self.semantics.meanings.of(part)(frame) for part in prop.parts):
+                if not all(self.semantics.evaluators.of(part)(frame) for part in prop.parts):
                     yield PropertyResult(prop.name, KINDS[type(prop)], Verdict.FAILS, steps, trace)
             except Failed as failed:
                 yield _error(trace, failed.failure)
@@ -130,7 +130,7 @@ class ManualStepper:
 
     def guards(self, state: State, step: Step) -> dict[int, str]:
         """By line of the file the values that the guards and `if`s of a step compared."""
-        of, frame = self.semantics.meanings.of, Frame(state, {})
+        of, frame = self.semantics.evaluators.of, Frame(state, {})
         said: dict[int, dict[str, None]] = {}
         with contextlib.suppress(Failed):
             for binder, value in zip(step.action.binders, step.arguments, strict=True):
@@ -149,7 +149,7 @@ class ManualStepper:
 
     def _conditions(self, body: Sequence[Statement], frame: Frame) -> Iterator[Term]:
         """Those that are evaluated outside loops and effects, each when its names are bound."""
-        of = self.semantics.meanings.of
+        of = self.semantics.evaluators.of
         for each in body:
             if isinstance(each, Bind):
                 frame.names[each.name] = of(each.value)(frame)

@@ -15,7 +15,7 @@ from attrs import Factory, evolve
 
 from modelcheck.interpreter.choices import choices, decider
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.terms import (
     Absent,
@@ -86,7 +86,7 @@ class Blame:
 def blame(term: Term, frame: Frame) -> Blame:
     """Why the predicate is false in the frame (or true, if it is true)."""
     search = _Search()
-    value = bool(search.meanings.of(term)(frame))
+    value = bool(search.evaluators.of(term)(frame))
     return search.explain(term, frame, value)
 
 
@@ -118,14 +118,14 @@ def _word(value: bool) -> str:
 
 @define
 class _Search:
-    meanings: Meanings = Factory(Meanings)
+    evaluators: Evaluators = Factory(Evaluators)
     witnesses: list[tuple[str, str]] = Factory(list)
     calls: list[Part] = Factory(list)
     choices: list[str] = Factory(list)
 
     def explain(self, term: Term, frame: Frame, value: bool) -> Blame:
         """Why `term` has the value that it has."""
-        of = self.meanings.of
+        of = self.evaluators.of
         match term:
             case Not(operand):
                 why = self.explain(operand, frame, not value)
@@ -159,10 +159,10 @@ class _Search:
                 return self._leaf(term, frame, value)
 
     def _first(self, operands: tuple[Term, ...], frame: Frame, value: bool) -> Term:
-        return next(each for each in operands if bool(self.meanings.of(each)(frame)) is value)
+        return next(each for each in operands if bool(self.evaluators.of(each)(frame)) is value)
 
     def _choose(self, term: Forall | Exists, body: Term, frame: Frame, value: bool) -> Blame:
-        decided = decider(term.binders, self.meanings.of(body), value, self.meanings.of)(frame)
+        decided = decider(term.binders, self.evaluators.of(body), value, self.evaluators.of)(frame)
         assert decided, "a quantifier's value comes from one of its choices"
         self.witnesses += _chosen(term.binders, frame)
         return self.explain(body, frame, value)
@@ -177,7 +177,7 @@ class _Search:
     def _go_through(self, term: Forall | Exists, frame: Frame, value: bool) -> Iterator[str]:
         """What decides a quantifier: a choice that settles it, or the first of all there are."""
         settled = value is isinstance(term, Exists)
-        of = self.meanings.of
+        of = self.evaluators.of
         frame = evolve(frame, names=dict(frame.names))
         said = 0
         if settled:
@@ -187,7 +187,7 @@ class _Search:
                 yield "and so on for the other choices"
                 return
             inside = evolve(frame, names=dict(frame.names))
-            why = _Search(self.meanings).explain(term.body, inside, value)
+            why = _Search(self.evaluators).explain(term.body, inside, value)
             chosen = dict(_chosen(term.binders, frame))
             with_ = ", ".join(f"{name} = {shown}" for name, shown in chosen.items())
             yield f"for {with_}: {clause(why, chosen)}"
@@ -228,7 +228,7 @@ class _Search:
                     yield part
             case Let(name, bound, body):
                 try:
-                    frame.names[name] = self.meanings.of(bound)(frame)
+                    frame.names[name] = self.evaluators.of(bound)(frame)
                 except Failed:
                     return
                 yield from self._parts(body, frame)
@@ -241,7 +241,7 @@ class _Search:
             if term.span is None or _is_constant(term):
                 continue
             try:
-                value = self.meanings.of(term)(frame)
+                value = self.evaluators.of(term)(frame)
             except Failed:  # beyond where evaluation stopped
                 continue
             yield Part(term.span, visible(show(term.type, value)))

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 
 from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.model import Action, Check, ExpectProperty
 from modelcheck.model.statements import Guard
 from modelcheck.results.conclude import without_fairness
@@ -84,7 +84,7 @@ def _is_false(guard: Guard) -> bool:
     if guard.condition.span is None:
         return False
     try:
-        return not Meanings().of(guard.condition)(Frame((), {}))
+        return not Evaluators().of(guard.condition)(Frame((), {}))
     except (Failed, LookupError):  # it reads the state, which is empty here, or a name
         return False
 

@@ -13,11 +13,11 @@ from typing import Any, NamedTuple, TypeAlias
 
 from attrs import Factory
 
-from modelcheck.interpreter.choices import Quantified, acceptance, quantified_meaning
-from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.choices import Quantified, acceptance, quantified_evaluator
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.interpreter.next_state import Written
-from modelcheck.interpreter.statements import Statements, guard_meaning
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.statements import Statements, guard_evaluator
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
@@ -59,12 +59,12 @@ class Observed:
     written: Written = Factory(Written)
 
 
-class Observer(Meanings):
+class Observer(Evaluators):
     """Observes the steps of one model."""
 
     def __init__(self) -> None:
         super().__init__()
-        self._plain, self._notes = Meanings().of, Notes()
+        self._plain, self._notes = Evaluators().of, Notes()
         self._statements = Statements(self)
 
     def observe(self, state: State, step: Step) -> Observed:
@@ -84,12 +84,12 @@ class Observer(Meanings):
                     accept(frame)
             if len(step.arguments) == len(step.action.binders):
                 for each in body[:first_update]:
-                    guard_meaning(each, self)(frame)
+                    guard_evaluator(each, self)(frame)
                 self._notes = seen.updates  # a `let` behind the last guard counts for both
                 self._statements.block(body[guards:])(frame, seen.written)
         return seen
 
-    def _build(self, term: core.Term) -> Meaning:
+    def _build(self, term: core.Term) -> Evaluator:
         meaning = self._quantified(term) if isinstance(term, Quantified) else super()._build(term)
 
         def noting(frame: Frame) -> Any:
@@ -126,7 +126,7 @@ class Observer(Meanings):
             case _:
                 return inside
 
-    def _quantified(self, term: Quantified) -> Meaning:
+    def _quantified(self, term: Quantified) -> Evaluator:
         """It hears the messages that it collects, or that make its body true."""
         binders = (term.binder,) if isinstance(term, core.The) else term.binders
         body = term.head if isinstance(term, core.Collect) else term.body
@@ -139,12 +139,12 @@ class Observer(Meanings):
                 self._notes.heard += [one for each in binders for one in self._chosen(each, frame)]
             return value
 
-        def of(part: core.Term) -> Meaning:
+        def of(part: core.Term) -> Evaluator:
             if _is_in_channel(part) and any(part is each for each in domains):
                 return self._plain(part)
             return noting if part is body else self.of(part)
 
-        return quantified_meaning(term, of)
+        return quantified_evaluator(term, of)
 
     def _chosen(self, binder: core.Binder, frame: Frame) -> list[Heard]:
         domain = binder.domain

@@ -159,7 +159,7 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
     nowhere = Frame((), {})
     types = {b.name: b.type for b in each.binders}
     types |= {name: term.type for b in each.binders for name, term in b.lets}
-    for _ in choices(each.binders, Semantics(model).meanings.of)(nowhere):
+    for _ in choices(each.binders, Semantics(model).evaluators.of)(nowhere):
         names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 

@@ -141,6 +141,6 @@ def _holds(
 
 def _true(semantics: Semantics, parts: Sequence[Term], frame: Frame) -> bool:
     try:
-        return all(semantics.meanings.of(part)(frame) for part in parts)
+        return all(semantics.evaluators.of(part)(frame) for part in parts)
     except Failed:
         return False

@@ -10,10 +10,10 @@ from attrs import evolve
 
 from modelcheck.interpreter.bounds import bounds_checker
 from modelcheck.interpreter.choices import domain_values
-from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.interpreter.next_state import Written, write_all
-from modelcheck.interpreter.statements import Statements, guard_meaning
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.statements import Statements, guard_evaluator
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.events import Answer
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Claim, Initial, Operation, SequentialObject
@@ -34,9 +34,9 @@ class Sequential:
 
     def __init__(self, declared: SequentialObject) -> None:
         self.declared = declared
-        meanings = Meanings()
-        self._operations = [_Operation(each, meanings) for each in declared.operations]
-        self._initial = [_first_values(each, meanings) for each in declared.initial]
+        evaluators = Evaluators()
+        self._operations = [_Operation(each, evaluators) for each in declared.operations]
+        self._initial = [_first_values(each, evaluators) for each in declared.initial]
 
     def first(self) -> Iterator[State]:
         """The states in which the object may begin."""
@@ -53,10 +53,10 @@ class Sequential:
 
 
 class _Operation:
-    def __init__(self, operation: Operation, meanings: Meanings) -> None:
+    def __init__(self, operation: Operation, evaluators: Evaluators) -> None:
         self.names = [name for name, _ in operation.parameters]
-        self.guards = [guard_meaning(each, meanings) for each in operation.guards]
-        self.updates = Statements(meanings).block(operation.updates)
+        self.guards = [guard_evaluator(each, evaluators) for each in operation.guards]
+        self.updates = Statements(evaluators).block(operation.updates)
         self.fits = None
         if operation.result is not None:
             what = f"the result of `{operation.name}`"
@@ -75,12 +75,12 @@ class _Operation:
         return after, answer
 
 
-def _first_values(first: Initial, meanings: Meanings) -> list[Value]:
+def _first_values(first: Initial, evaluators: Evaluators) -> list[Value]:
     frame = Frame((), {})
     if first.value is not None:
-        return [meanings.of(first.value)(frame)]
+        return [evaluators.of(first.value)(frame)]
     assert first.choice is not None, "a variable has an initial value"
-    domain: Meaning = domain_values(first.choice, meanings.of)
+    domain: Evaluator = domain_values(first.choice, evaluators.of)
     return sorted(domain(frame))
 
 

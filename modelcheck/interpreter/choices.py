@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.members import is_unordered
-from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, undefined
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, undefined
 from modelcheck.model.error_text import the_clause
 from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll, polling
@@ -37,7 +37,7 @@ Quantified: TypeAlias = Collect | Forall | Exists | Count | Sum | The
 _FEW_VALUES = 32
 
 
-def domain_values(domain: Domain, of: Of, *, occurrences: bool = False) -> Meaning:
+def domain_values(domain: Domain, of: Of, *, occurrences: bool = False) -> Evaluator:
     """What a domain goes through, in its order: an iterable that may be used only once.
 
     Every loop over a model's choices uses this, so here evaluation can be stopped: the meaning and
@@ -57,7 +57,7 @@ def domain_values(domain: Domain, of: Of, *, occurrences: bool = False) -> Meani
     return values
 
 
-def _domain_values(domain: Domain, of: Of, occurrences: bool) -> Meaning:
+def _domain_values(domain: Domain, of: Of, occurrences: bool) -> Evaluator:
     match domain:
         case Values(term):
             repeats = isinstance(term.type, Bag | Seq) and not occurrences
@@ -72,7 +72,7 @@ def _domain_values(domain: Domain, of: Of, occurrences: bool) -> Meaning:
             assert_never(domain)
 
 
-def _distinct(collection: Meaning) -> Meaning:
+def _distinct(collection: Evaluator) -> Evaluator:
     return lambda frame: dict.fromkeys(collection(frame))
 
 
@@ -114,7 +114,7 @@ def _choices_of_one(binder: Binder, rest: Choices | None, of: Of, occurrences: b
     return walk
 
 
-def acceptance(binder: Binder, of: Of) -> Meaning | None:
+def acceptance(binder: Binder, of: Of) -> Evaluator | None:
     """Whether `where` accepts the binder's name, and binds what its pattern binds; None: always."""
     where = None if binder.where is None else of(binder.where)
     lets = [(name, of(value)) for name, value in binder.lets]
@@ -136,7 +136,7 @@ def acceptance(binder: Binder, of: Of) -> Meaning | None:
 # --- terms over choices ------------------------------------------------------------
 
 
-def quantified_meaning(term: Quantified, of: Of) -> Meaning:
+def quantified_evaluator(term: Quantified, of: Of) -> Evaluator:
     """The meaning of a quantifier, count, sum, comprehension or `the`."""
     match term:
         case Forall():
@@ -155,12 +155,12 @@ def quantified_meaning(term: Quantified, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _each(walk: Choices, body: Meaning, frame: Frame) -> Iterable[Any]:
+def _each(walk: Choices, body: Evaluator, frame: Frame) -> Iterable[Any]:
     for _ in walk(frame):
         yield body(frame)
 
 
-def decider(binders: Sequence[Binder], body: Meaning, deciding: bool, of: Of) -> Meaning:
+def decider(binders: Sequence[Binder], body: Evaluator, deciding: bool, of: Of) -> Evaluator:
     """Whether the body is `deciding` for some choice; the first such choice stays in the frame.
 
     Members have no order: one without a value is an error only if no other one decides.
@@ -187,7 +187,7 @@ def decider(binders: Sequence[Binder], body: Meaning, deciding: bool, of: Of) ->
     return decides
 
 
-def _sum(walk: Choices, body: Meaning) -> Meaning:
+def _sum(walk: Choices, body: Evaluator) -> Evaluator:
     def total(frame: Frame) -> int:
         number = 0
         for _ in walk(frame):
@@ -197,7 +197,7 @@ def _sum(walk: Choices, body: Meaning) -> Meaning:
     return total
 
 
-def _the(term: The, walk: Choices, body: Meaning) -> Meaning:
+def _the(term: The, walk: Choices, body: Evaluator) -> Evaluator:
     name, type_, span = term.binder.name, term.binder.type, term.span
 
     def the(frame: Frame) -> Any:

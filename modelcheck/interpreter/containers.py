@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeAlias, assert_never
 
-from modelcheck.interpreter.frame import Failed, Frame, Meaning, Of, no_key, undefined
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
 from modelcheck.model.error_text import empty_clause, index_failure
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import (
@@ -41,7 +41,7 @@ _Sequence: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
 Container: TypeAlias = _Literal | _Question | _Sequence
 
 
-def container_meaning(term: Container, of: Of) -> Meaning:
+def container_evaluator(term: Container, of: Of) -> Evaluator:
     """The meaning of a term that makes, asks or takes apart a collection."""
     match term:
         case SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
@@ -56,7 +56,7 @@ def container_meaning(term: Container, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _literal(term: _Literal, of: Of) -> Meaning:
+def _literal(term: _Literal, of: Of) -> Evaluator:
     match term:
         case SetOf():
             return _items(make_set, [of(each) for each in term.items])
@@ -72,11 +72,11 @@ def _literal(term: _Literal, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _items(make: Callable[[list[Any]], tuple[Any, ...]], items: list[Meaning]) -> Meaning:
+def _items(make: Callable[[list[Any]], tuple[Any, ...]], items: list[Evaluator]) -> Evaluator:
     return lambda frame: make([item(frame) for item in items])
 
 
-def _map(term: MapOf, body: Meaning) -> Meaning:
+def _map(term: MapOf, body: Evaluator) -> Evaluator:
     assert isinstance(term.type, Map)
     name, keys = term.name, values_of(term.type.key)
 
@@ -90,7 +90,7 @@ def _map(term: MapOf, body: Meaning) -> Meaning:
     return each
 
 
-def _question(term: _Question, of: Of) -> Meaning:
+def _question(term: _Question, of: Of) -> Evaluator:
     match term:
         case In():
             element, collection = of(term.element), of(term.collection)
@@ -115,7 +115,7 @@ def _question(term: _Question, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _combine(term: Combine, of: Of) -> Meaning:
+def _combine(term: Combine, of: Of) -> Evaluator:
     left, right = of(term.left), of(term.right)
     match term.operator:
         case "union":
@@ -128,7 +128,7 @@ def _combine(term: Combine, of: Of) -> Meaning:
             assert_never(term.operator)
 
 
-def _extreme(term: Extreme, collection: Meaning) -> Meaning:
+def _extreme(term: Extreme, collection: Evaluator) -> Evaluator:
     choose = min if term.which == "min" else max
 
     def extreme(frame: Frame) -> Any:
@@ -140,7 +140,7 @@ def _extreme(term: Extreme, collection: Meaning) -> Meaning:
     return extreme
 
 
-def _part(term: _Sequence, of: Of) -> Meaning:
+def _part(term: _Sequence, of: Of) -> Evaluator:
     match term:
         case At():
             return _at(term, of)
@@ -160,7 +160,7 @@ def _part(term: _Sequence, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _at(term: At, of: Of) -> Meaning:
+def _at(term: At, of: Of) -> Evaluator:
     sequence, index, span = of(term.sequence), of(term.index), term.span
 
     def at(frame: Frame) -> Any:
@@ -172,7 +172,7 @@ def _at(term: At, of: Of) -> Meaning:
     return at
 
 
-def _slice(term: Slice, of: Of) -> Meaning:
+def _slice(term: Slice, of: Of) -> Evaluator:
     sequence, low = of(term.sequence), of(term.low)
     if term.high is None:
         return lambda frame: sequence(frame)[max(1, low(frame)) - 1 :]
@@ -185,7 +185,7 @@ def _slice(term: Slice, of: Of) -> Meaning:
     return cut
 
 
-def _end(term: End | Rest, sequence: Meaning) -> Meaning:
+def _end(term: End | Rest, sequence: Evaluator) -> Evaluator:
     parts: dict[str, Any] = {"first": 0, "last": -1, "rest": slice(1, None)}
     word = term.which if isinstance(term, End) else "rest"
     part = parts[word]
@@ -199,7 +199,7 @@ def _end(term: End | Rest, sequence: Meaning) -> Meaning:
     return end
 
 
-def _lookup(term: Lookup, of: Of) -> Meaning:
+def _lookup(term: Lookup, of: Of) -> Evaluator:
     map_, key, key_type, span = of(term.map), of(term.key), term.key.type, term.span
     map_type = term.map.type
     assert isinstance(map_type, Map)

@@ -31,8 +31,8 @@ class Frame:
 
 # `Any` and not `Value`: that a value has the form of its term's type is the resolver's
 # promise, and spelling it out in casts would bury the meaning.
-Meaning: TypeAlias = Callable[[Frame], Any]
-Of: TypeAlias = Callable[[Term], Meaning]
+Evaluator: TypeAlias = Callable[[Frame], Any]
+Of: TypeAlias = Callable[[Term], Evaluator]
 
 
 class Failed(Exception):

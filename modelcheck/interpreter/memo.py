@@ -8,8 +8,8 @@ from __future__ import annotations
 from operator import itemgetter
 from typing import Any
 
-from modelcheck.interpreter.frame import Frame, Meaning
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.frame import Evaluator, Frame
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.terms import Call, Function, Next, Read, Result, Term
 from modelcheck.model.visit import walk
 
@@ -17,22 +17,22 @@ _MOST = 20_000
 """So many values of one term are kept."""
 
 
-class RememberingMeanings(Meanings):
+class MemoizingEvaluators(Evaluators):
     """The same meanings. Failures are not remembered, nor is what speaks of a step."""
 
     def __init__(self) -> None:
         super().__init__()
         self._reads: dict[int, tuple[Term, set[int | None]]] = {}
 
-    def _build_function(self, function: Function) -> Meaning:
+    def _build_function(self, function: Function) -> Evaluator:
         return self._remembered(super()._build_function(function), function.body)
 
-    def of_state(self, term: Term) -> Meaning:
+    def of_state(self, term: Term) -> Evaluator:
         """The meaning of a term without free names."""
         meaning = self._remembered(self.of(term), term)
         return lambda frame: meaning(Frame(frame.state, {}, frame.after, frame.result))
 
-    def _remembered(self, meaning: Meaning, term: Term) -> Meaning:
+    def _remembered(self, meaning: Evaluator, term: Term) -> Evaluator:
         """For frames that have the term's free names, in one order, and no others."""
         reads = self._read_by(term)
         if None in reads:

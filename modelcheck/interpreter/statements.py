@@ -12,10 +12,10 @@ from typing import Any, assert_never
 
 from modelcheck.interpreter.bounds import bounds_checker, fit_test
 from modelcheck.interpreter.choices import choices
-from modelcheck.interpreter.frame import Frame, Meaning, Of, slot
+from modelcheck.interpreter.frame import Evaluator, Frame, Of, slot
 from modelcheck.interpreter.markers import Tracker, marker_execution
 from modelcheck.interpreter.next_state import Execution, Step, Write, Written
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.statements import (
     AbandonOperation,
     Assign,
@@ -46,8 +46,8 @@ class Statements:
     returned  positions of the claims of whose objects an operation has returned
     """
 
-    def __init__(self, meanings: Meanings, tracker: Tracker | None = None) -> None:
-        self._meanings, self._tracker = meanings, tracker
+    def __init__(self, evaluators: Evaluators, tracker: Tracker | None = None) -> None:
+        self._evaluators, self._tracker = evaluators, tracker
         self.returned: set[int] = set()
         self._effects: dict[int, tuple[Effect, Execution]] = {}
 
@@ -68,7 +68,7 @@ class Statements:
         return known[1]
 
     def _build(self, statement: Statement) -> Execution:
-        of = self._meanings.of
+        of = self._evaluators.of
         match statement:
             case Guard():
                 raise ValueError("a guard stands before every update, and in no block")
@@ -95,7 +95,7 @@ class Statements:
                 assert_never(statement)
 
     def _repeat(self, statement: Repeat) -> Execution:
-        walk, body = choices(statement.binders, self._meanings.of), self.block(statement.body)
+        walk, body = choices(statement.binders, self._evaluators.of), self.block(statement.body)
 
         def repeat(frame: Frame, written: Written) -> None:
             for _ in walk(frame):
@@ -108,7 +108,7 @@ class Statements:
         parameters = [
             (
                 name,
-                self._meanings.of(argument),
+                self._evaluators.of(argument),
                 bounds_checker(type_, f"`{name}` of `{effect.name}`", "would be", argument.span),
             )
             for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True)
@@ -125,13 +125,13 @@ class Statements:
         return invoke
 
 
-def guard_meaning(statement: Statement, meanings: Meanings) -> Meaning:
+def guard_evaluator(statement: Statement, evaluators: Evaluators) -> Evaluator:
     """A guard's condition; a `let` between guards binds, and lets pass."""
     match statement:
         case Guard():
-            return meanings.of(statement.condition)
+            return evaluators.of(statement.condition)
         case Bind():
-            name, value = statement.name, meanings.of(statement.value)
+            name, value = statement.name, evaluators.of(statement.value)
 
             def bind(frame: Frame) -> bool:
                 frame.names[name] = value(frame)
@@ -142,14 +142,14 @@ def guard_meaning(statement: Statement, meanings: Meanings) -> Meaning:
             raise ValueError("a guard stands before every update")
 
 
-def _bind(name: str, value: Meaning) -> Execution:
+def _bind(name: str, value: Evaluator) -> Execution:
     def bind(frame: Frame, written: Written) -> None:
         frame.names[name] = value(frame)
 
     return bind
 
 
-def _choice(condition: Meaning, then: Execution, otherwise: Execution) -> Execution:
+def _choice(condition: Evaluator, then: Execution, otherwise: Execution) -> Execution:
     def choose(frame: Frame, written: Written) -> None:
         (then if condition(frame) else otherwise)(frame, written)
 

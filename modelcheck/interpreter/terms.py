@@ -16,9 +16,9 @@ import operator
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.interpreter.bounds import BoundsChecker, bounds_checker
-from modelcheck.interpreter.choices import quantified_meaning
-from modelcheck.interpreter.containers import container_meaning
-from modelcheck.interpreter.frame import Frame, Meaning, Of, no_key, undefined
+from modelcheck.interpreter.choices import quantified_evaluator
+from modelcheck.interpreter.containers import container_evaluator
+from modelcheck.interpreter.frame import Evaluator, Frame, Of, no_key, undefined
 from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_clause, no_field_clause
 from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
@@ -81,17 +81,17 @@ from modelcheck.model.types import Form, Sort, Union
 from modelcheck.model.values import NONE, key_positions, values_of
 
 
-class Meanings:
+class Evaluators:
     """The meanings of the terms and functions of one model, each built once.
 
     Keyed by identity: to compare two terms is to walk them.
     """
 
     def __init__(self) -> None:
-        self._terms: dict[int, tuple[Term, Meaning]] = {}
-        self._calls: dict[int, tuple[Function, Meaning]] = {}
+        self._terms: dict[int, tuple[Term, Evaluator]] = {}
+        self._calls: dict[int, tuple[Function, Evaluator]] = {}
 
-    def of(self, term: Term) -> Meaning:
+    def of(self, term: Term) -> Evaluator:
         """The term's meaning."""
         known = self._terms.get(id(term))
         if known is None:
@@ -99,17 +99,17 @@ class Meanings:
             known = self._terms[id(term)] = (term, self._build(term))
         return known[1]
 
-    def of_function(self, function: Function) -> Meaning:
+    def of_function(self, function: Function) -> Evaluator:
         """The meaning of a function's body, in a frame that has its parameters."""
         known = self._calls.get(id(function))
         if known is None:
             known = self._calls[id(function)] = (function, self._build_function(function))
         return known[1]
 
-    def _build_function(self, function: Function) -> Meaning:
+    def _build_function(self, function: Function) -> Evaluator:
         return _function(function, self.of)
 
-    def _build(self, term: Term) -> Meaning:
+    def _build(self, term: Term) -> Evaluator:
         match term:
             case Truth() | Number() | Absent() | Parameter() | Universe():
                 return _constant(term)
@@ -128,9 +128,9 @@ class Meanings:
                 | Size() | IsEmpty() | Extreme() | Majority() | At() | Slice() | End() | Rest()
                 | Concat() | Lookup() | Multiplicity()
             ):  # fmt: skip
-                return container_meaning(term, self.of)
+                return container_evaluator(term, self.of)
             case Collect() | Forall() | Exists() | Count() | Sum() | The():
-                return quantified_meaning(term, self.of)
+                return quantified_evaluator(term, self.of)
             case _:
                 assert_never(term)
 
@@ -142,7 +142,7 @@ _Connective: TypeAlias = Not | And | Or | Implies | If
 _Relation: TypeAlias = Equal | Compare | Arithmetic | ExtremeOfTwo
 
 
-def _constant(term: _Constant) -> Meaning:
+def _constant(term: _Constant) -> Evaluator:
     match term:
         case Truth() | Number():
             value = term.value
@@ -161,7 +161,7 @@ def _constant(term: _Constant) -> Meaning:
 # --- reading -----------------------------------------------------------------------
 
 
-def _reading(term: _Reading, of: Of) -> Meaning:
+def _reading(term: _Reading, of: Of) -> Evaluator:
     match term:
         case Name():
             name = term.name
@@ -178,7 +178,7 @@ def _reading(term: _Reading, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _read(term: Read, of: Of) -> Meaning:
+def _read(term: Read, of: Of) -> Evaluator:
     position = term.variable.position
     if term.index is None:
         return lambda frame: frame.state[position]
@@ -201,7 +201,7 @@ def _read(term: Read, of: Of) -> Meaning:
     return read
 
 
-def _next(body: Meaning) -> Meaning:
+def _next(body: Evaluator) -> Evaluator:
     def later(frame: Frame) -> Any:
         assert frame.after is not None, "only a step has a state after"
         return body(Frame(frame.after, frame.names, None, frame.result))
@@ -209,7 +209,7 @@ def _next(body: Meaning) -> Meaning:
     return later
 
 
-def _result(term: Result) -> Meaning:
+def _result(term: Result) -> Evaluator:
     def result(frame: Frame) -> Any:
         if not frame.result:
             raise undefined(NO_RESULT, term.span)
@@ -218,7 +218,7 @@ def _result(term: Result) -> Meaning:
     return result
 
 
-def _let(name: str, value: Meaning, body: Meaning) -> Meaning:
+def _let(name: str, value: Evaluator, body: Evaluator) -> Evaluator:
     def let(frame: Frame) -> Any:
         frame.names[name] = value(frame)
         return body(frame)
@@ -226,7 +226,7 @@ def _let(name: str, value: Meaning, body: Meaning) -> Meaning:
     return let
 
 
-def _function(function: Function, of: Of) -> Meaning:
+def _function(function: Function, of: Of) -> Evaluator:
     body = of(function.body)
     fit = bounds_checker(function.result, f"`{function.name}`", "would return", function.body.span)
     if fit is None:
@@ -240,7 +240,7 @@ def _function(function: Function, of: Of) -> Meaning:
     return judged
 
 
-def _call(term: Call, of: Of, body: Meaning) -> Meaning:
+def _call(term: Call, of: Of, body: Evaluator) -> Evaluator:
     parameters = [
         (
             name,
@@ -265,7 +265,7 @@ def _call(term: Call, of: Of, body: Meaning) -> Meaning:
 # --- unions, options ---------------------------------------------------------------
 
 
-def _union(term: _Union, of: Of) -> Meaning:
+def _union(term: _Union, of: Of) -> Evaluator:
     match term:
         case Make():
             return _make(term, of)
@@ -288,7 +288,7 @@ def _union(term: _Union, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _make(term: Make, of: Of) -> Meaning:
+def _make(term: Make, of: Of) -> Evaluator:
     assert isinstance(term.type, Union)
     form, number = term.type.forms[term.form], term.form
     if not form.fields:
@@ -321,7 +321,7 @@ def field_checker(form: Form, name: str, value: Term) -> BoundsChecker | None:
     )
 
 
-def _item(term: Item, of: Of) -> Meaning:
+def _item(term: Item, of: Of) -> Evaluator:
     option, span = of(term.option), term.span
 
     def item(frame: Frame) -> Any:
@@ -343,7 +343,7 @@ def position_in(union: Union, name: str) -> list[int | None]:
     return [place(form) for form in union.forms]
 
 
-def _get(term: Get, of: Of) -> Meaning:
+def _get(term: Get, of: Of) -> Evaluator:
     subject, union, name, span = of(term.subject), term.subject.type, term.field, term.span
     assert isinstance(union, Union)
     places = [None if place is None else place + 1 for place in term.places]
@@ -358,7 +358,7 @@ def _get(term: Get, of: Of) -> Meaning:
     return get
 
 
-def _replace(term: Replace, of: Of) -> Meaning:
+def _replace(term: Replace, of: Of) -> Evaluator:
     subject, union = of(term.subject), term.type
     assert isinstance(union, Union)
     fields = [(position_in(union, name), name, of(value)) for name, value in term.fields]
@@ -384,7 +384,7 @@ def _replace(term: Replace, of: Of) -> Meaning:
 # --- connectives, numbers ----------------------------------------------------------
 
 
-def _connective(term: _Connective, of: Of) -> Meaning:
+def _connective(term: _Connective, of: Of) -> Evaluator:
     match term:
         case Not():
             operand = of(term.operand)
@@ -403,7 +403,7 @@ def _connective(term: _Connective, of: Of) -> Meaning:
             assert_never(term)
 
 
-def _and(operands: list[Meaning]) -> Meaning:
+def _and(operands: list[Evaluator]) -> Evaluator:
     def conjunction(frame: Frame) -> bool:
         for operand in operands:  # noqa: SIM110  (a generator here would cost a frame per depth)
             if not operand(frame):
@@ -413,7 +413,7 @@ def _and(operands: list[Meaning]) -> Meaning:
     return conjunction
 
 
-def _or(operands: list[Meaning]) -> Meaning:
+def _or(operands: list[Evaluator]) -> Evaluator:
     def disjunction(frame: Frame) -> bool:
         for operand in operands:  # noqa: SIM110
             if operand(frame):
@@ -423,7 +423,7 @@ def _or(operands: list[Meaning]) -> Meaning:
     return disjunction
 
 
-def _relation(term: _Relation, of: Of) -> Meaning:
+def _relation(term: _Relation, of: Of) -> Evaluator:
     match term:
         case Equal():
             left, right = of(term.left), of(term.right)
@@ -443,7 +443,7 @@ def _relation(term: _Relation, of: Of) -> Meaning:
 _COMPARISONS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 
 
-def _compare(term: Compare, of: Of) -> Meaning:
+def _compare(term: Compare, of: Of) -> Evaluator:
     holds = _COMPARISONS[term.operator]
     if len(term.left) == 1:
         left, right = of(term.left[0]), of(term.right[0])
@@ -452,7 +452,7 @@ def _compare(term: Compare, of: Of) -> Meaning:
     return lambda frame: holds([m(frame) for m in lefts], [m(frame) for m in rights])
 
 
-def _arithmetic(term: Arithmetic, of: Of) -> Meaning:
+def _arithmetic(term: Arithmetic, of: Of) -> Evaluator:
     left, right = of(term.left), of(term.right)
     match term.operator:
         case "+":
@@ -467,7 +467,7 @@ def _arithmetic(term: Arithmetic, of: Of) -> Meaning:
             assert_never(term.operator)
 
 
-def _division(term: Arithmetic, left: Meaning, right: Meaning) -> Meaning:
+def _division(term: Arithmetic, left: Evaluator, right: Evaluator) -> Evaluator:
     # By a positive divisor, Python's own division is the Euclidean one.
     divide = operator.floordiv if term.operator == "div" else operator.mod
 

@@ -13,7 +13,7 @@ from typing import Any, TypeAlias
 
 from modelcheck.interpreter.choices import subsets
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.terms import (
     And,
     Binder,
@@ -58,8 +58,8 @@ class Columns:
     pass over it: what is found here is a candidate, and never a verdict.
     """
 
-    def __init__(self, states: Sequence[State], meanings: Meanings) -> None:
-        self.states, self._meanings = states, meanings
+    def __init__(self, states: Sequence[State], evaluators: Evaluators) -> None:
+        self.states, self._evaluators = states, evaluators
         self.all = (1 << len(states)) - 1
         self._known: dict[tuple[Any, ...], Any] = {}
         self._free: dict[int, tuple[object, tuple[str, ...]]] = {}
@@ -194,7 +194,7 @@ class Columns:
                 operands.append(part)
                 return Name(len(operands) - 1, type=part.type)  # type: ignore[arg-type]
 
-            meaning = self._meanings.of(rebuilt(term, hole))
+            meaning = self._evaluators.of(rebuilt(term, hole))
             self._operators[id(term)] = operands, lambda values: meaning(Frame((), values))
         return self._operators[id(term)]
 

@@ -10,8 +10,8 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.interpreter.frame import Frame, Meaning
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.frame import Evaluator, Frame
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.lemmas.vocabulary import Atom
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Model
@@ -51,9 +51,9 @@ class Instance:
 
     def __init__(self, sizes: Mapping[str, int], proof: Proof) -> None:
         self.sizes, self.proof = dict(sizes), proof
-        self.meanings = Meanings()
+        self.evaluators = Evaluators()
         self._closed: dict[int, tuple[Any, Any]] = {}
-        self._meanings: dict[int, list[Meaning]] = {}
+        self._evaluators: dict[int, list[Evaluator]] = {}
 
     def closed(self, part: Any) -> Any:
         """A term, binder or property of the open model, as the instance has it."""
@@ -74,15 +74,17 @@ class Instance:
                 return evolve(part, size=self.sizes[name])
             case Int(low, high) if low is not None and high is not None:
                 nowhere = Frame((), {})
-                return Range(*(self.meanings.of(self.closed(end))(nowhere) for end in (low, high)))
+                return Range(
+                    *(self.evaluators.of(self.closed(end))(nowhere) for end in (low, high))
+                )
             case _:
                 return rebuilt(part, self.closed)
 
-    def meanings_of(self, atoms: list[Atom]) -> list[Meaning]:
+    def evaluators_of(self, atoms: list[Atom]) -> list[Evaluator]:
         """For the interpreter; the list is one that a vocabulary keeps."""
-        if id(atoms) not in self._meanings:
-            self._meanings[id(atoms)] = [self.meanings.of(self.closed(e.term)) for e in atoms]
-        return self._meanings[id(atoms)]
+        if id(atoms) not in self._evaluators:
+            self._evaluators[id(atoms)] = [self.evaluators.of(self.closed(e.term)) for e in atoms]
+        return self._evaluators[id(atoms)]
 
     def reachable(self, claims: Collection[str], settings: Settings) -> list[State]:
         """Some thousands of different reachable states, always the same; of few, all.

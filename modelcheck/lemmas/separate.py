@@ -127,7 +127,7 @@ class Rows:
         binders = self.instance.closed(self._vocabulary.binders((0, kind)))
         frame = Frame(self.state, {})
         with suppress(Failed):
-            for _ in choices(binders, self.instance.meanings.of)(frame):
+            for _ in choices(binders, self.instance.evaluators.of)(frame):
                 yield tuple(frame.names[each.name] for each in binders)
 
     def all(self, shape: Shape) -> list[int]:
@@ -151,7 +151,7 @@ class Rows:
 
     def _bits(self, block: Block, frame: Frame) -> int:
         bits = 0
-        for number, meaning in enumerate(self.instance.meanings_of(block.atoms)):
+        for number, meaning in enumerate(self.instance.evaluators_of(block.atoms)):
             try:
                 if meaning(frame):
                     bits |= 1 << number
@@ -168,7 +168,7 @@ class Sample:
     """Reachable states of one instance, all looked at together."""
 
     def __init__(self, vocabulary: Vocabulary, instance: Instance, states: Sequence[State]) -> None:
-        self.instance, self.columns = instance, Columns(states, instance.meanings)
+        self.instance, self.columns = instance, Columns(states, instance.evaluators)
         self._vocabulary = vocabulary
         self._elements: dict[int, list[tuple[int, Choice]]] = {}
         self._blocks: dict[tuple[int, ...], list[int]] = {}

@@ -20,7 +20,7 @@ def lasso_violates(semantics: Semantics, trace: Trace, liveness: Liveness) -> bo
     """
     for obligation in liveness.obligations:
         frame = Frame((), {})
-        for _ in choices(obligation.binders, semantics.meanings.of)(frame):
+        for _ in choices(obligation.binders, semantics.evaluators.of)(frame):
             with suppress(Failed):
                 if _violates(semantics, trace, obligation, frame.names):
                     return True

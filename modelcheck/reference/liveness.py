@@ -74,7 +74,7 @@ def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) ->
         why_open = Undecided.CONSTRAINED
     if why_open is not None:
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
-    view = View(run.graph.states, run.semantics.meanings.of, in_property(each.name))
+    view = View(run.graph.states, run.semantics.evaluators.of, in_property(each.name))
     try:
         broken = first_broken(run, each.obligations, view)
     except NoValue:

@@ -41,7 +41,7 @@ class RankChecker:
     def __init__(self, semantics: Semantics, ranking: Ranking, reliable: Reliable) -> None:
         self.semantics, self.ranking, self.reliable = semantics, ranking, reliable
         self.names: dict[str, Value] = {}
-        self.choices = choices(ranking.obligation.binders, semantics.meanings.of)
+        self.choices = choices(ranking.obligation.binders, semantics.evaluators.of)
         # The meanings of terms are kept by identity.
         self.owed, self.reached, self.changes = ranking.owed, ranking.reached, ranking.changes
         self.demands, self.false = ranking.demands, Not(ranking.obligation.goal)
@@ -142,7 +142,7 @@ class RankChecker:
 
     def _value(self, term: Term, state: State, after: State | None = None) -> Value | None:
         try:
-            value: Value = self.semantics.meanings.of(term)(Frame(state, dict(self.names), after))
+            value: Value = self.semantics.evaluators.of(term)(Frame(state, dict(self.names), after))
         except Failed:
             return None
         return value

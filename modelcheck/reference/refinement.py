@@ -167,7 +167,7 @@ class _Initial:
             return False
 
     def _first_values(self, begins: Initial, nowhere: Frame) -> Any:
-        of = self.abstract.meanings.of
+        of = self.abstract.evaluators.of
         if begins.value is not None:
             return (of(begins.value)(nowhere),)
         assert begins.choice is not None
@@ -187,7 +187,7 @@ def _judge_its_liveness(
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
             name = f"{each.name}.{claimed.name}"
-            view = View(mapped, abstract.meanings.of, in_property(name))
+            view = View(mapped, abstract.evaluators.of, in_property(name))
             try:
                 found = first_broken(run, claimed.obligations, view)
             except NoValue:

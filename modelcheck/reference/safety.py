@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from attrs import evolve
 
 from modelcheck.analysis.exceeded import reported_kind
-from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.lazy_attrs import define
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import (
@@ -61,7 +61,7 @@ class Errors:
 
     def ask(
         self,
-        holds: Meaning,
+        holds: Evaluator,
         frame: Frame,
         graph: Graph,
         state: int,
@@ -90,14 +90,14 @@ class Safety:
         self.unclear: set[str] = set()
         self.violated: dict[str, Targets] = {}
         self.witnessed: dict[str, Targets] = {}
-        self._of_states: list[tuple[str, Meaning, Targets, bool]] = []
-        self._of_steps: list[tuple[StepProperty, Meaning, Targets]] = []
+        self._of_states: list[tuple[str, Evaluator, Targets, bool]] = []
+        self._of_steps: list[tuple[StepProperty, Evaluator, Targets]] = []
         self._stops = None
         if semantics.model.stops is not None:
-            self._stops = semantics.meanings.of(semantics.model.stops)
+            self._stops = semantics.evaluators.of(semantics.model.stops)
         self._constraint = None
         if semantics.model.constraint is not None:
-            self._constraint = semantics.meanings.of(semantics.model.constraint)
+            self._constraint = semantics.evaluators.of(semantics.model.constraint)
         for each in semantics.model.properties:
             self._prepare(each, semantics)
         self._steps_of = {
@@ -123,7 +123,7 @@ class Safety:
             case _:
                 pass  # judged on the whole graph
 
-    def _judging(self, action: str) -> list[tuple[StepProperty, Event | None, Meaning, Targets]]:
+    def _judging(self, action: str) -> list[tuple[StepProperty, Event | None, Evaluator, Targets]]:
         """The step properties that speak of the action's steps, with the event that names it."""
         return [
             (each, event, holds, targets)
@@ -214,7 +214,7 @@ def step_frame(before: State, edge: Edge, after: State, event: Event | None) -> 
     return Frame(before, names, after, edge.result)
 
 
-def _has_order(each: Claim, semantics: Semantics) -> Meaning:
+def _has_order(each: Claim, semantics: Semantics) -> Evaluator:
     """Whether the operations so far can be put in an order."""
     tracker = semantics.tracker
     assert tracker is not None, "a model with a claim has a history"
@@ -222,22 +222,22 @@ def _has_order(each: Claim, semantics: Semantics) -> Meaning:
     return lambda frame: not tracker.is_violated(frame.state[-1], number)  # type: ignore[arg-type]
 
 
-def _in_state(parts: Sequence[Term], semantics: Semantics) -> Meaning:
+def _in_state(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
     """As `all_of`, for lines that speak of one state."""
-    meanings = [semantics.meanings.of_state(part) for part in parts]
-    return lambda frame: all(holds(frame) for holds in meanings)
+    evaluators = [semantics.evaluators.of_state(part) for part in parts]
+    return lambda frame: all(holds(frame) for holds in evaluators)
 
 
-def all_of(parts: Sequence[Term], semantics: Semantics) -> Meaning:
+def all_of(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
     """Whether all lines of a property hold, asked from the first to the last."""
-    meanings = [semantics.meanings.of(part) for part in parts]
-    if len(meanings) == 1:
-        return meanings[0]
-    return lambda frame: all(holds(frame) for holds in meanings)
+    evaluators = [semantics.evaluators.of(part) for part in parts]
+    if len(evaluators) == 1:
+        return evaluators[0]
+    return lambda frame: all(holds(frame) for holds in evaluators)
 
 
 def first_violated(parts: Sequence[Term], semantics: Semantics, frame: Frame) -> Term | None:
     """The first of the lines that is false; None if they are all true, or there is only one."""
     if len(parts) == 1:
         return None
-    return next((part for part in parts if not semantics.meanings.of(part)(frame)), None)
+    return next((part for part in parts if not semantics.evaluators.of(part)(frame)), None)

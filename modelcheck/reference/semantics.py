@@ -24,9 +24,9 @@ from modelcheck.analysis.equations import least_value
 from modelcheck.histories.numbering import BEGIN, tracker_of
 from modelcheck.interpreter.choices import acceptance, domain_values
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.memo import RememberingMeanings
+from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.interpreter.next_state import Written, reset, write_all
-from modelcheck.interpreter.statements import Statements, guard_meaning
+from modelcheck.interpreter.statements import Statements, guard_evaluator
 from modelcheck.model.events import Event
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Initial, Model
@@ -63,17 +63,17 @@ class Semantics:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.meanings = RememberingMeanings()
+        self.evaluators = MemoizingEvaluators()
         history = model.history
         self.tracker = None if history is None else tracker_of(history)
-        self.statements = Statements(self.meanings, self.tracker)
+        self.statements = Statements(self.evaluators, self.tracker)
         self._processes: dict[tuple[str, Value | None], Process] = {}
         self._actions = [_Steps(action, self) for action in model.actions]
         self._initial = [
             self._first_values(variable, first)
             for variable, first in zip(model.variables, model.initial, strict=True)
         ]
-        self._filters = [self.meanings.of(term) for term in model.init]
+        self._filters = [self.evaluators.of(term) for term in model.init]
 
     # --- states ---
 
@@ -167,9 +167,9 @@ class Semantics:
         if any(each.variable == variable for each in self.model.equations):
             return [least_value(variable.type)]
         if first.value is not None:
-            return [self.meanings.of(first.value)(Frame((), {}))]
+            return [self.evaluators.of(first.value)(Frame((), {}))]
         assert first.choice is not None, f"{variable.full_name} has no initial value"
-        return sorted(domain_values(first.choice, self.meanings.of)(Frame((), {})))
+        return sorted(domain_values(first.choice, self.evaluators.of)(Frame((), {})))
 
     # --- steps ---
 
@@ -220,7 +220,7 @@ class Semantics:
         for variable, first in zip(self.model.variables, self.model.initial, strict=True):
             if variable.volatile and variable.owner.name == owner.name:
                 assert first.value is not None, "a volatile variable has one initial value"
-                initial = self.meanings.of(first.value)(Frame((), {}))
+                initial = self.evaluators.of(first.value)(Frame((), {}))
                 state = reset(state, variable.position, slots, initial)
         return state
 
@@ -235,7 +235,7 @@ class Semantics:
 
     def evaluate(self, term: Term, state: State, names: dict[str, Value] | None = None) -> Value:
         """The value of a term that speaks of one state. Raises Failed."""
-        value: Value = self.meanings.of(term)(Frame(state, dict(names or {})))
+        value: Value = self.evaluators.of(term)(Frame(state, dict(names or {})))
         return value
 
 
@@ -252,13 +252,13 @@ class _Steps:
     def __init__(self, action: Action, semantics: Semantics) -> None:
         self.action = action
         self.semantics = semantics
-        of = semantics.meanings.of
+        of = semantics.evaluators.of
         self.names = [binder.name for binder in action.binders]
         self.header = [
             (binder.name, domain_values(binder.domain, of), acceptance(binder, of))
             for binder in action.binders
         ]
-        self.guards = [guard_meaning(each, semantics.meanings) for each in action.guards]
+        self.guards = [guard_evaluator(each, semantics.evaluators) for each in action.guards]
         self.limits = [each.limit if isinstance(each, Guard) else None for each in action.guards]
         self.updates = semantics.statements.block(action.updates)
         self.lane, self.collective = semantics.model.lane(action), is_collective(action)

@@ -47,7 +47,7 @@ def _said(run: Exploration, line: Line, frames: _Frames) -> Coverage:
 
 def _ever(run: Exploration, term: Term, wanted: bool, frames: _Frames) -> bool:
     """Whether it had the wanted value somewhere; to have none is not to be true."""
-    holds = run.semantics.meanings.of(term)
+    holds = run.semantics.evaluators.of(term)
     for frame in polling(frames()):
         try:
             value = bool(holds(frame))

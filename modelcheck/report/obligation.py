@@ -7,7 +7,7 @@ from itertools import pairwise
 from modelcheck.diagnose.fair_loop import changing_only_ghosts, put_off
 from modelcheck.diagnostics import listing
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.model import Liveness, Model, Obligation
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value, show
@@ -127,12 +127,12 @@ def _names(owed: Obligation, found: PropertyResult) -> dict[str, Value]:
     """Those that were chosen, and those that patterns after `where` bind."""
     frame = Frame((), {name: value for name, _, value in found.binding})
     for name, term in (each for binder in owed.binders for each in binder.lets):
-        frame.names[name] = Meanings().of(term)(frame)
+        frame.names[name] = Evaluators().of(term)(frame)
     return frame.names
 
 
 def _holds(term: Term, state: State, names: dict[str, Value]) -> bool:
     try:
-        return bool(Meanings().of(term)(Frame(state, dict(names))))
+        return bool(Evaluators().of(term)(Frame(state, dict(names))))
     except Failed:
         return False

@@ -22,7 +22,7 @@ from modelcheck.diagnose.after_error import possible_cause
 from modelcheck.diagnose.blame import Blame, blame, quoted
 from modelcheck.diagnose.timeline import Timeline, timeline
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     AlwaysPossible,
@@ -295,7 +295,7 @@ def _with_values(
     part = next((each for each in parts if each is found.part), None)
     try:
         if part is None:
-            of = Meanings().of
+            of = Evaluators().of
             part = next(each for each in parts if not of(each)(frame))
         why = blame(part, frame)
     except (Failed, StopIteration):

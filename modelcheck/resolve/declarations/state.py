@@ -9,8 +9,8 @@ from attrs import Factory
 from modelcheck.analysis.equations import any_value, in_choice, of_all, read_of, variables_read
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.interpreter.choices import domain_values
-from modelcheck.interpreter.frame import Failed, Frame, Meaning
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
@@ -378,7 +378,7 @@ class StateBlock:
         assert declared.choice is not None
         if self.collector.errors or not self.terms.settled(choice):
             return
-        of = domain_values(choice, Meanings().of)
+        of = domain_values(choice, Evaluators().of)
         for value in sorted(_evaluated(of, self.collector, declared.choice.span) or ()):
             if not self._judge_first(value, type_, declared, declared.choice.span):
                 return
@@ -455,11 +455,11 @@ def shown_misfit(kind: str, type_: Type, value: Value) -> str:
 
 def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:
     """The value of a closed term; None, with a diagnostic, if it has none."""
-    value: Value | None = _evaluated(Meanings().of(term), collector, span)
+    value: Value | None = _evaluated(Evaluators().of(term), collector, span)
     return value
 
 
-def _evaluated(meaning: Meaning, collector: Collector, span: Span) -> Any:
+def _evaluated(meaning: Evaluator, collector: Collector, span: Span) -> Any:
     """What a closed meaning gives; None, with a diagnostic, if that is nothing."""
     try:
         return meaning(Frame((), {}))

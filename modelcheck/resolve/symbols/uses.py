@@ -13,7 +13,7 @@ from modelcheck.resolve.symbols.names import GroupEntity, LowerEntity, Module, U
 from modelcheck.resolve.symbols.scope import Bound, Scope
 from modelcheck.source import Span
 
-Meaning: TypeAlias = UpperEntity | LowerEntity | Bound | Variable | Form | Field | Span
+Referent: TypeAlias = UpperEntity | LowerEntity | Bound | Variable | Form | Field | Span
 """What a name stands for, or where that is declared."""
 
 
@@ -35,7 +35,7 @@ class Uses:
     _declared: dict[int, tuple[Form | Field, Span]] = Factory(dict)
     """By identity, since types are equal wherever they were declared."""
 
-    def add(self, at: Span | None, meaning: Meaning | None, type_: Type | None = None) -> None:
+    def add(self, at: Span | None, meaning: Referent | None, type_: Type | None = None) -> None:
         """The last name in `at` has this meaning."""
         if not self.wanted or at is None:
             return

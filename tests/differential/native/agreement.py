@@ -13,7 +13,7 @@ from typing import Any
 from attrs import Factory, define, frozen
 
 from modelcheck.analysis.antecedent import lines_of
-from modelcheck.interpreter.frame import Failed, Frame, Meaning
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -124,8 +124,8 @@ class Referee:
     def __init__(self, model: Model) -> None:
         self.model = model
         self.semantics = semantics = Semantics(model)
-        self.of_states: list[tuple[int, Meaning, bool]] = []
-        self.of_steps: list[tuple[int, StepProperty, Meaning]] = []
+        self.of_states: list[tuple[int, Evaluator, bool]] = []
+        self.of_steps: list[tuple[int, StepProperty, Evaluator]] = []
         self.claims: list[int] = []
         for number, each in enumerate(model.properties):
             match each:
@@ -142,8 +142,8 @@ class Referee:
         self.constraint = self._meaning(model.constraint)
         self.stops = self._meaning(model.stops)
 
-    def _meaning(self, term: Any) -> Meaning | None:
-        return None if term is None else self.semantics.meanings.of(term)
+    def _meaning(self, term: Any) -> Evaluator | None:
+        return None if term is None else self.semantics.evaluators.of(term)
 
     def judge(self, state: State) -> Judged:
         frame, hits = Frame(state, {}), set[str]()
@@ -179,7 +179,7 @@ class Referee:
     def _first_false(self, number: int, frame: Frame) -> int:
         each = self.model.properties[number]
         assert isinstance(each, Invariant)
-        answers = (self.semantics.meanings.of(part)(frame) for part in each.parts)
+        answers = (self.semantics.evaluators.of(part)(frame) for part in each.parts)
         return 1 + next(i for i, answer in enumerate(answers) if not answer)
 
     def _said(self, each: Property, frame: Frame) -> set[str]:
@@ -263,7 +263,7 @@ class Referee:
                     yield number, event
 
 
-def _ask(holds: Meaning, frame: Frame) -> tuple[bool | None, Failure | None]:
+def _ask(holds: Evaluator, frame: Frame) -> tuple[bool | None, Failure | None]:
     try:
         return bool(holds(frame)), None
     except Failed as failed:

@@ -126,7 +126,7 @@ class _Search:
 
     def _ask(self, parts: tuple[Term, ...], frame: Frame, name: str, steps: int) -> bool | None:
         try:
-            return all(self.semantics.meanings.of(part)(frame) for part in parts)
+            return all(self.semantics.evaluators.of(part)(frame) for part in parts)
         except Failed as failed:
             self.result.see(failed.failure.kind, steps)
             self.result.unclear.add(name)

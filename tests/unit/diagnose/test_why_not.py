@@ -13,7 +13,7 @@ from modelcheck.cli import program
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.driver.nearest_enabled import first_taken, nearest_from
 from modelcheck.interpreter.frame import Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.types import (
@@ -328,13 +328,13 @@ def test_there_is_a_term_for_every_value(type_: Type, count: int) -> None:
     assert len(values) == count
     for value in values:
         term = constant(type_, value)
-        assert Meanings().of(term)(Frame((), {})) == value
+        assert Evaluators().of(term)(Frame((), {})) == value
 
 
 def test_there_is_one_for_a_map_of_maps() -> None:
     type_ = Map(NODE, Map(BOOL, NODE))
     for value in values_of(type_):
-        assert Meanings().of(constant(type_, value))(Frame((), {})) == value
+        assert Evaluators().of(constant(type_, value))(Frame((), {})) == value
 
 
 @pytest.mark.parametrize(

@@ -58,8 +58,10 @@ def test_a_clause_that_is_pasted_into_the_file_says_what_its_rows_say(name: str)
     rows = [Rows(vocabulary, instance, state) for state in states]
     sample, said = Sample(vocabulary, instance, states), set()
     for clause, term, line in zip(clauses, lemma.parts, read.parts, strict=True):
-        right = [pasted.meanings.of(line)(Frame(state, {})) for state in states]
-        assert [instance.meanings.of(instance.closed(term))(Frame(s, {})) for s in states] == right
+        right = [pasted.evaluators.of(line)(Frame(state, {})) for state in states]
+        assert [
+            instance.evaluators.of(instance.closed(term))(Frame(s, {})) for s in states
+        ] == right
         assert [not each.excluded_by(clause) for each in rows] == right
         assert sample.allows(clause) == all(right)
         said.add(all(right))
@@ -72,14 +74,14 @@ def test_columns_have_the_values_that_the_interpreter_gives(name: str, count: in
     specimen = corpus.specimen(name)
     assert isinstance(specimen, Specimen)
     states = (list(specimen.states) * count)[:count]
-    meanings = small(TICKETS)[1].meanings
-    columns, compared = Columns(states, meanings), 0
+    evaluators = small(TICKETS)[1].evaluators
+    columns, compared = Columns(states, evaluators), 0
     for term in walk(specimen.model.actions, called=False):
         if not isinstance(term, Term) or not is_closed(term):
             continue
         for number, state in enumerate(states):
             try:
-                right = meanings.of(term)(Frame(state, {}))
+                right = evaluators.of(term)(Frame(state, {}))
             except Failed:
                 continue
             assert columns.of(term, {}).get(right, 0) >> number & 1, term

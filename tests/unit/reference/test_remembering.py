@@ -7,7 +7,7 @@ import pytest
 from modelcheck import api
 from modelcheck.interpreter import memo
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.source import Source
 
 TEXT = """\
@@ -44,7 +44,7 @@ def test_values_and_failures_are_those_of_the_plain_meaning(most, monkeypatch):
     monkeypatch.setattr(memo, "_MOST", most)
     model = api.load_source(Source("sums.model", TEXT))["all"].model
     (even,), (grows,) = (each.parts for each in model.properties)
-    plain, kept = Meanings(), memo.RememberingMeanings()
+    plain, kept = Evaluators(), memo.MemoizingEvaluators()
     for right, ours in (plain.of(even), kept.of_state(even)), (plain.of(grows), kept.of(grows)):
         seen = set()
         for state in STATES:

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.terms import (
     Absent,
     And,
@@ -128,7 +128,7 @@ def over(collection) -> tuple[Binder, ...]:
 
 
 def value_of(term, *, state=(), after=None, result=(), names=None):
-    return Meanings().of(term)(Frame(state, dict(names or {}), after, result))
+    return Evaluators().of(term)(Frame(state, dict(names or {}), after, result))
 
 
 MEANINGS = {

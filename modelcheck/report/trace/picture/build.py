@@ -10,7 +10,7 @@ from attrs import evolve
 
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Meanings
+from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Read, Term
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Type, Union
@@ -89,7 +89,7 @@ def _row(
 def _add_term(
     rows: Sequence[Row], model: Model, trace: Trace, name: str, term: Term, full: bool
 ) -> None:
-    meaning, before = Meanings().of(term), None
+    meaning, before = Evaluators().of(term), None
     read = {each.variable for each in walk(term) if isinstance(each, Read)}
     is_known = read.issubset(model.visible_variables)
     for row in (each for each in rows if each.taken):
