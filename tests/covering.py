@@ -37,7 +37,7 @@ def branches(path: Path) -> set[Branch]:
     coverage = Coverage(data_file=None, branch=True, include=MEASURED)
     with coverage.collect():
         lower(check.model, WRITTEN[0], detailed=True)
-        api.check(check, Limits(states=5), "referee")
+        api.check(check, Limits(states=5), "reference")
     data = coverage.get_data()
     return {(name, *arc) for name in data.measured_files() for arc in data.arcs(name) or ()}
 

@@ -29,13 +29,13 @@ NEVER: End = ({"keep_going": True}, Limits())
 THREADS = (1, 2, 7)
 
 
-def differences(native: Outcome, referee: Outcome) -> Iterator[str]:
+def differences(native: Outcome, reference: Outcome) -> Iterator[str]:
     """What is not the same, readably."""
     for part in ("stats", "complete", "limits", "as_expected", "unmet", "warnings"):
-        ours, right = getattr(native, part), getattr(referee, part)
+        ours, right = getattr(native, part), getattr(reference, part)
         if ours != right:
             yield f"{part}: {ours}, rightly {right}"
-    for ours, right in zip(native.found, referee.found, strict=True):
+    for ours, right in zip(native.found, reference.found, strict=True):
         if ours != right:
             yield f"{ours}, rightly {right}"
         elif ours.trace != right.trace:
@@ -68,7 +68,7 @@ def compare(check: Check, *ends: End, threads: tuple[int, ...] = THREADS) -> Non
     """Fail unless counts, verdicts, traces, reasons and warnings are the same, or the refusals."""
     for how, limits in ends:
         try:
-            right = api.check(check, limits, "referee", **how)
+            right = api.check(check, limits, "reference", **how)
         except SpecError as refused:  # there is nothing to judge
             with pytest.raises(SpecError, match=re.escape(str(refused))):
                 api.check(check, limits, "native", **how)

@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from modelcheck.results.sample import Sampled
     from modelcheck.solver.queries import Settings as ProofSettings
 
-ENGINES = ("native", "referee")
+ENGINES = ("native", "reference")
 """How a model can be searched: the first is the default."""
 
 _MOST_CELLS = 10_000
@@ -422,7 +422,7 @@ def check(
 ) -> Outcome:
     """What a search of the check's model finds. Raises SpecError if there is nothing to judge.
 
-    engine      "native", or "referee": slow, and obviously right; they come to the same
+    engine      "native", or "reference": slow, and obviously right; they come to the same
     keep_going  search everything, even when all that the check lists is decided
     until       if given, search until each of these properties, or of `deadlock` and the four
                 errors, was seen violated (of `reachable`, satisfied); what else there is may
@@ -476,7 +476,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     """
     if options.engine not in ENGINES:
         raise ValueError(f"no engine {options.engine!r}; there is {', '.join(ENGINES)}")
-    if options.engine == "referee" and (options.checkpoint or options.cluster):
+    if options.engine == "reference" and (options.checkpoint or options.cluster):
         raise ValueError("checkpoints and clusters are for the native engine")
     from modelcheck.diagnose.after_error import with_possible_causes
     from modelcheck.diagnose.empty_check import nothing_to_check

@@ -132,9 +132,9 @@ _SHARED = (
         help="Search every state, even when all the check's expectations are decided.",
     ),
     click.option(
-        "--engine", type=click.Choice(["native", "referee"]), default="native",
+        "--engine", type=click.Choice(["native", "reference"]), default="native",
         show_default=True,
-        help="Search engine: native compiles the model to machine code; referee is the slow "
+        help="Search engine: native compiles the model to machine code; reference is the slow "
         "reference implementation.",
     ),
     click.option(

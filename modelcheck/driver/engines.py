@@ -39,10 +39,10 @@ def search(
         return Deadline(options.limits.seconds)
 
     def by_engine(sized: Check, options: SearchOptions, told: Progress | None) -> Outcome:
-        if options.engine == "referee":
-            from modelcheck.reference import engine as referee
+        if options.engine == "reference":
+            from modelcheck.reference import engine as reference
 
-            return referee.check(
+            return reference.check(
                 sized, options.limits, options.keep_going, told, options.until, engine_deadline()
             )
         from modelcheck.driver.search import native

@@ -227,7 +227,7 @@ def _searched(
     """
     shared = SearchOptions(threads=settings.threads, symmetry=symmetry)
     outcome = None
-    for engine, limits in (("referee", _FEW), ("native", most)):
+    for engine, limits in (("reference", _FEW), ("native", most)):
         if settings.deadline.has_expired or (
             outcome is not None and (not outcome.limits or is_enough(outcome))
         ):

@@ -53,7 +53,7 @@ def refusing_uncompiled() -> Iterator[None]:
             "not-native",
             f"the native engine cannot take {unsupported.what}",
             None if span is None else Label(span),
-            help=("`modelcheck check --engine referee` searches it, slowly",),
+            help=("`modelcheck check --engine reference` searches it, slowly",),
         )
         raise SpecError([diagnostic]) from None
 

@@ -25,7 +25,8 @@ class SearchOptions:
     """The options of one search. A new field is part of `cache_key` unless it says otherwise.
 
     limits      how far the search may go
-    engine      "native" or "referee". The reference engine uses `limits`, `keep_going` and `until`
+    engine      "native" or "reference". The reference engine uses `limits`, `keep_going` and
+                `until`
     keep_going  search every state, even when all expectations of the check are decided
     until       if given, search until each of these properties or errors was seen violated
     least       of all shortest traces, show the first in file order

@@ -25,7 +25,7 @@ def violations(outcome: Outcome) -> dict[str, int | None]:
 def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     file = api.load_file(path)
     check = file[next(iter(file))]
-    searched = api.check(check, engine="referee", keep_going=True)
+    searched = api.check(check, engine="reference", keep_going=True)
     assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
     for proved in file.prove(settings=Settings(suggest=False)) if file.proofs else ():
         assert (proved.standing is Standing.PROVED) == (not violations(searched))

@@ -43,10 +43,10 @@ def _of_check(check: Check) -> dict[str, Any]:
     from modelcheck import Limits, api
     from modelcheck.driver.shrink import is_too_large
 
-    limited = api.check(check, Limits(states=2), engine="referee")
+    limited = api.check(check, Limits(states=2), engine="reference")
     return {
         "native": _of_outcome(api.check(check)),
-        "reference": _of_outcome(api.check(check, engine="referee")),
+        "reference": _of_outcome(api.check(check, engine="reference")),
         "limited": _of_outcome(limited),
         "too large": is_too_large(limited),
     }

@@ -73,7 +73,7 @@ def proved(text: str) -> Proved:
 
 def holds(file: api.File, name: str) -> bool:
     """Whether the referee finds the property true in every check."""
-    outcomes = (api.check(file[each], engine="referee", keep_going=True) for each in file)
+    outcomes = (api.check(file[each], engine="reference", keep_going=True) for each in file)
     return all(each[name].verdict is Verdict.HOLDS for each in outcomes)
 
 

@@ -66,7 +66,7 @@ def test_c10_and_can_be_made_an_error(tmp_path: Path) -> None:
     assert out.count("\nerror[") == 3 and "3 errors of vacuity" in out
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 def test_c10_the_counts_are_there(tmp_path: Path, engine: str) -> None:
     check = data(tmp_path, COUNTER, "--engine", engine)
     assert check["actions"] == [

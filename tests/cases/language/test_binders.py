@@ -111,7 +111,7 @@ def test_it_is_refused(term: str) -> None:
     assert refused(f"{STATE}\ninvariant P\n  {term}\n"), term
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(
     "domain, values",
     [

@@ -60,7 +60,7 @@ SHAPES = {
 
 ENGINES: dict[str, Callable[[Check], Outcome]] = {
     "native": api.check,
-    "reference": lambda check: api.check(check, engine="referee"),
+    "reference": lambda check: api.check(check, engine="reference"),
     "bounded": lambda check: api.bounded(check, 4),
 }
 

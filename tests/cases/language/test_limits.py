@@ -107,7 +107,7 @@ def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:
     def search(sizes: dict[str, int], _: float) -> Outcome:
         settings = [(name, str(size)) for name, size in sizes.items() if name != "crash"]
         check = file.instance("c", settings, f"crash={sizes.get('crash', 1)}")
-        return api.check(check, api.Limits(states=9), "referee")
+        return api.check(check, api.Limits(states=9), "reference")
 
     grown = grow(api.check(file["c"]), 1000, search)
     assert grown.failed is None and set(grown.frontier) == {(3, 1, 1), (1, 2, 1), (1, 1, 3)}

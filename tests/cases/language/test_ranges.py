@@ -9,7 +9,7 @@ from modelcheck.report.trace.cells import lanes
 
 from .small import loaded, refused
 
-ENGINES = pytest.mark.parametrize("engine", ["native", "referee"])
+ENGINES = pytest.mark.parametrize("engine", ["native", "reference"])
 
 DISKS_AND_SLOTS = """
 type Disk = 0..1

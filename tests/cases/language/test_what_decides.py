@@ -99,7 +99,7 @@ def assert_sound(outcome: Outcome) -> None:
     assert (outcome.as_expected is False) == bool(outcome.unmet)
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(("flaws", "column"), table().items())
 def test_a_check_comes_out_as_the_table_says(
     flaws: str, column: dict[str, bool], engine: str

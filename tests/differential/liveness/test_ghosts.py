@@ -86,7 +86,7 @@ def compare_on_graphs(seeds: Iterable[int], engine: str) -> Counter[str]:
     for seed in seeds:
         plain = Check("random", graph_model(seed), (ExpectHolds(),))
         watched = evolve(plain, model=with_ghost(plain.model, random.Random(seed)))
-        right = api.check(plain, engine="referee", keep_going=True)
+        right = api.check(plain, engine="reference", keep_going=True)
         ours = api.check(watched, engine=engine, keep_going=True, threads=1)
         assert verdicts(ours) == verdicts(right), seed
         for found in ours.found:
@@ -98,7 +98,7 @@ def compare_on_graphs(seeds: Iterable[int], engine: str) -> Counter[str]:
 
 
 @pytest.mark.parametrize(
-    ("engine", "seeds"), [("referee", range(100)), ("native", range(12))], ids=str
+    ("engine", "seeds"), [("reference", range(100)), ("native", range(12))], ids=str
 )
 def test_a_ghost_changes_no_verdict_of_a_random_graph(engine: str, seeds: range) -> None:
     seen = compare_on_graphs(seeds, engine)
@@ -106,7 +106,7 @@ def test_a_ghost_changes_no_verdict_of_a_random_graph(engine: str, seeds: range)
     assert seen["deadlock holds"] and seen["deadlock fails"], seen
 
 
-@pytest.mark.parametrize("engine", ["referee", "native"])
+@pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_ghost_changes_no_verdict_of_new_random_graphs(engine: str, new_seeds: NewSeeds) -> None:
     compare_on_graphs(new_seeds, engine)
 
@@ -117,7 +117,7 @@ def compare_on_models(seeds: Iterable[int], engine: str) -> int:
     for seed in seeds:
         plain = fixed(load(generated(seed).files).checks()[0])
         try:
-            right = api.check(plain, Limits(states=100), "referee", keep_going=True)
+            right = api.check(plain, Limits(states=100), "reference", keep_going=True)
         except SpecError:  # there is no initial state, or no step
             continue
         if not right.complete:
@@ -130,10 +130,10 @@ def compare_on_models(seeds: Iterable[int], engine: str) -> int:
 
 
 def test_a_ghost_changes_no_verdict_of_a_generated_model() -> None:
-    assert compare_on_models(range(1, 11), "referee") >= 2
+    assert compare_on_models(range(1, 11), "reference") >= 2
 
 
-@pytest.mark.parametrize("engine", ["referee", "native"])
+@pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_ghost_changes_no_verdict_of_new_models(engine: str, new_seeds: NewSeeds) -> None:
     compare_on_models(new_seeds, engine)
 
@@ -154,20 +154,20 @@ def test_bounded_search_and_simulation_see_the_deadlock(name: str, deadlocks: bo
 
 
 def test_a_recorded_deadlock_is_replayed() -> None:
-    outcome = api.check(waiting("watched"), engine="referee")
+    outcome = api.check(waiting("watched"), engine="reference")
     (run,) = recorded.read(recorded.write("waiting", "", outcome, [outcome["deadlock"]])).runs
     follow(outcome.check, run, lambda check: pytest.fail("the run alone shows the deadlock"))
 
 
 def test_a_deadlock_says_that_an_action_changes_only_ghosts() -> None:
-    outcome = api.check(waiting("watched"), engine="referee")
+    outcome = api.check(waiting("watched"), engine="reference")
     said = readable.describe_trace(outcome, "deadlock")
     assert "`poll(n1)`: it changes only ghost variables" in said
 
 
 def test_a_livelock_says_that_fairness_does_not_force_a_ghost_step() -> None:
     check = api.load_file(CASES / "ghost_step_satisfies_fairness.model")["plain"]
-    said = readable.describe_trace(api.check(check, engine="referee"), "Noted", width=200)
+    said = readable.describe_trace(api.check(check, engine="reference"), "Noted", width=200)
     assert "it livelocks: the run may stay in the last state\n" in said
     assert "`note` would change only ghost variables there" in said
 

@@ -42,7 +42,7 @@ def compare(seed: int, formulas: int, *, brute: bool) -> Counter[str]:
     """
     graph, chosen, check = random_case(seed, formulas)
     ours = api.check(check, threads=1 + seed % 2, keep_going=True)
-    right = api.check(check, engine="referee", keep_going=True)
+    right = api.check(check, engine="reference", keep_going=True)
     assert ours.found == right.found, (seed, graph, chosen)
     assert [f.trace for f in ours.found] == [f.trace for f in right.found], (seed, graph, chosen)
     expected, seen = BruteForce(graph) if brute else None, Counter[str]()
@@ -80,7 +80,7 @@ def test_new_random_graphs(new_seeds: NewSeeds) -> None:
 @pytest.mark.parametrize("seed", range(200, 206))
 def test_a_store_in_which_everything_collides(seed: int) -> None:
     _, _, check = random_case(seed, FORMULAS)
-    right = api.check(check, engine="referee", keep_going=True)
+    right = api.check(check, engine="reference", keep_going=True)
     for threads in (1, 2):
         settings = SearchOptions(threads=threads, keep_going=True, tuning=SANITY)
         ours = native(check, settings)
@@ -193,7 +193,7 @@ def test_what_is_enabled_again_and_again_wants_strong_fairness(
     tmp_path: Path, mark: str, expect: str
 ) -> None:
     text = SWITCH.replace("MARK", mark).replace("EXPECT", expect).replace("\n action", "\naction")
-    for engine in ("native", "referee"):
+    for engine in ("native", "reference"):
         outcome = run(tmp_path, text, "switch", engine)
         assert outcome.as_expected, (engine, outcome.found)
 
@@ -278,7 +278,7 @@ def test_what_an_abstract_model_owes(tmp_path: Path, mark: str, expect: str) -> 
     (tmp_path / "job.model").write_text(JOB, "utf-8")
     text = REFINES.replace("ABSTRACT", "job.model").replace("MARK", mark)
     text = text.replace("EXPECT", expect).replace("\n action", "\naction")
-    ours, right = (run(tmp_path, text, "all", engine) for engine in ("native", "referee"))
+    ours, right = (run(tmp_path, text, "all", engine) for engine in ("native", "reference"))
     assert ours.as_expected, ours.found
     assert ours.found == right.found
     assert [f.trace for f in ours.found] == [f.trace for f in right.found]
@@ -329,7 +329,7 @@ def test_states_of_any_width(tmp_path: Path, bits: int) -> None:
     sizes = [min(31, bits - 3 - at) for at in range(0, bits - 3, 31)]
     padding = [f"    p{i}: 0..{2**size - 1} = {2**size - 1}" for i, size in enumerate(sizes)]
     text = WIDE.replace("PADDING", "\n".join(padding or ["    p: 0..0 = 0"]))
-    ours, right = (run(tmp_path, text, "all", engine) for engine in ("native", "referee"))
+    ours, right = (run(tmp_path, text, "all", engine) for engine in ("native", "reference"))
     assert ours.stats.measured is not None
     assert ours.stats.measured.bits == bits
     assert ours.as_expected, ours.found
@@ -370,7 +370,7 @@ check all
 def test_what_blocks_comes_first_even_if_a_loop_is_too_long(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    right = run(tmp_path, TWO_WAYS, "all", "referee")
+    right = run(tmp_path, TWO_WAYS, "all", "reference")
     monkeypatch.setattr(stored_graph, "MOST_STATES", 1)
     ours = run(tmp_path, TWO_WAYS, "all")
     assert ours.found == right.found

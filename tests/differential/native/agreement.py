@@ -403,14 +403,14 @@ class Tally:
 class Comparison:
     """Both engines, the states seen, and those still to be asked about."""
 
-    referee: Referee
+    reference: Referee
     natives: Sequence[Native]
     seen: set[State] = Factory(set)
     todo: list[State] = Factory(list)
 
     def first(self, most: int) -> None:
         """Compare how the variables begin, then `init` on at most so many combinations."""
-        model, semantics = self.referee.model, self.referee.semantics
+        model, semantics = self.reference.model, self.reference.semantics
         wanted = [
             semantics._first_values(variable, first)
             for variable, first in zip(model.variables, model.initial, strict=True)
@@ -427,7 +427,7 @@ class Comparison:
         """Compare whether `init` lets a combination pass."""
         wanted: tuple[bool, Why | None]
         try:
-            wanted = self.referee.semantics.is_initial(state), None
+            wanted = self.reference.semantics.is_initial(state), None
         except Failed as failed:
             wanted = False, why(failed.failure)
         hits = {f"initial {wanted[1][0]}"} if wanted[1] else set()
@@ -444,7 +444,7 @@ class Comparison:
 
     def state(self, state: State) -> Moves:
         """Compare what is said of one state."""
-        judged, wanted = self.referee.judge(state), self.referee.moves(state)
+        judged, wanted = self.reference.judge(state), self.reference.moves(state)
         for native in self.natives:
             code = native.layout.pack(state)
             _same(state, native.layout.unpack(code), "unpack(pack(state))")

@@ -341,13 +341,13 @@ stops when v.q[v.n] == 1
 def _walked(text: str, most: int, settings: str = "") -> tuple[Model, list[State]]:
     """A model, and states that walks at random come to."""
     made, chance = model(text, settings), Random(4)
-    referee = Referee(made)
-    first = [s for s, failure in referee.semantics.initial_states() if failure is None]
+    reference = Referee(made)
+    first = [s for s, failure in reference.semantics.initial_states() if failure is None]
     states = dict.fromkeys(first)
     while len(states) < most:
         state = chance.choice(first)
         for _ in range(15):
-            onward = [step.after for step in referee.moves(state).steps if step.after is not None]
+            onward = [step.after for step in reference.moves(state).steps if step.after is not None]
             if not onward:
                 break
             state = chance.choice(onward)
@@ -370,14 +370,14 @@ class Specimen:
 
     def __init__(self, made: Model, states: Sequence[State]) -> None:
         self.model, self.states = made, states
-        self.referee = Referee(made)
-        self.judged = [self.referee.judge(state) for state in states]
-        self.moves = [self.referee.moves(state) for state in states]
+        self.reference = Referee(made)
+        self.judged = [self.reference.judge(state) for state in states]
+        self.moves = [self.reference.moves(state) for state in states]
 
     def compare(self) -> None:
         """Raises Disagreement, or whatever else goes wrong with code that is wrong."""
         native = Native(self.model, AT_ONCE, AT_ONCE)
-        Comparison(self.referee, [native]).first(20)
+        Comparison(self.reference, [native]).first(20)
         told = zip(self.states, self.judged, self.moves, strict=True)
         for state, judged, moves in told:
             if native.layout.unpack(native.layout.pack(state)) != state:

@@ -64,12 +64,12 @@ class Right:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self.referee = Referee(model)
+        self.reference = Referee(model)
         self.names = {f"hit {each.name}": each.name for each in model.properties}
 
     def told(self, state: State) -> Told:
         steps, failed = [], []
-        for each in self.referee.semantics.successors(state):
+        for each in self.reference.semantics.successors(state):
             if each.after is not None:
                 steps.append((each.action.name, each.arguments, each.after))
             else:
@@ -79,7 +79,7 @@ class Right:
         return Told(frozenset(steps), frozenset(failed))
 
     def judged(self, state: State) -> Judged:
-        here, moves = self.referee.judge(state), self.referee.moves(state)
+        here, moves = self.reference.judge(state), self.reference.moves(state)
         at_rest = self._names(moves.hits, "expanding") | ({"deadlock"} & moves.hits)
         return Judged(
             self._names(here.hits, "judging") | self._hit(here.hits),
@@ -100,8 +100,8 @@ class Right:
         others  the first of these with one variable as another state has it
         """
         found: list[tuple[State, bool | str]] = []
-        passed = dict(self.referee.semantics.initial_states())
-        some = list(islice(self.referee.semantics.combinations(), most))
+        passed = dict(self.reference.semantics.initial_states())
+        some = list(islice(self.reference.semantics.combinations(), most))
         for state in dict.fromkeys([*some, *_nearly(some[0], others)]):
             failure = passed.get(state)
             found.append((state, failure.kind if failure is not None else state in passed))
@@ -110,7 +110,9 @@ class Right:
     def walked(self, most: int, seed: int = 1) -> list[State]:
         """States that steps in random order come to."""
         chance = Random(seed)
-        todo = [s for s, failure in self.referee.semantics.initial_states() if failure is None][:5]
+        todo = [s for s, failure in self.reference.semantics.initial_states() if failure is None][
+            :5
+        ]
         known, taken, first = set(todo), list[State](), len(todo)
         while todo and len(taken) < most:
             # The first ones; then some that are near, and some that are far.

@@ -88,7 +88,7 @@ def small(number: int) -> tuple[Protocol, Result]:
 def differences(protocol: Protocol, right: Result) -> list[str]:
     """What engines find else than the Python program, by name: `native: undefined`."""
     found, traces = [], []
-    for engine in ["native", "referee"][: 1 + (right.generated <= SLOWLY)]:
+    for engine in ["native", "reference"][: 1 + (right.generated <= SLOWLY)]:
         try:
             result = by_tool(protocol, engine)
         except Exception as error:

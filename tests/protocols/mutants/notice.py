@@ -91,7 +91,7 @@ def _noticed_soon(file: api.File) -> str | None:
     for limits in SHORT:
         for name in _checks(file):
             # So few states are visited before code for them would be made.
-            surprise = _surprise(api.check(file[name], limits, "referee"))
+            surprise = _surprise(api.check(file[name], limits, "reference"))
             if surprise is not None:
                 return surprise
     return None
@@ -102,7 +102,7 @@ def _noticed_at_all(file: api.File, original: Original, late: bool) -> str | Non
     for name in original.checks:
         check, short = file[name], not late or name in original.small
         if short:
-            outcomes[name] = api.check(check, SHORT[0], "referee")
+            outcomes[name] = api.check(check, SHORT[0], "reference")
         if not short or (_surprise(outcomes[name]) is None and outcomes[name].limits):
             outcomes[name] = api.check(check, WHOLE, surprises=True, threads=1)
         if (surprise := _surprise(outcomes[name])) is not None:

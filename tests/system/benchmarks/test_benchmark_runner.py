@@ -121,8 +121,8 @@ def test_the_constants_of_a_murphi_model_are_those_of_the_case() -> None:
 def test_options_that_are_not_asked_for_are_left_to_the_command_line(tmp_path: Path) -> None:
     plain = Ours().plan(FENCED, tmp_path).search
     assert "-j" not in plain and "--engine" not in plain
-    chosen = Ours(threads=2, engine="referee").plan(FENCED, tmp_path).search
-    assert chosen[-4:] == ("--engine", "referee", "-j", "2")
+    chosen = Ours(threads=2, engine="reference").plan(FENCED, tmp_path).search
+    assert chosen[-4:] == ("--engine", "reference", "-j", "2")
 
 
 def test_the_cases_that_are_run_by_default_exist() -> None:

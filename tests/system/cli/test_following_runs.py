@@ -109,7 +109,7 @@ def test_an_error_in_the_constraint_is_replayed() -> None:
 @pytest.mark.parametrize(("bound", "steps"), [(1, 1), (2, 2)])
 def test_browse_and_the_reference_engine_stop_at_the_constraint(bound: int, steps: int) -> None:
     free = load(CUT)["c"]
-    trace = api.check(free, engine="referee")["Low"].trace
+    trace = api.check(free, engine="reference")["Low"].trace
     cut = load(f"{CUT}constraint s.n < {bound}\n")["c"]
     assert trace is not None
     assert (replay(cut.model, trace) is None) == (steps == 2)

@@ -130,7 +130,7 @@ def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
 )  # fmt: skip
 def test_a_file_in_place_of_a_command_is_checked(call: str) -> None:
     Path("mine.model").write_text(text_of("lock"), "utf-8")
-    assert run(f"{call} --engine referee") == run(f"check {call} --engine referee")
+    assert run(f"{call} --engine reference") == run(f"check {call} --engine reference")
 
 
 def test_a_command_wins_over_a_file_of_its_name() -> None:

@@ -102,7 +102,7 @@ def test_nothing_is_searched_twice_also_where_a_collection_has_to_grow(
     [
         {"limits": Limits(states=2)},
         {"limits": Limits(depth=1)},
-        {"engine": "referee"},
+        {"engine": "reference"},
         {"keep_going": True},
         {"until": ("Low",)},
         {"least": True},

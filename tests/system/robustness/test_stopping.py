@@ -247,7 +247,7 @@ FLIP = endless.protocol(
     "words",
     [
         "check",
-        "check --engine referee",
+        "check --engine reference",
         "trace it",
         "simulate it",
         "record",
@@ -277,7 +277,7 @@ def test_a_violation_is_reported_without_an_explanation_that_takes_too_long(
     real = violation.blame
     monkeypatch.setattr(violation, "blame", lambda _, frame: real(slow, frame))
     text = endless.protocol("invariant Low\n  s.x > 0")
-    result = command(text, "check", "--engine=referee", "--seconds=0.5", "--format", format_)
+    result = command(text, "check", "--engine=reference", "--seconds=0.5", "--format", format_)
     assert result.return_value == 1
     assert "no time was left to explain it" in result.output
     assert format_ == "text" or json.loads(result.stdout)

@@ -94,7 +94,7 @@ check small
 """
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 def test_a_check_without_an_initial_state_is_refused(tmp_path: Path, engine: str) -> None:
     path = tmp_path / "nothing.model"
     path.write_text(NOTHING, encoding="utf-8")
@@ -102,7 +102,7 @@ def test_a_check_without_an_initial_state_is_refused(tmp_path: Path, engine: str
         modelcheck.check(modelcheck.load(path)["small"], engine=engine)
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 def test_a_check_in_which_nothing_happens_is_refused(tmp_path: Path, engine: str) -> None:
     path = tmp_path / "still.model"
     path.write_text(NOTHING.replace("init\n  lamp.lit\n\n", ""), encoding="utf-8")

@@ -70,7 +70,7 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     ids=lambda parts: " ".join(parts.values()),
 )
 def test_a_flaw_behind_a_bound_is_found(parts: dict[str, str]) -> None:
-    result = grow(protocol(**parts), "--engine", "referee")
+    result = grow(protocol(**parts), "--engine", "reference")
     assert result.return_value == 1
     assert "also holds for MAX <= 3\n" in result.output
     assert "FAILS for MAX = 4: Early fails" in result.output

@@ -12,7 +12,7 @@ from tests.cases.language.small import loaded, refused
 
 from .texts import cell, shipped
 
-ENGINES = ("referee", "native")
+ENGINES = ("reference", "native")
 
 
 def names(outcome: Outcome, name: str) -> list[str]:

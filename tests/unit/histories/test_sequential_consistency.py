@@ -14,7 +14,7 @@ from .texts import cell, shipped, stronger
 WEAK = "sequentially consistent"
 
 
-@pytest.fixture(params=("referee", "native"))
+@pytest.fixture(params=("reference", "native"))
 def engine(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 

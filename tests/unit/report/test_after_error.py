@@ -51,7 +51,7 @@ def output(
     return " ".join(CliRunner().invoke(program, call, standalone_mode=False).output.split())
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(
     "claim",
     [LIVENESS, "reachable Finishes\n  cache.done", "always possible Finishes\n  cache.done"],
@@ -86,7 +86,7 @@ def test_an_expected_error_excuses_nothing(tmp_path: Path) -> None:
     assert "warning[always-disabled]" in text and "may fail only" not in text
 
 
-@pytest.mark.parametrize("engine", ["native", "referee"])
+@pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(
     ("sync", "helps"),
     [

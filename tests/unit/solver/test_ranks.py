@@ -425,7 +425,7 @@ def test_json_and_reports_for_ci_say_what_fails() -> None:
 def test_a_cross_check_holds_a_proved_liveness_against_the_search() -> None:
     check = "check small\n  Node = 1, MAX = 2\n  expect holds\n"
     fair, unfair = (box(each) + check for each in (DOWN, DOWN.removeprefix("fair ")))
-    true, false = (api.check(loaded(e)["small"], engine="referee") for e in (fair, unfair))
+    true, false = (api.check(loaded(e)["small"], engine="reference") for e in (fair, unfair))
     agreed = api.cross_check(true, [proved(fair)])
     assert isinstance(agreed, Agreement) and agreed.proofs == ("Any",)
     assert isinstance(api.cross_check(false, [proved(fair)]), Disagreement)
@@ -455,7 +455,7 @@ def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
     met = wrong.concluded[0].counterexample
     assert met is not None and met.witness is not None
     assert met.witness.steps[-1].action.name == RAISED_BY[name]
-    assert api.check(file["small"], engine="referee").as_expected
+    assert api.check(file["small"], engine="reference").as_expected
     text = (EXAMPLES / f"{name}.model").read_text()
     assert format_text(Source(name, text)) == text
 

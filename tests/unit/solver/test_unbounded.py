@@ -143,7 +143,7 @@ proof Any
 )
 def test_a_proof_that_is_rejected_leaves_the_checks_alone(text: str, error: str) -> None:
     loaded = opened(text)
-    assert api.check(loaded["small"], engine="referee").as_expected
+    assert api.check(loaded["small"], engine="reference").as_expected
     with pytest.raises(api.SpecError) as refused:
         loaded.prove()
     assert [each.id for each in refused.value.diagnostics] == [error]
