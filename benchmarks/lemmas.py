@@ -15,7 +15,7 @@ from collections.abc import Container, Iterator, Sequence
 from pathlib import Path
 
 from modelcheck import api
-from modelcheck.results.proof import Proved, Standing
+from modelcheck.results.proof import ProofResult, Standing
 from modelcheck.solver.queries import Settings
 
 PROTOCOLS = Path(__file__).resolve().parents[1] / "protocols"
@@ -39,7 +39,7 @@ def lemmas(text: str) -> list[str]:
     return list(dict.fromkeys(re.findall(r"[\w.]+", " ".join(_USING.findall(text)))))
 
 
-def proved(text: str, settings: Settings) -> Proved:
+def proved(text: str, settings: Settings) -> ProofResult:
     """What comes of the only proof of a file."""
     with tempfile.TemporaryDirectory() as scratch:
         path = Path(scratch) / "protocol.model"
@@ -65,7 +65,7 @@ def suggestions(text: str, settings: Settings) -> int | None:
         if result.standing is Standing.PROVED:
             return accepted
         number, line = next(
-            (n, e) for n, e in enumerate(result.concluded) if e.standing is not Standing.PROVED
+            (n, e) for n, e in enumerate(result.goal_results) if e.standing is not Standing.PROVED
         )
         suggestion = line.counterexample and line.counterexample.suggestion
         if not suggestion:

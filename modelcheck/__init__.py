@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from modelcheck.report.reasons import reason_text
     from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
-    from modelcheck.results.proof import Proved, Standing
+    from modelcheck.results.proof import ProofResult, Standing
     from modelcheck.results.trace import Step, Trace
 
     __version__: str
@@ -44,8 +44,8 @@ __all__ = [
     "Outcome",
     "Plain",
     "Position",
+    "ProofResult",
     "PropertyResult",
-    "Proved",
     "Record",
     "Snapshot",
     "SpecError",
@@ -81,7 +81,7 @@ _HOME = {
     "StopReason": "modelcheck.model.limits",
     "reason_text": "modelcheck.report.reasons",
     "Snapshot": "modelcheck.results.progress",
-    "Proved": "modelcheck.results.proof",
+    "ProofResult": "modelcheck.results.proof",
     "Standing": "modelcheck.results.proof",
     "Step": "modelcheck.results.trace",
     "Trace": "modelcheck.results.trace",

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from modelcheck.api import File
     from modelcheck.resolve.file import CheckInfo, ProofInfo
     from modelcheck.results.outcome import Outcome
-    from modelcheck.results.proof import Proved
+    from modelcheck.results.proof import ProofResult
 
 SUFFIX = ".model"
 _NARROWEST = 40
@@ -42,7 +42,7 @@ class NotAsExpected(Exception):
 class NotProved(Exception):
     """A proof did not come out, or had no answer."""
 
-    def __init__(self, proved: Proved) -> None:
+    def __init__(self, proved: ProofResult) -> None:
         super().__init__(proved.proof.name)
         self.proved = proved
 

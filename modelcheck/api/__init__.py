@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     from modelcheck.results.agreement import Agreement, Disagreement
     from modelcheck.results.matrix import Axis, Cell
     from modelcheck.results.progress import Progress
-    from modelcheck.results.proof import Proved
+    from modelcheck.results.proof import ProofResult
     from modelcheck.results.sample import Sampled
     from modelcheck.solver.queries import Settings as ProofSettings
 
@@ -317,7 +317,7 @@ class File:
         name: str | None = None,
         settings: ProofSettings | None = None,
         replaced: Sequence[tuple[str, str]] = (),
-    ) -> tuple[Proved, ...]:
+    ) -> tuple[ProofResult, ...]:
         """What comes of the proof `name`, or of each of the file's. Raises SpecError.
 
         replaced  parameters and sorts by name, each with a value as the file would write it
@@ -531,8 +531,8 @@ def prove(
     settings: ProofSettings | None = None,
     progress: Callable[[str], None] | None = None,
     replaced: Sequence[tuple[str, str]] = (),
-    early: Callable[[Proved], None] | None = None,
-) -> tuple[Proved, ...]:
+    early: Callable[[ProofResult], None] | None = None,
+) -> tuple[ProofResult, ...]:
     """What comes of the proof `name`, or of each of the file's. Raises SpecError.
 
     replaced  parameters and sorts by name, each with a value as the file would write it; what a
@@ -588,7 +588,7 @@ def bounded(
 
 
 @_refusing_long_chains()
-def cross_check(outcome: Outcome, proved: Sequence[Proved] = ()) -> Agreement | Disagreement:
+def cross_check(outcome: Outcome, proved: Sequence[ProofResult] = ()) -> Agreement | Disagreement:
     """Whether a bounded search, and what has been proved, go with the outcome of a search.
 
     proved  what came of the file's proofs; those that are not about this check do not count

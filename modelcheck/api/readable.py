@@ -45,7 +45,7 @@ from modelcheck.report.trace.cells import member_name, step_name
 from modelcheck.report.violation import by_trace, report
 from modelcheck.report.words import surprises
 from modelcheck.results.outcome import Outcome
-from modelcheck.results.proof import Proved
+from modelcheck.results.proof import ProofResult
 from modelcheck.results.trace import Step, Trace
 from modelcheck.text import WIDTH
 
@@ -226,7 +226,7 @@ def arguments_as_dict(step: Step) -> dict[str, Plain]:
 
 
 def describe(
-    what: Outcome | Proved | SpecError | Diagnostic, *, command: str = "", width: int = WIDTH
+    what: Outcome | ProofResult | SpecError | Diagnostic, *, command: str = "", width: int = WIDTH
 ) -> str:
     """What the command line prints, without a line end.
 
@@ -240,7 +240,7 @@ def describe(
     match what:
         case Outcome():
             return _outcome(what, command, width)
-        case Proved():
+        case ProofResult():
             return proof.report(what, command, width)
         case SpecError():
             return "\n\n".join(diagnostic(each, width) for each in what.diagnostics)

@@ -50,7 +50,7 @@ from modelcheck.results.progress import ANY_VIOLATION
 from modelcheck.text import command_line, visible
 
 if TYPE_CHECKING:
-    from modelcheck.results.proof import Proved
+    from modelcheck.results.proof import ProofResult
 
 _BYTES_TO_COMPILE = 64 << 20
 
@@ -65,7 +65,7 @@ class Checking:
 
     options: Options
     out: Console
-    _carried_out: dict[str, tuple[Proved, ...]] = Factory(dict)
+    _carried_out: dict[str, tuple[ProofResult, ...]] = Factory(dict)
 
     def check_file(self, file: api.File, names: Sequence[str] = ()) -> None:
         """Run the file's checks, or those of the given names, and show a line for each."""
@@ -256,7 +256,7 @@ class Checking:
             complain(f"  saved in {directory.name}")
         return outcome
 
-    def _proofs(self, file: api.File) -> tuple[Proved, ...]:
+    def _proofs(self, file: api.File) -> tuple[ProofResult, ...]:
         """What comes of the file's proofs, carried out once."""
         if file.path not in self._carried_out:
             from modelcheck.solver.queries import Settings

@@ -34,7 +34,7 @@ from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
-from modelcheck.results.proof import Interrupted, Proved, Standing
+from modelcheck.results.proof import Interrupted, ProofResult, Standing
 from modelcheck.solver.queries import Settings
 from modelcheck.text import command_line
 
@@ -81,9 +81,9 @@ class Proving:
                     self._prove_one(file, name)
 
     def _prove_one(self, file: api.File, name: str) -> None:
-        early: Proved | None = None
+        early: ProofResult | None = None
 
-        def show_early(proved: Proved) -> None:
+        def show_early(proved: ProofResult) -> None:
             nonlocal early
             advance("")
             with interruption.held():
@@ -116,7 +116,7 @@ class Proving:
         directory = bug_report.save(file, command, str(disagreement), Path.cwd())
         complain(f"  saved in {directory.name}")
 
-    def _show(self, file: api.File, proved: Proved, early: Proved | None) -> None:
+    def _show(self, file: api.File, proved: ProofResult, early: ProofResult | None) -> None:
         """Report a proof, of which an early result may have been shown."""
         name, code = proved.proof.name, _CODES[proved.standing]
         command, width = self._command(file, name), terminal_width()

@@ -14,7 +14,7 @@ from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.model.proof import Proof
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.proof import Proved, Standing
+from modelcheck.results.proof import ProofResult, Standing
 from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, Where
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import Bounded
@@ -28,7 +28,7 @@ SECONDS = 10.0
 
 def cross_check(
     outcome: Outcome,
-    proved: Sequence[Proved] = (),
+    proved: Sequence[ProofResult] = (),
     settings: Settings | None = None,
     most: int = MOST_STEPS,
     seconds: float | None = SECONDS,
@@ -74,16 +74,16 @@ def _is_within(budget: int | None, other: int | None) -> bool:
     return other is None or (budget is not None and budget <= other)
 
 
-def _proved(proved: Proved) -> Iterator[str]:
+def _proved(proved: ProofResult) -> Iterator[str]:
     """The names of what is proved for any size."""
     if proved.alive is None:
         return
-    for each in proved.concluded:
+    for each in proved.goal_results:
         if each.standing in (Standing.PROVED, Standing.CONDITIONAL):
             yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 
-def _against_proof(outcome: Outcome, proved: Proved) -> Iterator[Disagreement]:
+def _against_proof(outcome: Outcome, proved: ProofResult) -> Iterator[Disagreement]:
     for name in _proved(proved):
         for each in outcome.found:
             if each.name == name and each.verdict in VIOLATED:

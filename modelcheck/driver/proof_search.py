@@ -36,7 +36,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import Progress, Snapshot
-from modelcheck.results.proof import Concluded, Counterexample, Reach, Searched, Standing
+from modelcheck.results.proof import Counterexample, GoalResult, Reach, Searched, Standing
 from modelcheck.results.trace import Trace
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Settings
@@ -56,11 +56,11 @@ _COMPARED = Limits(states=5_000, seconds=3.0)
 
 def with_searches(
     proof: Proof,
-    each: Concluded,
+    each: GoalResult,
     among: Iterable[tuple[dict[str, int], Proof]],
     settings: Settings,
     on_progress: Callable[[str], None],
-) -> Iterator[Concluded]:
+) -> Iterator[GoalResult]:
     """The conclusion after each search of one more instance, until a run breaks a goal.
 
     A goal that is false needs no other explanation; a lemma that is false explains the rest.

@@ -26,7 +26,14 @@ from modelcheck.lemmas import prove_by_pdr, suggest_lemma
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Instances, Proof
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.results.proof import Concluded, Counterexample, Interrupted, Proved, Reach, Standing
+from modelcheck.results.proof import (
+    Counterexample,
+    GoalResult,
+    Interrupted,
+    ProofResult,
+    Reach,
+    Standing,
+)
 from modelcheck.results.trace import Trace
 from modelcheck.solver import engine
 from modelcheck.solver.certificate import Certificate
@@ -39,8 +46,8 @@ def prove(
     instances: Instances,
     settings: Settings,
     on_progress: Callable[[str], None] | None = None,
-    early: Callable[[Proved], None] | None = None,
-) -> Proved:
+    early: Callable[[ProofResult], None] | None = None,
+) -> ProofResult:
     """The result of a proof, or what is known of it by the deadline of the settings.
 
     on_progress  called with what is being done, in a few words
@@ -98,7 +105,7 @@ class _Run:
     certificate: Certificate | None
     on_progress: Callable[[str], None]
     started: float = Factory(time.monotonic)
-    lines: list[Concluded] = Factory(list)
+    lines: list[GoalResult] = Factory(list)
     alive: dict[str, int] | None = None
     known: tuple[Invariant, ...] = ()
     found: tuple[Invariant, ...] = ()
@@ -106,9 +113,9 @@ class _Run:
 
     def __attrs_post_init__(self) -> None:
         arguments = (*self.proof.arguments, self.proof.runtime_errors)
-        self.lines = [Concluded(each, Standing.UNKNOWN, ()) for each in arguments]
+        self.lines = [GoalResult(each, Standing.UNKNOWN, ()) for each in arguments]
 
-    def result(self, stopped: str | None = None) -> Proved:
+    def result(self, stopped: str | None = None) -> ProofResult:
         """What is known now. `stopped` says why the work ended early, if it did."""
         *written, errors = self.lines
         if errors.standing is not Standing.PROVED:
@@ -120,9 +127,9 @@ class _Run:
             ]
         alive = None if self.alive is None else self.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
-        return Proved(self.proof, tuple(written), errors, alive, seconds, stopped)
+        return ProofResult(self.proof, tuple(written), errors, alive, seconds, stopped)
 
-    def carry_out(self, early: Callable[[Proved], None] | None) -> None:
+    def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
         """Do all the work; see `prove`."""
         proof, settings = self.proof, self.settings
         self.alive = engine.alive(proof, self.instances, settings, self.certificate)
@@ -161,7 +168,7 @@ class _Run:
 
     def _judge(
         self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
-    ) -> engine.Judged:
+    ) -> engine.InductionResult:
         judge = prove_by_pdr if argument.method == "pdr" else engine.prove_by_induction
         how = self.settings, self.certificate, self.on_progress
         return judge(self.proof, argument, known, instances, *how)
@@ -176,7 +183,7 @@ class _Run:
         for each in self._conclusions(judged, search_larger=not lacks_a_line):
             if lacks_a_line and each.standing in (Standing.NOT_INDUCTIVE, Standing.UNKNOWN):
                 # The line that failed may be just what is missing here. Only a real run is news.
-                each = Concluded(each.argument, Standing.UNKNOWN, ())
+                each = GoalResult(each.argument, Standing.UNKNOWN, ())
             self.lines[-1] = each
         if self.lines[-1].standing is not Standing.NOT_INDUCTIVE or judged.example is None:
             return
@@ -185,11 +192,11 @@ class _Run:
             again = self._judge(by_pdr, self.known, self.instances)
             if again.proved:
                 queries = (*initial.queries, *again.queries)
-                self.lines[-1] = Concluded(by_pdr, Standing.PROVED, queries, None, again.found)
+                self.lines[-1] = GoalResult(by_pdr, Standing.PROVED, queries, None, again.found)
                 return
         self.not_inductive.append(_NotInductive(len(written), judged.example, self.known))
 
-    def _judge_steps(self) -> engine.Judged:
+    def _judge_steps(self) -> engine.InductionResult:
         """The solver's answers about runtime errors in `init` and in steps."""
         argument = self.proof.runtime_errors
         if self.found:
@@ -202,11 +209,11 @@ class _Run:
     # --- what the solver's answers mean ---
 
     def _conclusions(
-        self, judged: engine.Judged, *, search_larger: bool = True
-    ) -> Iterator[Concluded]:
+        self, judged: engine.InductionResult, *, search_larger: bool = True
+    ) -> Iterator[GoalResult]:
         """Results for one line. Each is true, and says more than the one before."""
         proof, example = self.proof, judged.example
-        result = Concluded(judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found)
+        result = GoalResult(judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found)
         if judged.proved:
             yield evolve(result, standing=Standing.PROVED)
         elif judged.rejected is not None:
@@ -228,13 +235,13 @@ class _Run:
                 yield _with_counterexample(result, _classified(met, example.proof, self.settings))
 
     def _in_larger(
-        self, each: Concluded, among: Iterable[tuple[dict[str, int], Proof]]
-    ) -> Iterator[Concluded]:
+        self, each: GoalResult, among: Iterable[tuple[dict[str, int], Proof]]
+    ) -> Iterator[GoalResult]:
         for each in with_searches(self.proof, each, among, self.settings, self.on_progress):  # noqa: B020
             yield each
         yield evolve(each, searched_larger=not self.settings.deadline.has_expired)
 
-    def _advice(self, line: _NotInductive, *, suggest: bool) -> Iterator[Concluded]:
+    def _advice(self, line: _NotInductive, *, suggest: bool) -> Iterator[GoalResult]:
         """More and more about a counterexample to induction. No lemma mends a broken protocol."""
         proof, settings, example = self.proof, self.settings, line.example
         larger = {name: size + 1 for name, size in example.sizes}
@@ -259,7 +266,7 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
     return (*known, *new)
 
 
-def _with_counterexample(each: Concluded, met: Counterexample) -> Concluded:
+def _with_counterexample(each: GoalResult, met: Counterexample) -> GoalResult:
     standing = Standing.VIOLATED if met.reach is Reach.REACHABLE else Standing.NOT_INDUCTIVE
     return evolve(each, standing=standing, counterexample=met)
 

@@ -26,7 +26,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.proof import Concluded, Counterexample, Reach, Standing
+from modelcheck.results.proof import Counterexample, GoalResult, Reach, Standing
 from modelcheck.results.trace import Step, Trace
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import scopes
@@ -41,13 +41,13 @@ _BY_REFEREE = 3_000
 
 def by_rank(
     proof: Proof,
-    lemmas: Concluded,
+    lemmas: GoalResult,
     known: Sequence[Invariant],
     instances: Instances,
     settings: Settings,
     certificate: Certificate | None,
     on_progress: Callable[[str], None],
-) -> Concluded:
+) -> GoalResult:
     """What comes of the rankings of an argument whose lemmas are proved.
 
     Raises AssertionError if the referee does not confirm what the solver shows.
@@ -84,7 +84,7 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 # --- a condition that fails --------------------------------------------------------------
 
 
-def _explained(each: Concluded, prover: Prover, unmet: Condition | str) -> Concluded:
+def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> GoalResult:
     if isinstance(unmet, str):
         return evolve(each, standing=Standing.UNKNOWN, reason=unmet)
     (asked, answer), example = prover.answers[unmet], prover.example(unmet)

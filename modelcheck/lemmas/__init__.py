@@ -18,7 +18,7 @@ from modelcheck.model.terms import Term
 from modelcheck.results.proof import Suggestion
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example
-from modelcheck.solver.engine import Judged, prove_by_induction
+from modelcheck.solver.engine import InductionResult, prove_by_induction
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer
@@ -37,7 +37,7 @@ def prove_by_pdr(
     settings: Settings,
     certificate: Certificate | None,
     on_progress: Callable[[str], None],
-) -> Judged:
+) -> InductionResult:
     """What comes of an argument `by pdr`: of induction, with a lemma that was found.
 
     known        invariants that arguments before have proved
@@ -49,14 +49,18 @@ def prove_by_pdr(
             lines = Search(proof, argument, known, instances, limited, on_progress).lemmas()
     except Violated as violated:
         reason = "a run of a small instance breaks a goal or a lemma"
-        return Judged(argument, (), unknown=reason, broken_in=(violated.sizes,))
+        return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))
     except (NoAnswer, OutOfTime):
-        return Judged(argument, (), unknown="no lemmas were found in time; `--seconds` gives more")
+        return InductionResult(
+            argument, (), unknown="no lemmas were found in time; `--seconds` gives more"
+        )
     except Unsupported as unsupported:
-        return Judged(argument, (), unknown=f"the encoding has no formula for {unsupported.what}")
+        return InductionResult(
+            argument, (), unknown=f"the encoding has no formula for {unsupported.what}"
+        )
     if lines is None:
         reason = "no lemmas were found that prove it; `by induction` shows what is missing"
-        return Judged(argument, (), unknown=reason)
+        return InductionResult(argument, (), unknown=reason)
     before = takewhile(lambda each: each != argument, proof.arguments)
     earlier = sum(each.method == "pdr" for each in before)
     lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)

@@ -28,9 +28,9 @@ from modelcheck.report.trace.table import table
 from modelcheck.report.violation import violation
 from modelcheck.results.outcome import PropertyKind, PropertyResult, Verdict
 from modelcheck.results.proof import (
-    Concluded,
     Counterexample,
-    Proved,
+    GoalResult,
+    ProofResult,
     Query,
     Reach,
     RejectedInstance,
@@ -51,7 +51,7 @@ _NOT_ALIVE = (
 )
 
 
-def report(proved: Proved, command: str = "", width: int = WIDTH) -> str:
+def report(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """Everything about a proof, verdict first; no line end.
 
     command  what carries it out again, "" if nothing does
@@ -59,7 +59,7 @@ def report(proved: Proved, command: str = "", width: int = WIDTH) -> str:
     return "\n\n".join([findings(proved, command, width), *_advice(proved, width)])
 
 
-def sequel(early: Proved, proved: Proved, command: str = "", width: int = WIDTH) -> str:
+def sequel(early: ProofResult, proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """What remains to be said after the `findings` of an early result; "" if nothing."""
     if any(a.standing is not b.standing for a, b in zip(early.lines, proved.lines, strict=True)):
         said = "a larger instance has a violation, which no lemma would mend:"
@@ -68,7 +68,7 @@ def sequel(early: Proved, proved: Proved, command: str = "", width: int = WIDTH)
     return "\n\n".join([*_advice(proved, width), *stopped])
 
 
-def findings(proved: Proved, command: str = "", width: int = WIDTH) -> str:
+def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """The report up to where it turns to missing lemmas."""
     parts = [summary(proved, width)]
     known: list[str] = []
@@ -88,7 +88,7 @@ def findings(proved: Proved, command: str = "", width: int = WIDTH) -> str:
     return "\n\n".join(parts)
 
 
-def verdict(proved: Proved) -> str:
+def verdict(proved: ProofResult) -> str:
     """`proved`, `violated`, `not inductive` or `unknown`."""
     return proved.standing.value
 
@@ -96,7 +96,7 @@ def verdict(proved: Proved) -> str:
 # --- the lines of a proof ------------------------------------------------------------
 
 
-def summary(proved: Proved, width: int = WIDTH) -> str:
+def summary(proved: ProofResult, width: int = WIDTH) -> str:
     """The verdict, and a line for each argument."""
     head = f"{verdict(proved).ljust(_STANDING_WIDTH)}  {title(proved.proof)}"
     lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
@@ -164,7 +164,7 @@ def is_about_errors(of: Argument) -> bool:
     return NO_RUNTIME_ERRORS in of.goals
 
 
-def _came(of: Concluded) -> str:
+def _came(of: GoalResult) -> str:
     queries = f"{len(of.queries):,} {'query' if len(of.queries) == 1 else 'queries'}"
     return f"{of.standing.value}, {queries}"
 
@@ -173,7 +173,7 @@ def _came(of: Concluded) -> str:
 
 
 def counterexample(
-    of: Concluded,
+    of: GoalResult,
     met: Counterexample,
     command: str,
     width: int = WIDTH,
@@ -202,7 +202,7 @@ def _indented(text: str) -> list[str]:
 
 
 def _excerpt(
-    of: Concluded, met: Counterexample, command: str, width: int, known: Sequence[str]
+    of: GoalResult, met: Counterexample, command: str, width: int, known: Sequence[str]
 ) -> str:
     run = run_of(met)
     notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
@@ -256,7 +256,7 @@ def as_found(met: Counterexample) -> PropertyResult:
     )
 
 
-def _assumed(of: Concluded, met: Counterexample, known: Sequence[str]) -> str:
+def _assumed(of: GoalResult, met: Counterexample, known: Sequence[str]) -> str:
     """What is true in the states before the last."""
     own = _invariants(of.argument)
     names = [*own, *(name for name in known if name not in own)]
@@ -286,7 +286,7 @@ def _reached(met: Counterexample) -> str:
 # --- what is missing -----------------------------------------------------------------
 
 
-def _advice(proved: Proved, width: int) -> Iterator[str]:
+def _advice(proved: ProofResult, width: int) -> Iterator[str]:
     """For each counterexample to induction: where no run was found, and a lemma or two states."""
     for each in proved.lines:
         met = each.counterexample
@@ -319,7 +319,7 @@ def _noted(head: str, notes: Iterable[str], width: int) -> str:
     return "\n".join(part for line in lines for part in wrap_values(visible(line), width, "    "))
 
 
-def _searched(of: Concluded) -> Iterator[str]:
+def _searched(of: GoalResult) -> Iterator[str]:
     """`note: searched (Node, MAX) = (1, 1), (2, 1)`"""
 
     def together(words: Sequence[str]) -> str:
@@ -366,7 +366,7 @@ def _beside(model: Model, assumed: State, reachable: State, width: int) -> list[
 # --- what was not answered -----------------------------------------------------------
 
 
-def unknown(of: Concluded, command: str, width: int = WIDTH) -> str:
+def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
     """Which queries had no answer, and why."""
     notes = [] if of.reason is None else [f"note: {of.reason}"]
     asked = [each for each in of.queries if each.answer == "unknown"]

@@ -11,12 +11,18 @@ from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
 from modelcheck.report.proof import assumptions, run_of, verdict
-from modelcheck.results.proof import Concluded, Counterexample, Proved, Query, RejectedInstance
+from modelcheck.results.proof import (
+    Counterexample,
+    GoalResult,
+    ProofResult,
+    Query,
+    RejectedInstance,
+)
 from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 
 
-def record(proved: Proved) -> dict[str, Any]:
+def record(proved: ProofResult) -> dict[str, Any]:
     """The proof in the JSON document."""
     proof = proved.proof
     return {
@@ -29,12 +35,12 @@ def record(proved: Proved) -> dict[str, Any]:
         "alive": None if proved.alive is None else dict(proved.alive),
         "seconds": round(proved.seconds, 3),
         "stopped": proved.stopped,
-        "arguments": [_concluded(each) for each in proved.concluded],
+        "arguments": [_concluded(each) for each in proved.goal_results],
         "runtime_errors": _concluded(proved.runtime_errors),
     }
 
 
-def _concluded(of: Concluded) -> dict[str, Any]:
+def _concluded(of: GoalResult) -> dict[str, Any]:
     met = of.counterexample
     return {
         "goals": list(of.argument.names),

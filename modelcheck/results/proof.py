@@ -136,7 +136,7 @@ class Searched:
 
 
 @frozen
-class Concluded:
+class GoalResult:
     """What came of one argument.
 
     queries          in the order in which they were answered
@@ -159,10 +159,10 @@ class Concluded:
 
 
 @frozen
-class Proved:
+class ProofResult:
     """What came of a proof.
 
-    concluded       the results of the written lines
+    goal_results    the results of the written lines
     runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
     alive           the smallest instance in which the axioms hold and a step can be taken; None if
                     none was found, and then the proof is not `proved`
@@ -170,16 +170,16 @@ class Proved:
     """
 
     proof: Proof
-    concluded: tuple[Concluded, ...]
-    runtime_errors: Concluded
+    goal_results: tuple[GoalResult, ...]
+    runtime_errors: GoalResult
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
     stopped: str | None = None
 
     @property
-    def lines(self) -> tuple[Concluded, ...]:
+    def lines(self) -> tuple[GoalResult, ...]:
         """The results of all lines, the implicit one last."""
-        return (*self.concluded, self.runtime_errors)
+        return (*self.goal_results, self.runtime_errors)
 
     @property
     def standing(self) -> Standing:
@@ -197,6 +197,6 @@ class Proved:
 class Interrupted(KeyboardInterrupt):
     """Ctrl-C during a proof. `proved` is what had come of it by then."""
 
-    def __init__(self, proved: Proved) -> None:
+    def __init__(self, proved: ProofResult) -> None:
         super().__init__()
         self.proved = proved

@@ -44,7 +44,7 @@ _QUICK = 3.0
 
 
 @frozen
-class Judged:
+class InductionResult:
     """What the solver has to say of an argument.
 
     example    a counterexample in a finite instance; what it means is for the search to say
@@ -77,7 +77,7 @@ def prove_by_induction(
     settings: Settings,
     certificate: Certificate | None = None,
     on_progress: Callable[[str], None] | None = None,
-) -> Judged:
+) -> InductionResult:
     """What comes of one argument by induction or k-induction.
 
     known        invariants that arguments before have proved
@@ -125,26 +125,28 @@ def prove_by_induction(
         found = refuted(induction.questions(done), quick)
     except Unsupported as unsupported:
         reason = f"the encoding has no formula for {unsupported.what}"
-        return Judged(argument, (), unknown=reason)
+        return InductionResult(argument, (), unknown=reason)
     # Past the deadline, questions may have been left out: nothing is proved then.
     unknown = TIME_UP if settings.deadline.has_expired else None
     if found is None and unknown is None:
         found = refuted([each for each in open_ if open_[each].status == "unknown"], settings)
     if found is not None:
-        return Judged(argument, tuple(queries), found)
+        return InductionResult(argument, tuple(queries), found)
     queries += [_query(asked, answer, "unknown") for asked, answer in open_.items()]
     reasons = (_why(asked, answer) for asked, answer in open_.items())
     satisfiable = (asked for asked, answer in open_.items() if answer.status == "sat")
     sizes = (solvers_sizes(proof, asked, settings) for asked in islice(satisfiable, 1))
     suspects = tuple(filter(None, sizes))
-    return Judged(argument, tuple(queries), None, unknown or next(reasons, None), None, suspects)
+    return InductionResult(
+        argument, tuple(queries), None, unknown or next(reasons, None), None, suspects
+    )
 
 
 def prove_initial_values(
     proof: Proof, instances: Instances, settings: Settings, certificate: Certificate | None
-) -> Judged:
+) -> InductionResult:
     """Prove that the constant initial values fit their types; see `solver.initial_values`."""
-    result = Judged(proof.runtime_errors, ())
+    result = InductionResult(proof.runtime_errors, ())
     try:
         for asked, answer in ask_all(initial_values.questions(proof), settings):
             if answer.status != "unsat":
@@ -158,13 +160,13 @@ def prove_initial_values(
 
 
 def _misfit(
-    so_far: Judged,
+    so_far: InductionResult,
     proof: Proof,
     asked: Question,
     answer: Answer,
     instances: Instances,
     settings: Settings,
-) -> Judged:
+) -> InductionResult:
     """The result for an initial value that was not proved to fit."""
     assert isinstance(asked.about, InitialValue)
     sizes = solvers_sizes(proof, asked, settings)

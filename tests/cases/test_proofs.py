@@ -30,7 +30,7 @@ def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
         assert result.standing is Standing.PROVED
         return
     assert result.standing is Standing.VIOLATED
-    assert Standing.PROVED not in [each.standing for each in result.concluded]
+    assert Standing.PROVED not in [each.standing for each in result.goal_results]
     (met,) = [each.counterexample for each in result.lines if each.counterexample]
     assert dict(met.instance) == VIOLATED_IN[name]
     run = run_of(met)

@@ -13,7 +13,7 @@ from random import Random
 from modelcheck import api
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.outcome import Verdict
-from modelcheck.results.proof import Proved
+from modelcheck.results.proof import ProofResult
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
@@ -66,7 +66,7 @@ def loaded(text: str) -> api.File:
     return api.load_source(Source("ranked.model", text))
 
 
-def proved(text: str) -> Proved:
+def proved(text: str) -> ProofResult:
     (result,) = loaded(text).prove(None, Settings(suggest=False))
     return result
 

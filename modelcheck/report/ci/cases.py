@@ -19,7 +19,7 @@ from modelcheck.report.reasons import reason_text
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.results.outcome import Outcome, PropertyResult
-from modelcheck.results.proof import Proved
+from modelcheck.results.proof import ProofResult
 from modelcheck.source import Span
 from modelcheck.text import plural
 
@@ -115,7 +115,7 @@ def of_check(path: str, outcome: Outcome, status: Status, told: str) -> Case:
     )
 
 
-def of_proof(path: str, at: Span, proved: Proved, status: Status, command: str) -> Case:
+def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: str) -> Case:
     """A counterexample to induction is no run, so it has neither a flow nor a diagram."""
     description = f"{proof.verdict(proved)}: {proof.title(proved.proof)}"
     case = plain(path, proved.proof.name, at, status, description)

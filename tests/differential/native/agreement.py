@@ -69,7 +69,7 @@ class Step:
 
 
 @frozen
-class Judged:
+class InductionResult:
     """What is said of a new state.
 
     inside    whether it satisfies the constraint
@@ -145,7 +145,7 @@ class Referee:
     def _meaning(self, term: Any) -> Evaluator | None:
         return None if term is None else self.semantics.evaluators.of(term)
 
-    def judge(self, state: State) -> Judged:
+    def judge(self, state: State) -> InductionResult:
         frame, hits = Frame(state, {}), set[str]()
         failures: list[tuple[int | str, Why | None]] = []
         lines: list[tuple[int, int]] = []
@@ -174,7 +174,7 @@ class Referee:
             assert tracker is not None
             if tracker.is_violated(state[-1], position):  # type: ignore[arg-type]
                 hits.add(f"hit {self.model.properties[number].name}")
-        return Judged(inside, tuple(failures), frozenset(hits), tuple(lines))
+        return InductionResult(inside, tuple(failures), frozenset(hits), tuple(lines))
 
     def _first_false(self, number: int, frame: Frame) -> int:
         each = self.model.properties[number]
@@ -306,7 +306,7 @@ class Native:
     def _hits(self) -> frozenset[str]:
         return frozenset(n for n, hit in zip(self.names, self.stepper.hits, strict=False) if hit)
 
-    def judge(self, state: State) -> Judged:
+    def judge(self, state: State) -> InductionResult:
         failures: list[tuple[int | str, Why | None]] = []
         for seen in self.stepper.check(state):
             what = "constraint" if seen.what == record.CONSTRAINT else seen.number
@@ -316,7 +316,7 @@ class Native:
             for number, each in enumerate(self.model.properties)
             if isinstance(each, Invariant) and self.stepper.hits[number]
         )
-        return Judged(self.stepper.inside(state), tuple(failures), self._hits(), lines)
+        return InductionResult(self.stepper.inside(state), tuple(failures), self._hits(), lines)
 
     def moves(self, state: State) -> Moves:
         stops, steps = None, list[Step]()
@@ -498,7 +498,7 @@ def _same(wanted: object, found: object, where: str) -> None:
 
 
 def _difference(wanted: Any, found: Any) -> str:
-    if isinstance(wanted, Judged | Moves):
+    if isinstance(wanted, InductionResult | Moves):
         for name in wanted.__attrs_attrs__:  # type: ignore[union-attr]
             a, b = getattr(wanted, name.name), getattr(found, name.name)
             if a != b:

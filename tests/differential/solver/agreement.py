@@ -43,7 +43,7 @@ class Told:
 
 
 @frozen
-class Judged:
+class InductionResult:
     """Names of properties that are violated, or `reachable` and satisfied; `deadlock`; errors.
 
     in_state  in the state
@@ -78,10 +78,10 @@ class Right:
                 failed.append((each.action.name, each.arguments, kind, each.enabled))
         return Told(frozenset(steps), frozenset(failed))
 
-    def judged(self, state: State) -> Judged:
+    def judged(self, state: State) -> InductionResult:
         here, moves = self.reference.judge(state), self.reference.moves(state)
         at_rest = self._names(moves.hits, "expanding") | ({"deadlock"} & moves.hits)
-        return Judged(
+        return InductionResult(
             self._names(here.hits, "judging") | self._hit(here.hits),
             at_rest if here.inside else frozenset(),
             self._names(moves.hits, "stepping") | self._hit(moves.hits),
@@ -174,7 +174,7 @@ class Open:
     def initial(self, state: State) -> bool | str:
         return _initial(_solved([self._is(state)]), *self.first)
 
-    def judged(self, state: State) -> Judged:
+    def judged(self, state: State) -> InductionResult:
         formulas, fixed = self.formulas, self._is(state)
         solver = z3.Solver()
         solver.add(formula(fixed))
@@ -186,7 +186,7 @@ class Open:
                 if solver.check(formula(condition)) == z3.sat
             )
 
-        return Judged(hit(formulas.in_state), hit(formulas.at_rest), hit(formulas.in_step))
+        return InductionResult(hit(formulas.in_state), hit(formulas.at_rest), hit(formulas.in_step))
 
 
 def _solved(conditions: list[Any]) -> Decoder:

@@ -13,7 +13,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.parse.parser import parse
-from modelcheck.results.proof import Concluded, Proved, Standing
+from modelcheck.results.proof import GoalResult, ProofResult, Standing
 from modelcheck.source import Source
 
 from . import oracle, provers
@@ -58,7 +58,7 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
     except Exception:
         result.findings.append(f"the prover raised an exception:\n{traceback.format_exc()}")
         return result
-    goals = [name for line in proved.concluded for name in line.argument.names]
+    goals = [name for line in proved.goal_results for name in line.argument.names]
     claims = set(_claims(proved))
     wanted = {*goals, NO_RUNTIME_ERRORS.name, *claims} if is_measured else claims
     false = oracle.false_claims(file, drawn, wanted)
@@ -71,7 +71,7 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
     result.counts["protocols"] += 1
     result.counts["protocols through the whole pipeline"] += is_whole
     result.counts["goals"] += len(goals)
-    for line in proved.concluded:
+    for line in proved.goal_results:
         result.counts[f"goals {line.standing.value}"] += 1
         if line.standing is Standing.PROVED:
             result.counts[f"goals proved by {line.argument.method}"] += 1
@@ -89,7 +89,7 @@ def _load(text: str) -> api.File:
     return api.load_tree(source, parse(source), api._read_import)
 
 
-def _claims(proved: Proved) -> Iterator[str]:
+def _claims(proved: ProofResult) -> Iterator[str]:
     """What the prover says is true in every instance.
 
     A conditional line holds if steps with errors are not taken, and the search does not take them.
@@ -102,7 +102,7 @@ def _claims(proved: Proved) -> Iterator[str]:
             yield from (each.name for each in line.argument.rankings)
 
 
-def _is_confirmed(file: api.File, drawn: Drawn, line: Concluded) -> bool:
+def _is_confirmed(file: api.File, drawn: Drawn, line: GoalResult) -> bool:
     """Whether `check` finds the violation too, in the instance that the prover names."""
     if drawn.given:
         return True  # the value of `GIVEN` is part of the run, and a check may be unable to say it

@@ -8,7 +8,7 @@ from unittest.mock import patch
 
 from modelcheck import api
 from modelcheck.driver import prove, rank
-from modelcheck.results.proof import Proved
+from modelcheck.results.proof import ProofResult
 from modelcheck.solver import engine, queries
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank import prover
@@ -22,13 +22,13 @@ _WAYS = (
 """Limited by the solver's count of its work, so that the load of the machine does not matter."""
 
 
-def whole_pipeline(file: api.File, drawn: Drawn) -> Proved:
+def whole_pipeline(file: api.File, drawn: Drawn) -> ProofResult:
     """As `modelcheck prove` does it, with counterexamples and searches, for a few seconds."""
     settings = Settings(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
     return _prove(file, drawn, settings.within(3.0))
 
 
-def verdicts_only(file: api.File, drawn: Drawn) -> Proved:
+def verdicts_only(file: api.File, drawn: Drawn) -> ProofResult:
     """The same queries about any size, but no work in finite instances: many times faster.
 
     A line that does not go through is `unknown`, and so is the proof as a whole.
@@ -37,7 +37,7 @@ def verdicts_only(file: api.File, drawn: Drawn) -> Proved:
         return _prove(file, drawn, Settings(2.0, suggest=False, self_check=False, pdr_seconds=0.5))
 
 
-def _prove(file: api.File, drawn: Drawn, settings: Settings) -> Proved:
+def _prove(file: api.File, drawn: Drawn, settings: Settings) -> ProofResult:
     without = [(each, "without") for each in drawn.without]
     (proved,) = api.prove(file, PROOF, settings, replaced=without)
     return proved

@@ -9,7 +9,7 @@ import pytest
 
 from benchmarks import lemmas as shipped
 from benchmarks.proofs import without_lemmas
-from modelcheck.results.proof import Concluded, Standing, Suggestion
+from modelcheck.results.proof import GoalResult, Standing, Suggestion
 from modelcheck.solver.queries import Settings
 
 from .files import BROKEN_TICKETS, TICKETS, loaded, text_of
@@ -19,9 +19,9 @@ PATIENT = Settings().within(1e6)
 
 
 @cache
-def line(text: str, settings: Settings = PATIENT) -> Concluded:
+def line(text: str, settings: Settings = PATIENT) -> GoalResult:
     (proved,) = loaded(text).prove(settings=settings)
-    return proved.concluded[-1]
+    return proved.goal_results[-1]
 
 
 def is_found(text: str) -> None:

@@ -69,7 +69,7 @@ def test_each_line_has_a_name_of_its_own() -> None:
     more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
     text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
     (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(settings=PATIENT)
-    assert [each.found for each in proved.concluded] == [
+    assert [each.found for each in proved.goal_results] == [
         "lemma Found\n  not s.armed",
         "lemma Found2\n  not s.late",
     ]

@@ -62,7 +62,9 @@ def certified(
     (proved,) = api.prove(loaded(path), name, settings, replaced=replaced)
     assert proved.standing is Standing.PROVED
     found = entries(directory / name)
-    asked = {(str(q.about), q.name, q.line + 1) for each in proved.concluded for q in each.queries}
+    asked = {
+        (str(q.about), q.name, q.line + 1) for each in proved.goal_results for q in each.queries
+    }
     assert asked <= {(each["about"], each["name"], each["line"]) for each in found}
     assert [each["answer"] for each in found].count("sat") == 1
     return found

@@ -113,7 +113,7 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
 
     with pytest.raises(Interrupted) as raised:
         api.prove(tokens(), progress=told)
-    standings = [each.standing for each in raised.value.proved.concluded]
+    standings = [each.standing for each in raised.value.proved.goal_results]
     assert standings == [Standing.NOT_INDUCTIVE, Standing.UNKNOWN]
 
 
@@ -136,10 +136,10 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
         monkeypatch.setattr(queries, "ask", counted)
         monkeypatch.setattr(Settings, "late", property(lambda _, a=asked, n=most: len(a) >= n))
         (proved,) = file.prove()
-        if proved.concluded[0].standing is not Standing.UNKNOWN:
+        if proved.goal_results[0].standing is not Standing.UNKNOWN:
             break
         assert proved.stopped == "the time was up"
-    assert most > 3 and proved.concluded[0].standing is Standing.NOT_INDUCTIVE
+    assert most > 3 and proved.goal_results[0].standing is Standing.NOT_INDUCTIVE
 
 
 @pytest.mark.parametrize("threads", [1, 2])

@@ -19,7 +19,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.proof import Argument
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.proof import Concluded, Proved, Standing
+from modelcheck.results.proof import GoalResult, ProofResult, Standing
 
 ELECTION = """\
 protocol Election
@@ -86,19 +86,19 @@ def changed(outcome: Outcome, name: str, **how: Any) -> Outcome:
     return evolve(outcome, found=found)
 
 
-def disagreement(outcome: Outcome, proved: tuple[Proved, ...] = ()) -> Disagreement:
+def disagreement(outcome: Outcome, proved: tuple[ProofResult, ...] = ()) -> Disagreement:
     agreed = cross_check.cross_check(outcome, proved)
     assert isinstance(agreed, Disagreement)
     return agreed
 
 
-def proved(file: api.File, standing: Standing = Standing.PROVED, **how: Any) -> Proved:
+def proved(file: api.File, standing: Standing = Standing.PROVED, **how: Any) -> ProofResult:
     """What comes of the file's proof, as it is claimed."""
     from modelcheck.resolve.proof import open_proof
 
     proof = open_proof(file.resolved, "AnySize")
     argument: Argument = proof.arguments[0]
-    return Proved(proof, (Concluded(argument, standing, (), **how),), (("Node", "1"),))
+    return ProofResult(proof, (GoalResult(argument, standing, (), **how),), (("Node", "1"),))
 
 
 # --- agreement -------------------------------------------------------------------------

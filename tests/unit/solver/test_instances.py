@@ -11,7 +11,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.proof import run_of
 from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.results.proof import Counterexample, Proved, Reach, Standing
+from modelcheck.results.proof import Counterexample, ProofResult, Reach, Standing
 from modelcheck.solver.counterexample import scopes
 from modelcheck.solver.queries import Settings
 
@@ -53,8 +53,8 @@ def sizes(text: str) -> list[tuple[int, ...]]:
     return [tuple(each.values()) for each, _ in found]
 
 
-def violation(proved: Proved) -> Counterexample:
-    met = proved.concluded[0].counterexample
+def violation(proved: ProofResult) -> Counterexample:
+    met = proved.goal_results[0].counterexample
     assert proved.standing is Standing.VIOLATED and met is not None
     run = run_of(met)
     assert run is not None and replay(met.model, run) is None
@@ -108,7 +108,7 @@ def test_rings_are_built_where_a_search_could_not_find_them() -> None:
 @pytest.mark.slow
 def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
     (proved,) = api.load_file(RING).prove(settings=Settings(suggest=False))
-    (concluded,) = proved.concluded
+    (concluded,) = proved.goal_results
     met = concluded.counterexample
     assert met is not None
     assert (dict(met.instance)["Node"], met.reach) == ("3", Reach.NOT_IN_SCOPE)
@@ -160,9 +160,9 @@ proof Any
 
 
 def test_a_broken_protocol_is_not_said_to_lack_a_lemma() -> None:
-    early: list[Proved] = []
+    early: list[ProofResult] = []
     (proved,) = api.prove(opened(LATE), early=early.append)
-    ((first,),) = (each.concluded for each in early)
+    ((first,),) = (each.goal_results for each in early)
     assert first.standing is Standing.NOT_INDUCTIVE and not first.searched_larger
     assert violation(proved).instance == (("MAX", "4"),)
     assert violation(proved).suggestion is None
@@ -176,6 +176,6 @@ def test_the_instance_of_a_check_is_searched_too() -> None:
 
 def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
     (proved,) = opened(LATE).prove(settings=Settings(suggest=False))
-    (concluded,) = proved.concluded
+    (concluded,) = proved.goal_results
     assert concluded.standing is Standing.NOT_INDUCTIVE and not concluded.searched_larger
     assert [each.instance for each in concluded.searched] == [(("MAX", "1"),), (("MAX", "2"),)]

@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.reference.replay import replay
-from modelcheck.results.proof import Proved, Standing
+from modelcheck.results.proof import ProofResult, Standing
 
 TRUTH = """
 protocol Truth
@@ -82,7 +82,7 @@ proof AnySize
 """
 
 
-def proved(text: str, tmp_path: Path, name: str) -> Proved:
+def proved(text: str, tmp_path: Path, name: str) -> ProofResult:
     path = tmp_path / "open.model"
     path.write_text(text.lstrip(), "utf-8")
     (found,) = api.prove(api.load(path), name)
@@ -92,7 +92,7 @@ def proved(text: str, tmp_path: Path, name: str) -> Proved:
 def test_a_truth_value_that_is_open_is_tried_both_ways(tmp_path: Path) -> None:
     found = proved(TRUTH, tmp_path, "Any")
     assert found.standing is Standing.VIOLATED
-    counterexample = found.concluded[0].counterexample
+    counterexample = found.goal_results[0].counterexample
     assert counterexample is not None
     assert counterexample.instance == (("Node", "1"), ("SAFE", "false"))
     assert replay(counterexample.model, counterexample.trace) is None
@@ -112,7 +112,7 @@ def test_quorums_that_need_not_meet_disagree(tmp_path: Path) -> None:
     start, end = QUORUMS.index("axiom"), QUORUMS.index("action vote")
     found = proved(QUORUMS[:start] + QUORUMS[end:], tmp_path, "AnySize")
     assert found.standing is Standing.VIOLATED
-    counterexample = found.concluded[-1].counterexample
+    counterexample = found.goal_results[-1].counterexample
     assert counterexample is not None and counterexample.name == "Agreement"
     assert replay(counterexample.model, counterexample.trace) is None
 
@@ -124,6 +124,6 @@ def test_axioms_that_contradict_one_another_prove_nothing(tmp_path: Path, line: 
         tmp_path,
         "AnySize",
     )
-    assert all(each.standing is Standing.PROVED for each in found.concluded)
+    assert all(each.standing is Standing.PROVED for each in found.goal_results)
     assert found.alive is None
     assert found.standing is Standing.UNKNOWN

@@ -6,7 +6,14 @@ from attrs import evolve
 
 from modelcheck.report.proof import report, summary, verdict
 from modelcheck.report.proof_json import record
-from modelcheck.results.proof import Concluded, Counterexample, Proved, Reach, Standing, Suggestion
+from modelcheck.results.proof import (
+    Counterexample,
+    GoalResult,
+    ProofResult,
+    Reach,
+    Standing,
+    Suggestion,
+)
 from modelcheck.results.trace import Process, Step, Trace
 
 from .tokens import (
@@ -69,8 +76,8 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
 
 def test_what_earlier_arguments_have_proved_is_said_to_be_assumed() -> None:
     proved = not_inductive()
-    first, second = proved.concluded
-    swapped = report(evolve(proved, concluded=(second, first)))
+    first, second = proved.goal_results
+    swapped = report(evolve(proved, goal_results=(second, first)))
     assert "the first state satisfies `FenceWasGranted` and `TokenWasGranted`" in swapped
 
 
@@ -111,9 +118,9 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
     first, second = fencing().arguments
     proved = evolve(
         everything_proved(),
-        concluded=(
-            Concluded(first, Standing.PROVED, ()),
-            Concluded(second, Standing.NOT_INDUCTIVE, (), met),
+        goal_results=(
+            GoalResult(first, Standing.PROVED, ()),
+            GoalResult(second, Standing.NOT_INDUCTIVE, (), met),
         ),
     )
     assert "a lemma that is false somewhere proves nothing: `TokenWasGranted`" in report(proved)
@@ -126,10 +133,10 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     met = Counterexample(INSTANCE, model, trace, "FenceNeverFalls", 0, False, Reach.UNKNOWN)
     first, second = fencing().arguments
     concluded = (
-        Concluded(first, Standing.PROVED, ()),
-        Concluded(second, Standing.NOT_INDUCTIVE, (), met),
+        GoalResult(first, Standing.PROVED, ()),
+        GoalResult(second, Standing.NOT_INDUCTIVE, (), met),
     )
-    shown = report(evolve(everything_proved(), concluded=concluded))
+    shown = report(evolve(everything_proved(), goal_results=concluded))
     assert "unproved[step]: FenceNeverFalls does not hold of write(n1)" in shown
 
 
@@ -145,7 +152,7 @@ def test_without_an_answer_it_is_said_which_query_had_none() -> None:
 
 
 def test_a_proof_about_nothing_is_not_proved() -> None:
-    empty: Proved = evolve(everything_proved(), alive=None)
+    empty: ProofResult = evolve(everything_proved(), alive=None)
     assert verdict(empty) == "unknown"
     assert "no instance was found in which the axioms hold" in " ".join(report(empty).split())
 

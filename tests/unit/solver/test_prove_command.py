@@ -14,7 +14,7 @@ from click.testing import CliRunner, Result
 import modelcheck
 from modelcheck.cli import program
 from modelcheck.model.proof import Instances, Proof
-from modelcheck.results.proof import Proved
+from modelcheck.results.proof import ProofResult
 from modelcheck.solver.queries import Settings
 
 from .tokens import (
@@ -32,13 +32,13 @@ from .tokens import (
 class Solver:
     """Answers as it is told to, and keeps what it was asked."""
 
-    answers: Proved = field(factory=everything_proved)
+    answers: ProofResult = field(factory=everything_proved)
     asked: list[tuple[str, Settings]] = field(factory=list)
     general: list[tuple[str, tuple[str, ...]]] = field(factory=list)
 
     def prove(
         self, proof: Proof, instances: Instances, settings: Settings, *callbacks: Any
-    ) -> Proved:
+    ) -> ProofResult:
         assert instances({"Node": 1, "MAX": 1}) is not None
         self.general.append((proof.name, proof.general))
         self.asked.append((proof.name, settings))
@@ -72,7 +72,7 @@ def code(*arguments: str) -> int:
     [(everything_proved, 0), (not_inductive, 1), (run_to_violation, 1), (no_answer, 3)],
 )
 def test_the_exit_code_says_what_came(
-    solver: Solver, came: Callable[[], Proved], expected: int
+    solver: Solver, came: Callable[[], ProofResult], expected: int
 ) -> None:
     solver.answers = came()
     assert code("tokens.model") == expected
@@ -103,7 +103,7 @@ def test_what_is_set_on_the_command_line_is_no_longer_open(solver: Solver) -> No
 def test_a_certificate_that_cannot_be_written_is_told(
     solver: Solver, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def fail(*_: Any) -> Proved:
+    def fail(*_: Any) -> ProofResult:
         raise PermissionError("no room in out")
 
     monkeypatch.setattr("modelcheck.driver.prove.prove", fail)

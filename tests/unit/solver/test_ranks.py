@@ -20,7 +20,7 @@ from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.agreement import Agreement, Disagreement
-from modelcheck.results.proof import Proved, Reach, Standing
+from modelcheck.results.proof import ProofResult, Reach, Standing
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
@@ -72,13 +72,13 @@ def box(actions: str, rank: str = "box.x", claim: str = "", more: str = "") -> s
     return BOX.format(actions=actions, rank=rank, claim=claim, more=more)
 
 
-def came(result: Proved) -> str:
+def came(result: ProofResult) -> str:
     """The verdict, or the condition that fails."""
-    met = result.concluded[-1].counterexample
+    met = result.goal_results[-1].counterexample
     if met is not None and (run := proof.run_of(met)) is not None:
         assert replay(met.model, run) is None
     assert proof.report(result) and json.dumps(proof_json.record(result))
-    return met.unmet.condition.kind if met and met.unmet else result.concluded[-1].standing.value
+    return met.unmet.condition.kind if met and met.unmet else result.goal_results[-1].standing.value
 
 
 FAIRNESS = {
@@ -353,7 +353,7 @@ def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
 
 def test_a_missing_lemma_shows_as_a_state_that_is_not_reached() -> None:
     result = proved(box(GATED))
-    met = result.concluded[0].counterexample
+    met = result.goal_results[0].counterexample
     assert came(result) == "stuck" and met is not None and met.reach is Reach.NOT_IN_SCOPE
     assert "`down`: `box.on` is false" in proof.report(result)
     lemma = box(GATED + "lemma On\n  box.on\n", "box.x using On")
@@ -452,7 +452,7 @@ def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
     file = api.load(EXAMPLES / f"{name}.model")
     right, wrong = file.prove()
     assert came(right) == "proved" and came(wrong) == "raised"
-    met = wrong.concluded[0].counterexample
+    met = wrong.goal_results[0].counterexample
     assert met is not None and met.witness is not None
     assert met.witness.steps[-1].action.name == RAISED_BY[name]
     assert api.check(file["small"], engine="reference").as_expected

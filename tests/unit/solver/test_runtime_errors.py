@@ -12,7 +12,7 @@ import pytest
 
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
-from modelcheck.results.proof import Proved, Standing
+from modelcheck.results.proof import ProofResult, Standing
 from modelcheck.solver.queries import Settings
 
 from .tokens import opened
@@ -48,7 +48,7 @@ def file(variables: str, actions: str, declarations: str = "", method: str = "in
     )
 
 
-def proved(text: str, **settings: bool) -> Proved:
+def proved(text: str, **settings: bool) -> ProofResult:
     (result,) = opened(text).prove(None, Settings(**{"suggest": False, **settings}))
     assert proof.report(result) and json.dumps(proof_json.record(result))
     return result
@@ -188,7 +188,7 @@ def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     kind, text = PAIRS[name]
     result = proved(either(text, safe=False), suggest=True, self_check=False)
     assert result.standing is result.runtime_errors.standing is Standing.VIOLATED
-    assert [each.standing for each in result.concluded] == [Standing.CONDITIONAL]
+    assert [each.standing for each in result.goal_results] == [Standing.CONDITIONAL]
     met = result.runtime_errors.counterexample
     assert met is not None and met.failure is not None and met.failure.kind == kind
     assert f"violated[{kind}]" in proof.report(result)
@@ -234,7 +234,7 @@ def test_pdr_finds_the_lemma_that_a_bound_needs() -> None:
 
 def test_a_line_that_fails_is_not_followed_by_a_second_counterexample_to_induction() -> None:
     result = proved(FOLLOWER.replace("v.on or not v.on", "v.y < MAX or v.x == MAX"))
-    assert result.concluded[0].standing is Standing.NOT_INDUCTIVE
+    assert result.goal_results[0].standing is Standing.NOT_INDUCTIVE
     assert result.runtime_errors.counterexample is None
 
 

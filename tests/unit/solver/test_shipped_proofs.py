@@ -26,7 +26,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.results.proof import Counterexample, Proved, Reach, Standing
+from modelcheck.results.proof import Counterexample, ProofResult, Reach, Standing
 from modelcheck.solver.queries import Settings
 from tests import corpus, declared
 
@@ -79,7 +79,7 @@ def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, SETTINGS)
     assert proved.standing is Standing.PROVED, proved
     assert proved.alive is not None
-    for each in proved.concluded:
+    for each in proved.goal_results:
         assert each.queries
         assert all(query.answer == "proved" for query in each.queries)
 
@@ -151,7 +151,7 @@ def is_not_proved(file: api.File, variant: Variant) -> None:
     (proved,) = api.prove(file, variant.proof, SETTINGS, replaced=variant.switches)
     about = [
         each
-        for each in proved.concluded
+        for each in proved.goal_results
         if variant.failing & {goal.name for goal in each.argument.goals}
     ]
     assert about
@@ -161,9 +161,9 @@ def is_not_proved(file: api.File, variant: Variant) -> None:
     judge(proved)
 
 
-def judge(proved: Proved) -> None:
+def judge(proved: ProofResult) -> None:
     """That every counterexample is what it is said to be."""
-    for each in proved.concluded:
+    for each in proved.goal_results:
         if each.counterexample is not None:
             judge_counterexample(each.counterexample)
 

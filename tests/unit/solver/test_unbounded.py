@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.results.proof import Proved, Reach, Standing
+from modelcheck.results.proof import ProofResult, Reach, Standing
 from modelcheck.solver.queries import Settings
 
 from .tokens import opened
@@ -41,7 +41,7 @@ def file(
     )
 
 
-def proved(text: str) -> Proved:
+def proved(text: str) -> ProofResult:
     (result,) = opened(text).prove(None, Settings(suggest=False))
     return result
 
@@ -104,7 +104,7 @@ def test_a_written_bound_beside_an_unbounded_number_is_still_a_claim() -> None:
 
 
 def test_a_search_that_is_cut_by_a_bound_does_not_call_a_state_unreachable() -> None:
-    (line,) = proved(file("x: int = 0", "v.x += 2", "v.x != 3")).concluded
+    (line,) = proved(file("x: int = 0", "v.x += 2", "v.x != 3")).goal_results
     assert line.counterexample is not None and line.counterexample.reach is Reach.UNKNOWN
     assert line.searched and not any(each.complete for each in line.searched)
 

@@ -8,9 +8,9 @@ from modelcheck.api import File, load_source
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.proof import (
-    Concluded,
     Counterexample,
-    Proved,
+    GoalResult,
+    ProofResult,
     Query,
     Reach,
     Standing,
@@ -69,21 +69,21 @@ def proved_queries(name: str, line: int) -> tuple[Query, ...]:
     return tuple(Query(about, name, line, "proved", 0.01) for about in subjects)
 
 
-def no_runtime_errors() -> Concluded:
+def no_runtime_errors() -> GoalResult:
     """The implicit last line, proved."""
     asked = Query(InductiveStep("grant"), NO_RUNTIME_ERRORS.name, 0, "proved", 0.01)
-    return Concluded(fencing().runtime_errors, Standing.PROVED, (asked,))
+    return GoalResult(fencing().runtime_errors, Standing.PROVED, (asked,))
 
 
-def everything_proved() -> Proved:
+def everything_proved() -> ProofResult:
     """A proof without fault."""
     proof = fencing()
     first, second = proof.arguments
-    return Proved(
+    return ProofResult(
         proof,
         (
-            Concluded(first, Standing.PROVED, proved_queries("FenceWasGranted", 0)),
-            Concluded(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, Standing.PROVED, proved_queries("FenceWasGranted", 0)),
+            GoalResult(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -91,7 +91,7 @@ def everything_proved() -> Proved:
     )
 
 
-def not_inductive(met: Counterexample | None = None) -> Proved:
+def not_inductive(met: Counterexample | None = None) -> ProofResult:
     """The first argument has a counterexample, the second is proved."""
     proof = fencing()
     first, second = proof.arguments
@@ -99,11 +99,11 @@ def not_inductive(met: Counterexample | None = None) -> Proved:
         *proved_queries("FenceWasGranted", 0),
         Query(InductiveStep("write"), "FenceWasGranted", 1, "counterexample", 0.5),
     )
-    return Proved(
+    return ProofResult(
         proof,
         (
-            Concluded(first, Standing.NOT_INDUCTIVE, asked, met or stray_token()),
-            Concluded(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, Standing.NOT_INDUCTIVE, asked, met or stray_token()),
+            GoalResult(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -111,7 +111,7 @@ def not_inductive(met: Counterexample | None = None) -> Proved:
     )
 
 
-def no_answer() -> Proved:
+def no_answer() -> ProofResult:
     """One query of the first argument has no answer, the second argument is proved."""
     proof = fencing()
     first, second = proof.arguments
@@ -119,11 +119,11 @@ def no_answer() -> Proved:
         *proved_queries("FenceWasGranted", 0),
         Query(InductiveStep("write"), "FenceWasGranted", 1, "unknown", 20.0, "timeout"),
     )
-    return Proved(
+    return ProofResult(
         proof,
         (
-            Concluded(first, Standing.UNKNOWN, asked, reason="one query has no answer"),
-            Concluded(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, Standing.UNKNOWN, asked, reason="one query has no answer"),
+            GoalResult(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -131,7 +131,7 @@ def no_answer() -> Proved:
     )
 
 
-def run_to_violation() -> Proved:
+def run_to_violation() -> ProofResult:
     """The first argument is violated by a run."""
     model = instance().model
     grant = Step(model.actions[0], (0,), Process("Node", 0))
@@ -139,11 +139,11 @@ def run_to_violation() -> Proved:
     met = Counterexample(INSTANCE, model, trace, "FenceWasGranted", 1, True, Reach.REACHABLE)
     proof = fencing()
     first, second = proof.arguments
-    return Proved(
+    return ProofResult(
         proof,
         (
-            Concluded(first, Standing.VIOLATED, (), met),
-            Concluded(second, Standing.PROVED, ()),
+            GoalResult(first, Standing.VIOLATED, (), met),
+            GoalResult(second, Standing.PROVED, ()),
         ),
         no_runtime_errors(),
         INSTANCE,

@@ -64,7 +64,7 @@ def read(text: str) -> Document:
 
 
 @frozen
-class Judged:
+class InductionResult:
     """A file with all that is wrong with it: when it is read, and with each check's settings."""
 
     diagnostics: tuple[Diagnostic, ...]
@@ -77,9 +77,9 @@ class Judged:
         )
 
 
-def judge(path: str = MAIN) -> Judged:
+def judge(path: str = MAIN) -> InductionResult:
     """All diagnostics of the file, warnings first where it is not refused."""
-    return Judged(tuple(_diagnostics(Path(path))))
+    return InductionResult(tuple(_diagnostics(Path(path))))
 
 
 def _diagnostics(path: Path) -> Iterator[Diagnostic]:
