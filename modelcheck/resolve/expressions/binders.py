@@ -19,7 +19,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.constructors import LARGEST_DOMAIN, big, too_wide, universe
-from modelcheck.resolve.expressions.context import Elaborating
+from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.builtins import element_type, number_of_values, size_interval
 from modelcheck.resolve.symbols.scope import Bound, Lets, Scope
@@ -31,7 +31,7 @@ LARGEST_SUBSET_BASE = 16
 
 
 def bind(
-    e: Elaborating, binders: Sequence[tree.Binder], scope: Scope
+    e: ElaborationContext, binders: Sequence[tree.Binder], scope: Scope
 ) -> tuple[tuple[core.Binder, ...], Scope]:
     """The binders in order, and the scope of what they bind."""
     done: list[core.Binder] = []
@@ -54,7 +54,7 @@ def bind(
     return tuple(done), scope
 
 
-def domain_of(e: Elaborating, domain: tree.Domain, scope: Scope) -> tuple[core.Domain, Type]:
+def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple[core.Domain, Type]:
     """What a binder goes through, and the type of its values."""
     match domain:
         case tree.InTerm(term):
@@ -96,7 +96,7 @@ def domain_of(e: Elaborating, domain: tree.Domain, scope: Scope) -> tuple[core.D
             assert_never(domain)
 
 
-def _interval_type(e: Elaborating, low: Type, high: Type, span: Span) -> Type:
+def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span) -> Type:
     if not isinstance(low, Range) or not isinstance(high, Range):
         return INT
     if e.closed and high.high - low.low >= LARGEST_DOMAIN:
@@ -110,7 +110,9 @@ def subsets_of(element: Type, span: Span) -> core.Subsets:
     return core.Subsets(core.Universe(element, type=Set(element), span=span), span=span)
 
 
-def _subsets(e: Elaborating, domain: tree.InSubsets, scope: Scope) -> tuple[core.Domain, Type]:
+def _subsets(
+    e: ElaborationContext, domain: tree.InSubsets, scope: Scope
+) -> tuple[core.Domain, Type]:
     of, element = domain_of(e, domain.of, scope)
     count = number_of_values(element)
     if count is not None and count > LARGEST_SUBSET_BASE:
@@ -135,7 +137,7 @@ def _as_set(domain: core.Domain, element: Type) -> core.Term:
     return core.Collect(member, (binder,), type=Set(element), span=domain.span)
 
 
-def quantified(e: Elaborating, term: tree.Quantified, scope: Scope) -> core.Term:
+def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> core.Term:
     binders, inner = bind(e, term.binders, scope)
     span = term.span
     match term.quantifier:
@@ -171,7 +173,7 @@ def quantified(e: Elaborating, term: tree.Quantified, scope: Scope) -> core.Term
             assert_never(term.quantifier)
 
 
-def _counted(e: Elaborating, term: tree.Quantified, binders: Sequence[core.Binder]) -> bool:
+def _counted(e: ElaborationContext, term: tree.Quantified, binders: Sequence[core.Binder]) -> bool:
     return all(
         e.counted(term.quantifier, binder.type, written.span, binder.domain)
         for binder, written in zip(binders, term.binders, strict=True)
@@ -183,7 +185,7 @@ def _is_over_a_bag(binder: core.Binder) -> bool:
     return isinstance(binder.domain, core.Values) and isinstance(binder.domain.term.type, Bag)
 
 
-def _choices(e: Elaborating, binders: Sequence[core.Binder]) -> int | None:
+def _choices(e: ElaborationContext, binders: Sequence[core.Binder]) -> int | None:
     """At most how many choices there are; None if that is not known."""
     total = 1
     for binder in binders:

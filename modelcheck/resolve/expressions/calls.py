@@ -15,7 +15,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.constructors import number_of
-from modelcheck.resolve.expressions.context import Elaborating, Reads, shortened
+from modelcheck.resolve.expressions.context import ElaborationContext, Reads, shortened
 from modelcheck.resolve.symbols.builtins import BUILTINS, Unfit, element_type
 from modelcheck.resolve.symbols.intervals import narrowed
 from modelcheck.resolve.symbols.names import (
@@ -31,7 +31,7 @@ from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
 
-def call(e: Elaborating, term: tree.Call, scope: Scope) -> core.Term:
+def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     name = term.function.name
     if name in scope.names:
         e.collector.error(
@@ -118,7 +118,7 @@ def instead_of_method(name: str, arguments: Sequence[tree.Term], module: Module)
     return f"values have no methods: write `{text}`" if subject else None
 
 
-def _some_as_function(e: Elaborating, term: tree.Call) -> None:
+def _some_as_function(e: ElaborationContext, term: tree.Call) -> None:
     inner = shortened(term.arguments[0].span) if len(term.arguments) == 1 else "..."
     e.collector.error(
         "unknown-function",
@@ -133,7 +133,7 @@ def _some_as_function(e: Elaborating, term: tree.Call) -> None:
     )
 
 
-def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> core.Term:
+def _apply_builtin(e: ElaborationContext, name: str, term: tree.Call, scope: Scope) -> core.Term:
     arguments = tuple(e.term(each, scope) for each in term.arguments)
     example = f"for example `{BUILTINS[name].example}`"
     counts = tuple(map(len, BUILTINS[name].takes))
@@ -168,7 +168,7 @@ def _apply_builtin(e: Elaborating, name: str, term: tree.Call, scope: Scope) -> 
 
 
 def wrong_count(
-    e: Elaborating, name: str, span: Span, declared: Span, given: int, wanted: int | None
+    e: ElaborationContext, name: str, span: Span, declared: Span, given: int, wanted: int | None
 ) -> None:
     takes = "arguments" if wanted is None else number_of(wanted, "argument")
     e.collector.error(
@@ -181,7 +181,7 @@ def wrong_count(
 
 
 def _apply_opaque(
-    e: Elaborating, entity: OpaqueFunction, term: tree.Call, scope: Scope
+    e: ElaborationContext, entity: OpaqueFunction, term: tree.Call, scope: Scope
 ) -> core.Term:
     parameters = entity.declaration.parameters
     if len(parameters) != len(term.arguments):
@@ -195,7 +195,11 @@ def _apply_opaque(
 
 
 def apply_let(
-    e: Elaborating, entity: LetEntity, arguments: tuple[tree.Term, ...], span: Span, scope: Scope
+    e: ElaborationContext,
+    entity: LetEntity,
+    arguments: tuple[tree.Term, ...],
+    span: Span,
+    scope: Scope,
 ) -> core.Term:
     if len(arguments) != len(entity.parameters):
         wrong_count(e, entity.name, span, entity.span, len(arguments), len(entity.parameters))
@@ -231,7 +235,7 @@ def apply_let(
     return core.Call(made, elaborated, type=made.result, span=span)
 
 
-def _refuse_in_object(e: Elaborating, entity: LetEntity, read: Span, span: Span) -> None:
+def _refuse_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span: Span) -> None:
     """Report that an object's operation reads the protocol's state by way of a `let`."""
     argument = entity.signature is not None
     e.collector.error(
@@ -246,7 +250,7 @@ def _refuse_in_object(e: Elaborating, entity: LetEntity, read: Span, span: Span)
     )
 
 
-def _judge_reads(e: Elaborating, name: str, reads: Reads, span: Span, scope: Scope) -> None:
+def _judge_reads(e: ElaborationContext, name: str, reads: Reads, span: Span, scope: Scope) -> None:
     if reads.state is not None:
         e.note(Reads(state=span))
         if not scope.site.state:
@@ -263,7 +267,7 @@ def _judge_reads(e: Elaborating, name: str, reads: Reads, span: Span, scope: Sco
 
 
 def parameter_types(
-    e: Elaborating, parameters: Sequence[tree.HeadParameter], module: Module
+    e: ElaborationContext, parameters: Sequence[tree.HeadParameter], module: Module
 ) -> tuple[Type, ...]:
     """The types of a `let`'s or effect's parameters, which are all values."""
     types: list[Type] = []
@@ -283,7 +287,7 @@ def parameter_types(
 
 
 def function(
-    e: Elaborating, entity: LetEntity, types: tuple[Type, ...], span: Span
+    e: ElaborationContext, entity: LetEntity, types: tuple[Type, ...], span: Span
 ) -> tuple[core.Function, Reads] | None:
     """The `let` for arguments of these types; made once for each. None after an error."""
     key = (entity, types)

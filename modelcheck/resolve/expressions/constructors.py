@@ -20,7 +20,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.parse import tree
-from modelcheck.resolve.expressions.context import Elaborating, shortened
+from modelcheck.resolve.expressions.context import ElaborationContext, shortened
 from modelcheck.resolve.symbols.builtins import number_of_values
 from modelcheck.resolve.symbols.names import (
     BoundType,
@@ -41,7 +41,9 @@ LARGEST_DOMAIN = 1 << 20
 """More values than this are not gone through."""
 
 
-def upper_word(e: Elaborating, term: tree.Upper, scope: Scope, hint: Type | None) -> core.Term:
+def upper_word(
+    e: ElaborationContext, term: tree.Upper, scope: Scope, hint: Type | None
+) -> core.Term:
     name, span = term.name, term.span
     entity = scope.module.find_upper(name)
     e.uses.add(span, entity)
@@ -79,7 +81,7 @@ def upper_word(e: Elaborating, term: tree.Upper, scope: Scope, hint: Type | None
     return e.wrong(span)
 
 
-def unknown_upper(e: Elaborating, name: str, span: Span, scope: Scope) -> None:
+def unknown_upper(e: ElaborationContext, name: str, span: Span, scope: Scope) -> None:
     help_ = (
         did_you_mean(name, scope.module.upper_names())
         or "declare it: a `param`, a form of a `type`, or a `sort`"
@@ -92,7 +94,7 @@ def unknown_upper(e: Elaborating, name: str, span: Span, scope: Scope) -> None:
     )
 
 
-def universe(e: Elaborating, type_: Type, span: Span) -> core.Term:
+def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
     """A type as the set of its values."""
     if isinstance(type_, Nothing):
         return e.wrong(span)
@@ -112,7 +114,7 @@ def universe(e: Elaborating, type_: Type, span: Span) -> core.Term:
     return core.Universe(type_, type=Set(type_), span=span)
 
 
-def too_wide(e: Elaborating, span: Span, headline: str) -> None:
+def too_wide(e: ElaborationContext, span: Span, headline: str) -> None:
     e.collector.error(
         "domain-too-wide",
         headline,
@@ -122,7 +124,7 @@ def too_wide(e: Elaborating, span: Span, headline: str) -> None:
     )
 
 
-def make(e: Elaborating, term: tree.Make, scope: Scope, hint: Type | None) -> core.Term:
+def make(e: ElaborationContext, term: tree.Make, scope: Scope, hint: Type | None) -> core.Term:
     name = term.form.name
     entity = scope.module.find_upper(name)
     e.uses.add(term.form.span, entity)
@@ -152,7 +154,9 @@ def make(e: Elaborating, term: tree.Make, scope: Scope, hint: Type | None) -> co
     return e.wrong(term.span)
 
 
-def _union_meant(e: Elaborating, form: FormEntity, hint: Type | None, span: Span) -> TypeEntity:
+def _union_meant(
+    e: ElaborationContext, form: FormEntity, hint: Type | None, span: Span
+) -> TypeEntity:
     """Of several unions with this form, the one that is wanted here."""
     if not form.others:
         return form.type
@@ -171,7 +175,7 @@ def _union_meant(e: Elaborating, form: FormEntity, hint: Type | None, span: Span
 
 
 def _make_form(
-    e: Elaborating,
+    e: ElaborationContext,
     entity: TypeEntity,
     name: str,
     arguments: tuple[tree.Term, ...],
@@ -197,7 +201,7 @@ def _make_form(
 
 
 def wrong_arguments(
-    e: Elaborating, entity: TypeEntity, form: Form, given: int, span: Span, *more: str
+    e: ElaborationContext, entity: TypeEntity, form: Form, given: int, span: Span, *more: str
 ) -> None:
     """Report a constructor with too few or too many arguments; `more` is further help."""
     signature = f"{form.name}({', '.join(f.name for f in form.fields)})"
@@ -210,7 +214,7 @@ def wrong_arguments(
     )
 
 
-def with_fields(e: Elaborating, term: tree.With, scope: Scope) -> core.Term:
+def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Term:
     subject = e.term(term.subject, scope)
     type_ = subject.type
     if not isinstance(type_, Union):

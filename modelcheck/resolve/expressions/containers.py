@@ -19,7 +19,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind
-from modelcheck.resolve.expressions.context import Elaborating, bare, between, is_shared_form
+from modelcheck.resolve.expressions.context import ElaborationContext, bare, between, is_shared_form
 from modelcheck.resolve.symbols.builtins import element_type, size_interval
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.scope import Scope
@@ -28,7 +28,7 @@ from modelcheck.source import Span
 
 
 def set_literal(
-    e: Elaborating, term: tree.SetLiteral, scope: Scope, hint: Type | None
+    e: ElaborationContext, term: tree.SetLiteral, scope: Scope, hint: Type | None
 ) -> core.Term:
     element = hint.element if isinstance(hint, Set | Bag) else None
     items, type_ = _items(e, term.items, scope, element)
@@ -38,7 +38,7 @@ def set_literal(
 
 
 def seq_literal(
-    e: Elaborating, term: tree.SeqLiteral, scope: Scope, hint: Type | None
+    e: ElaborationContext, term: tree.SeqLiteral, scope: Scope, hint: Type | None
 ) -> core.Term:
     element = hint.element if isinstance(hint, Seq) else None
     items, type_ = _items(e, term.items, scope, element)
@@ -46,7 +46,7 @@ def seq_literal(
 
 
 def _items(
-    e: Elaborating, items: tuple[tree.Term, ...], scope: Scope, element: Type | None
+    e: ElaborationContext, items: tuple[tree.Term, ...], scope: Scope, element: Type | None
 ) -> tuple[tuple[core.Term, ...], Type]:
     elaborated: list[core.Term] = []
     type_: Type = NOTHING
@@ -71,7 +71,7 @@ def _items(
     return tuple(elaborated), type_
 
 
-def map_term(e: Elaborating, term: tree.Each, scope: Scope, hint: Type | None) -> core.Term:
+def map_term(e: ElaborationContext, term: tree.Each, scope: Scope, hint: Type | None) -> core.Term:
     (binder,), inner = bind(e, (term.binder,), scope)
     domain = binder.domain
     if (
@@ -95,7 +95,7 @@ def map_term(e: Elaborating, term: tree.Each, scope: Scope, hint: Type | None) -
     return core.MapOf(binder.name, body, type=Map(domain.term.of, body.type), span=term.span)
 
 
-def is_sequence(e: Elaborating, term: core.Term, span: Span, what: str) -> bool:
+def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -> bool:
     """Whether the term is a sequence; if not, that is reported."""
     if isinstance(term.type, Seq):
         return True
@@ -109,7 +109,7 @@ def is_sequence(e: Elaborating, term: core.Term, span: Span, what: str) -> bool:
     return False
 
 
-def slice_of(e: Elaborating, term: tree.Slice, scope: Scope) -> core.Term:
+def slice_of(e: ElaborationContext, term: tree.Slice, scope: Scope) -> core.Term:
     subject = e.term(term.subject, scope)
     sliced = is_sequence(e, subject, term.subject.span, "has no positions")
     low = e.number(term.low, scope)
@@ -119,7 +119,7 @@ def slice_of(e: Elaborating, term: tree.Slice, scope: Scope) -> core.Term:
     return core.Slice(subject, low, high, type=subject.type, span=term.span)
 
 
-def index_of(e: Elaborating, term: tree.Index, scope: Scope) -> core.Term:
+def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term:
     subject = e.term(term.subject, scope)
     type_ = subject.type
     match type_:
@@ -148,7 +148,7 @@ def index_of(e: Elaborating, term: tree.Index, scope: Scope) -> core.Term:
     return e.wrong(term.span)
 
 
-def membership(e: Elaborating, term: tree.In, scope: Scope) -> core.Term:
+def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     items = getattr(bare(term.collection), "items", ())
     shared = any(is_shared_form(each, scope.module) for each in items)
     hint = Set(e.term(term.element, scope).type) if shared else None
@@ -170,7 +170,7 @@ def membership(e: Elaborating, term: tree.In, scope: Scope) -> core.Term:
     return core.Not(inside, span=term.span) if term.negated else inside
 
 
-def subset(e: Elaborating, term: tree.Subset, scope: Scope) -> core.Term:
+def subset(e: ElaborationContext, term: tree.Subset, scope: Scope) -> core.Term:
     left, right = e.operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
@@ -187,7 +187,7 @@ def subset(e: Elaborating, term: tree.Subset, scope: Scope) -> core.Term:
 
 
 def combine(
-    e: Elaborating,
+    e: ElaborationContext,
     operator: Literal["union", "minus", "intersect"],
     term: tree.Binary,
     scope: Scope,
@@ -217,7 +217,7 @@ def combine(
 
 
 def mixed(
-    e: Elaborating, left: Type, right: Type, term: tree.Binary | tree.Subset, operator: str
+    e: ElaborationContext, left: Type, right: Type, term: tree.Binary | tree.Subset, operator: str
 ) -> core.Term:
     """Two collections whose elements differ."""
     e.collector.error(

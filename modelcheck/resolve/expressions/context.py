@@ -1,6 +1,6 @@
 """The context of type checking: diagnostics, coercions, and the variables read.
 
-`Elaborating` is the part of the elaborator that the kinds of terms share; the
+`ElaborationContext` is the part of the elaborator that the kinds of terms share; the
 kinds themselves are functions in the modules beside this one, and `terms`
 joins them. One walk does names, types and intervals. It runs twice: once for
 the file with parameters open, where it finds what is wrong whatever a check
@@ -59,7 +59,7 @@ class Reads:
 
 
 @define(eq=False)
-class Elaborating(ABC):
+class ElaborationContext(ABC):
     """Elaborates the terms of one file, open or with one check's settings.
 
     closed          whether every parameter has a value and every sort a size

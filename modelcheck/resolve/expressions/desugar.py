@@ -15,7 +15,7 @@ from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind
-from modelcheck.resolve.expressions.context import Elaborating, bare
+from modelcheck.resolve.expressions.context import ElaborationContext, bare
 from modelcheck.resolve.expressions.operators import is_ordered, numbers_of
 from modelcheck.resolve.symbols.builtins import literal, size_interval
 from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
@@ -53,7 +53,7 @@ def bound_by_both(left: Condition, right: Condition) -> Lets:
     return tuple((name, _apart(either(name), common)) for name in common)
 
 
-def extreme(e: Elaborating, term: tree.Extreme, scope: Scope) -> core.Term:
+def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Term:
     """`max v in S by key`: `the v` whose key no other exceeds."""
     (binder,), inner = bind(e, (term.binder,), scope)
     written, keys = bare(term.key), list[core.Term]()
@@ -67,7 +67,9 @@ def extreme(e: Elaborating, term: tree.Extreme, scope: Scope) -> core.Term:
     return core.The(binder, core.Forall((other,), beats), type=binder.type, span=term.span)
 
 
-def seq_comprehension(e: Elaborating, term: tree.SeqComprehension, scope: Scope) -> core.Term:
+def seq_comprehension(
+    e: ElaborationContext, term: tree.SeqComprehension, scope: Scope
+) -> core.Term:
     """`[head | x in D where P]`: the sequences of one element or none, joined."""
     (binder,), inner = bind(e, (term.binder,), scope)
     head, places = e.term(term.head, inner), _places(binder, e.closed)

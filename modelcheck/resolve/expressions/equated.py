@@ -7,13 +7,13 @@ from collections.abc import Sequence
 from modelcheck.model.types import Union
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.constructors import wrong_arguments
-from modelcheck.resolve.expressions.context import Elaborating, bare, shortened
+from modelcheck.resolve.expressions.context import ElaborationContext, bare, shortened
 from modelcheck.resolve.expressions.references import unknown_name
 from modelcheck.resolve.symbols.names import FormEntity
 from modelcheck.resolve.symbols.scope import Scope
 
 
-def match_meant(e: Elaborating, term: tree.Compare, scope: Scope) -> bool:
+def match_meant(e: ElaborationContext, term: tree.Compare, scope: Scope) -> bool:
     """Whether a form is compared that has no value, so that only a match makes sense; reported."""
     for subject, other in ((term.left, term.right), (term.right, term.left)):
         match bare(other):
@@ -32,7 +32,7 @@ def match_meant(e: Elaborating, term: tree.Compare, scope: Scope) -> bool:
 
 
 def _with_unknown(
-    e: Elaborating,
+    e: ElaborationContext,
     name: str,
     arguments: Sequence[tree.Term],
     subject: tree.Term,
@@ -52,7 +52,12 @@ def _with_unknown(
 
 
 def _bare_form(
-    e: Elaborating, name: str, at: tree.Upper, subject: tree.Term, operator: str, scope: Scope
+    e: ElaborationContext,
+    name: str,
+    at: tree.Upper,
+    subject: tree.Term,
+    operator: str,
+    scope: Scope,
 ) -> bool:
     """Whether a form with fields is compared without them."""
     entity = scope.module.find_upper(name)

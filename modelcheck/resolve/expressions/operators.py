@@ -22,7 +22,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.containers import combine, is_sequence, mixed
-from modelcheck.resolve.expressions.context import Elaborating, bare
+from modelcheck.resolve.expressions.context import ElaborationContext, bare
 from modelcheck.resolve.expressions.equated import match_meant
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.intervals import is_number
@@ -32,7 +32,9 @@ from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
 
-def negative(e: Elaborating, term: tree.Negative, operand: tree.Term, scope: Scope) -> core.Term:
+def negative(
+    e: ElaborationContext, term: tree.Negative, operand: tree.Term, scope: Scope
+) -> core.Term:
     literal = bare(operand)
     if isinstance(literal, tree.IntLiteral):  # the least number's magnitude alone is too large
         value = -literal.value
@@ -49,7 +51,7 @@ def negative(e: Elaborating, term: tree.Negative, operand: tree.Term, scope: Sco
     )
 
 
-def binary(e: Elaborating, term: tree.Binary, scope: Scope) -> core.Term:
+def binary(e: ElaborationContext, term: tree.Binary, scope: Scope) -> core.Term:
     operator = term.operator
     match operator:
         case "+" | "-" | "*" | "div" | "mod":
@@ -76,7 +78,10 @@ def binary(e: Elaborating, term: tree.Binary, scope: Scope) -> core.Term:
 
 
 def _arithmetic(
-    e: Elaborating, operator: Literal["+", "-", "*", "div", "mod"], term: tree.Binary, scope: Scope
+    e: ElaborationContext,
+    operator: Literal["+", "-", "*", "div", "mod"],
+    term: tree.Binary,
+    scope: Scope,
 ) -> core.Term:
     # Both sides first: where both are of a wrong type, that is one mistake.
     left = e.term(term.left, scope)
@@ -98,7 +103,9 @@ def _arithmetic(
     )
 
 
-def _is_operand(e: Elaborating, term: core.Term, span: Span, operator: str, scope: Scope) -> bool:
+def _is_operand(
+    e: ElaborationContext, term: core.Term, span: Span, operator: str, scope: Scope
+) -> bool:
     """Whether arithmetic applies; if not, that is reported."""
     type_ = term.type
     if is_number(type_) or isinstance(type_, Nothing):
@@ -137,7 +144,7 @@ def _is_operand(e: Elaborating, term: core.Term, span: Span, operator: str, scop
     return False
 
 
-def _constant(e: Elaborating, term: tree.Term, scope: Scope) -> core.Term:
+def _constant(e: ElaborationContext, term: tree.Term, scope: Scope) -> core.Term:
     """What stands after `div` or `mod`: neither the state nor a bound name may be read there."""
     names = (each for each in tree.nodes(term) if isinstance(each, tree.Name))
     for name in names:
@@ -151,7 +158,9 @@ def _constant(e: Elaborating, term: tree.Term, scope: Scope) -> core.Term:
     return elaborated
 
 
-def _not_constant(e: Elaborating, at: Span, what: str, labels: Sequence[Label] = ()) -> core.Term:
+def _not_constant(
+    e: ElaborationContext, at: Span, what: str, labels: Sequence[Label] = ()
+) -> core.Term:
     e.collector.error(
         "divisor-not-constant",
         f"division by a term that reads {what}",
@@ -163,7 +172,7 @@ def _not_constant(e: Elaborating, at: Span, what: str, labels: Sequence[Label] =
     return e.wrong(at)
 
 
-def _divisor(e: Elaborating, term: core.Term, span: Span) -> core.Term:
+def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
     value = intervals.constant(term.type)
     if value is None and e.closed:
         value = e.constant_value(term)
@@ -180,7 +189,7 @@ def _divisor(e: Elaborating, term: core.Term, span: Span) -> core.Term:
     return term
 
 
-def compare(e: Elaborating, term: tree.Compare, scope: Scope) -> core.Term:
+def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Term:
     left, right = _bare_tuple(term.left), _bare_tuple(term.right)
     if isinstance(left, tree.TupleTerm) or isinstance(right, tree.TupleTerm):
         return _compare_tuples(e, left, right, term, scope)
@@ -215,7 +224,7 @@ def numbers_of(term: core.Term) -> tuple[core.Term, ...]:
     return (term,) if is_number(term.type) else ()
 
 
-def is_ordered(e: Elaborating, term: core.Term, span: Span, operator: str) -> bool:
+def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str) -> bool:
     """Whether `<` and its like apply; if not, that is reported."""
     type_ = term.type
     if is_number(type_) or isinstance(type_, Nothing):
@@ -253,7 +262,7 @@ def is_ordered(e: Elaborating, term: core.Term, span: Span, operator: str) -> bo
 
 
 def _compare_tuples(
-    e: Elaborating, left: tree.Term, right: tree.Term, term: tree.Compare, scope: Scope
+    e: ElaborationContext, left: tree.Term, right: tree.Term, term: tree.Compare, scope: Scope
 ) -> core.Term:
     if (
         not isinstance(left, tree.TupleTerm)

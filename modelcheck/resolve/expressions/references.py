@@ -20,7 +20,7 @@ from modelcheck.model.types import (
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.calls import apply_let, wrong_count
-from modelcheck.resolve.expressions.context import Elaborating, Reads, bare, shortened
+from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare, shortened
 from modelcheck.resolve.symbols.builtins import BUILTINS
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import (
@@ -51,7 +51,7 @@ PRIMED = "a term that has a `'` already"
 """The word for a place inside `(...)'`."""
 
 
-def lower_word(e: Elaborating, term: tree.Name, scope: Scope) -> core.Term:
+def lower_word(e: ElaborationContext, term: tree.Name, scope: Scope) -> core.Term:
     name = term.name
     bound = scope.names.get(name)
     if bound is not None:
@@ -90,7 +90,7 @@ def lower_word(e: Elaborating, term: tree.Name, scope: Scope) -> core.Term:
 
 
 def unknown_name(
-    e: Elaborating, name: str, span: Span, scope: Scope, matching: str | None = None
+    e: ElaborationContext, name: str, span: Span, scope: Scope, matching: str | None = None
 ) -> None:
     """Report a name without a meaning; `matching` is a term by which `is` would bind it."""
     e.uses.miss(name, scope)
@@ -162,7 +162,7 @@ def _same_declaration(earlier: Span, later: Span) -> bool:
 
 
 def read(
-    e: Elaborating, variable: Variable, index: core.Term | None, span: Span, scope: Scope
+    e: ElaborationContext, variable: Variable, index: core.Term | None, span: Span, scope: Scope
 ) -> core.Term:
     e.note(Reads(state=span))
     e.uses.add(span, variable)
@@ -174,7 +174,7 @@ def read(
     return core.Read(variable, index, type=variable.type, span=span)
 
 
-def state_in_constant(e: Elaborating, what: str, span: Span, scope: Scope) -> None:
+def state_in_constant(e: ElaborationContext, what: str, span: Span, scope: Scope) -> None:
     """Report that a variable has no value here."""
     e.collector.error(
         "state-in-constant",
@@ -185,7 +185,7 @@ def state_in_constant(e: Elaborating, what: str, span: Span, scope: Scope) -> No
     )
 
 
-def get(e: Elaborating, term: tree.Get, scope: Scope) -> core.Term:
+def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
     name = term.field.name
     subject_tree = bare(term.subject)
     if isinstance(subject_tree, tree.Name) and subject_tree.name not in scope.names:
@@ -212,7 +212,9 @@ def get(e: Elaborating, term: tree.Get, scope: Scope) -> core.Term:
     return e.wrong(term.span)
 
 
-def _group_variable(e: Elaborating, entity: GroupEntity, term: tree.Get, scope: Scope) -> core.Term:
+def _group_variable(
+    e: ElaborationContext, entity: GroupEntity, term: tree.Get, scope: Scope
+) -> core.Term:
     full_name = f"{entity.name}.{term.field.name}"
     for variable in all_variables(scope.module):
         if variable.owner.kind != "each" and variable.full_name == full_name:
@@ -238,7 +240,7 @@ def _group_variable(e: Elaborating, entity: GroupEntity, term: tree.Get, scope: 
 
 
 def _field(
-    e: Elaborating, subject: core.Term, type_: Union, term: tree.Get, scope: Scope
+    e: ElaborationContext, subject: core.Term, type_: Union, term: tree.Get, scope: Scope
 ) -> core.Term:
     name = term.field.name
     e.uses.add_field(term.field.span, type_)
@@ -288,7 +290,7 @@ def _field(
     return read
 
 
-def _no_field(e: Elaborating, type_: Type, term: tree.Get, scope: Scope) -> None:
+def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) -> None:
     name = term.field.name
     e.uses.miss(name, scope, type_)
     if isinstance(type_, Option):
@@ -321,7 +323,7 @@ def _no_field(e: Elaborating, type_: Type, term: tree.Get, scope: Scope) -> None
     )
 
 
-def _of_another(e: Elaborating, type_: str, variable: Variable, span: Span) -> None:
+def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Span) -> None:
     """Report a variable that members of another named range have."""
     owner = variable.owner.name
     e.collector.error(
@@ -333,7 +335,7 @@ def _of_another(e: Elaborating, type_: str, variable: Variable, span: Span) -> N
     )
 
 
-def next_state(e: Elaborating, term: tree.Next, scope: Scope) -> core.Term:
+def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Term:
     if scope.site.word == PRIMED:
         e.collector.error(
             "second-prime",

@@ -34,7 +34,7 @@ from modelcheck.resolve.expressions.containers import (
     slice_of,
     subset,
 )
-from modelcheck.resolve.expressions.context import Elaborating, bare, is_literal
+from modelcheck.resolve.expressions.context import ElaborationContext, bare, is_literal
 from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_comprehension
 from modelcheck.resolve.expressions.operators import binary, compare, negative
 from modelcheck.resolve.expressions.patterns import match_pattern
@@ -47,7 +47,7 @@ from modelcheck.source import Span
 
 
 @define(eq=False)
-class Elaborator(Elaborating):
+class Elaborator(ElaborationContext):
     """Elaborates the terms of one file, open or with one check's settings."""
 
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
