@@ -412,7 +412,7 @@ def check(
     until: Sequence[str] = (),
     threads: int | None = None,
     least: bool = False,
-    surprises: bool = False,
+    unexpected_only: bool = False,
     symmetry: bool = True,
     cache: str | os.PathLike[str] | None = None,
     checkpoint: str | os.PathLike[str] | None = None,
@@ -422,23 +422,26 @@ def check(
 ) -> Outcome:
     """What a search of the check's model finds. Raises SpecError if there is nothing to judge.
 
-    engine      "native", or "reference": slow, and obviously right; they come to the same
-    keep_going  search everything, even when all that the check lists is decided
-    until       if given, search until each of these properties, or of `deadlock` and the four
-                errors, was seen violated (of `reachable`, satisfied); what else there is may
-                then be undecided
-    threads     how many search; None is one for each processor. The outcome does not depend on it
-    least       of all shortest traces show the least in the order of the file, whoever acts
-    surprises   only violations that the check does not expect need a trace: the others may lack
-                theirs, which takes less time
-    symmetry    store one state for all that differ by a renaming of members. Verdicts, counts and
-                traces do not depend on it
-    cache       a folder that keeps outcomes: what was searched before is not searched again
-    checkpoint  a folder that keeps each finished level: a search that was stopped goes on there
-    cluster     "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short, or
-                a level has `hand_over` states (a million). Liveness must still fit here
-    progress    called now and then with the counts so far. If it returns true, the search ends as
-                soon as it can, and so it does if it is interrupted and progress then returns true
+    engine           "native", or "reference": slow, and obviously right; they come to the same
+    keep_going       search everything, even when all that the check lists is decided
+    until            if given, search until each of these properties, or of `deadlock` and the four
+                     errors, was seen violated (of `reachable`, satisfied); what else there is may
+                     then be undecided
+    threads          how many search; None is one for each processor. The outcome does not depend on
+                     it
+    least            of all shortest traces show the least in the order of the file, whoever acts
+    unexpected_only  only violations that the check does not expect need a trace: the others may
+                     lack theirs, which takes less time
+    symmetry         store one state for all that differ by a renaming of members. Verdicts, counts
+                     and traces do not depend on it
+    cache            a folder that keeps outcomes: what was searched before is not searched again
+    checkpoint       a folder that keeps each finished level: a search that was stopped goes on
+                     there
+    cluster          "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short,
+                     or a level has `hand_over` states (a million). Liveness must still fit here
+    progress         called now and then with the counts so far. If it returns true, the search ends
+                     as soon as it can, and so it does if it is interrupted and progress then
+                     returns true
 
     What ends a search is an outcome too, and never a success:
 
@@ -453,7 +456,7 @@ def check(
         keep_going=keep_going,
         until=tuple(until),
         least=least,
-        surprises=surprises,
+        unexpected_only=unexpected_only,
         symmetry=symmetry,
         threads=threads or processors(),
         cache=None if cache is None else Path(cache),

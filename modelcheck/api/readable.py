@@ -43,7 +43,7 @@ from modelcheck.report.snippet import diagnostic
 from modelcheck.report.summary import Columns, line, remarks
 from modelcheck.report.trace.cells import member_name, step_name
 from modelcheck.report.violation import by_trace, report
-from modelcheck.report.words import surprises
+from modelcheck.report.words import unexpected_violations
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.proof import ProofResult
 from modelcheck.results.trace import Step, Trace
@@ -252,7 +252,7 @@ def describe(
 
 def _outcome(outcome: Outcome, command: str, width: int) -> str:
     parts = ["\n".join([line(outcome, Columns.of([]), width), *remarks(outcome)])]
-    for group in by_trace(surprises(outcome)):
+    for group in by_trace(unexpected_violations(outcome)):
         for number, found in enumerate(group):
             again = f"{command} {found.name}" if command else ""
             parts.append(report(outcome, found, command=again, width=width, with_trace=number == 0))

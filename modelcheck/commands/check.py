@@ -42,7 +42,7 @@ from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
 from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.grown import grown_lines
 from modelcheck.report.unfinished import estimate_lines, smaller_lines
-from modelcheck.report.words import surprises
+from modelcheck.report.words import unexpected_violations
 from modelcheck.results import expectations
 from modelcheck.results.agreement import Agreement
 from modelcheck.results.outcome import Outcome, Proposal
@@ -98,7 +98,7 @@ class Checking:
         outcomes, counted = self.out.outcomes[file.path], len(self.out.codes)
         # Others want the traces; here only those of surprises are shown.
         brief = not self.out.as_json and not self.options.cross_check
-        outcome = self.run(file, name, surprises=brief)
+        outcome = self.run(file, name, unexpected_only=brief)
         if outcome is not None:
             outcomes.append(outcome)
             self._show_line(file, outcome, columns)
@@ -154,7 +154,7 @@ class Checking:
         if grown.failed is not None:
             self.out.count(outcome := grown.failed[1])
             command = partial(options.command, shipped.called(file.path), name)
-            self.out.show_findings(outcome, surprises(outcome), command)
+            self.out.show_findings(outcome, unexpected_violations(outcome), command)
         return evolve(first, grown=grown)
 
     def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
@@ -189,12 +189,13 @@ class Checking:
         return len(errors)
 
     def run(
-        self, file: api.File, name: str, *, surprises: bool = False, until: Sequence[str] = ()
+        self, file: api.File, name: str, *, unexpected_only: bool = False, until: Sequence[str] = ()
     ) -> Outcome | None:
         """The outcome of one check; None if it could not be run, which has then been told.
 
-        surprises  whether the traces of what the check expects may be missing
-        until      properties and errors; once all were seen violated, the rest may be left open
+        unexpected_only  whether the traces of what the check expects may be missing
+        until            properties and errors; once all were seen violated, the rest may be left
+                         open
         """
         if (check := instance(self.options, self.out, file, name)) is None:
             return None
@@ -205,7 +206,12 @@ class Checking:
         until = until if _are_known(check, until) and not keep_going else ()
         with self.out.guarded(f"search of {name} of {file.path}"):
             outcome = search(
-                self.options, check, name, keep_going=keep_going, until=until, surprises=surprises
+                self.options,
+                check,
+                name,
+                keep_going=keep_going,
+                until=until,
+                unexpected_only=unexpected_only,
             )
             self.out.count(outcome)
             return self._explained(outcome)
@@ -236,7 +242,7 @@ class Checking:
             if self.options.stats:
                 self.out.say("\n".join(summary.measured(outcome)))
             command = partial(self.options.command, shipped.called(file.path), outcome.check.name)
-            self.out.show_findings(outcome, surprises(outcome), command)
+            self.out.show_findings(outcome, unexpected_violations(outcome), command)
 
     def _cross_check(self, file: api.File, outcome: Outcome) -> Outcome:
         """Say what the outcome was compared with; where something disagrees, save that."""
@@ -289,14 +295,16 @@ def search(
     *,
     keep_going: bool = False,
     until: Sequence[str] = (),
-    surprises: bool = False,
+    unexpected_only: bool = False,
 ) -> Outcome:
     """Search a check with the options of the command, and show a progress line. Raises SpecError.
 
     The keyword arguments replace the fields of `SearchOptions` that depend on the purpose of the
     search. So `--keep-going` does not reach the extra searches that a command makes on its own.
     """
-    chosen = evolve(options.search, keep_going=keep_going, until=tuple(until), surprises=surprises)
+    chosen = evolve(
+        options.search, keep_going=keep_going, until=tuple(until), unexpected_only=unexpected_only
+    )
     interruption.start_item(chosen.limits.seconds)
     with progress(label) as advance:
         return api.check_with(check, chosen, advance)
@@ -315,7 +323,7 @@ def _search_resized(
     should_hold = ExpectHolds() in expectations.wanted(check.expectations)
     until = (ANY_VIOLATION,) if should_hold else ()
     label = f"{name} {' '.join(options.words)}"
-    return search(options, check, label, surprises=True, until=until)
+    return search(options, check, label, unexpected_only=True, until=until)
 
 
 def _expecting_to_hold(check: Check) -> Check:

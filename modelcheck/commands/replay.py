@@ -106,7 +106,7 @@ class Replay:
 
     def _search(self, check: Check) -> Outcome:
         """What an interruption leaves undecided has not changed."""
-        outcome = search(self.options, check, check.name, surprises=True)
+        outcome = search(self.options, check, check.name, unexpected_only=True)
         interruption.leave()
         return outcome
 

@@ -84,7 +84,7 @@ class WhyNot:
             self.out.start_item()
             check = file.instance(name, self.options.settings, self.options.faults)
             if check.model.inferred:  # only a whole search knows the capacities
-                whole = search(self.options, check, name, keep_going=True, surprises=True)
+                whole = search(self.options, check, name, keep_going=True, unexpected_only=True)
                 if not whole.complete:
                     self.out.codes.append(NOT_DECIDED)
                     self.out.say(summary.line(whole, summary.Columns.of([]), line_width()))

@@ -130,7 +130,9 @@ class Runs:
                 self.verdicts[name] = f"{mark} {check['verdict']}: {check['summary']}"
                 if any(each["trace"] for each in check["properties"]):
                     self.traced.add(name)
-                self.violations[name] = [self._violation(name, each) for each in check["surprises"]]
+                self.violations[name] = [
+                    self._violation(name, each) for each in check["unexpected"]
+                ]
                 yield self.verdicts[name]
 
     def _violation(self, check: str, surprise: dict[str, Any]) -> Diagnostic:

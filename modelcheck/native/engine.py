@@ -352,7 +352,7 @@ class Run:
 
     def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:
         steps = self._steps(each.name, self.explored.first_hit)
-        if steps is not None and self.options.surprises:
+        if steps is not None and self.options.unexpected_only:
             return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
             way = self.way_or_reason(Goal(steps, checking=number))
@@ -365,7 +365,7 @@ class Run:
 
     def _is_foreseen(self, name: str, steps: int) -> bool:
         """Whether the trace of a violation is left out, since it is no surprise."""
-        if not self.options.surprises:
+        if not self.options.unexpected_only:
             return False
         if name in ERROR_KINDS and not matters(self.check, name):
             # If the check does not come out, this may be why.

@@ -24,20 +24,20 @@ HAND_OVER = 1_000_000
 class SearchOptions:
     """The options of one search. A new field is part of `cache_key` unless it says otherwise.
 
-    limits      how far the search may go
-    engine      "native" or "reference". The reference engine uses `limits`, `keep_going` and
-                `until`
-    keep_going  search every state, even when all expectations of the check are decided
-    until       if given, search until each of these properties or errors was seen violated
-    least       of all shortest traces, show the first in file order
-    surprises   build only the traces of violations that the check does not expect
-    symmetry    store one state for all that differ by a renaming of members
-    tuning      sizes and switches of the kernel, for tests
-    threads     the number of threads that search
-    cache       the folder of the verdict cache
-    checkpoint  the folder in which searches keep their finished levels
-    cluster     the address of a Ray cluster, or an exchange, that takes over a large search
-    hand_over   the number of states in a level at which the cluster takes over
+    limits           how far the search may go
+    engine           "native" or "reference". The reference engine uses `limits`, `keep_going` and
+                     `until`
+    keep_going       search every state, even when all expectations of the check are decided
+    until            if given, search until each of these properties or errors was seen violated
+    least            of all shortest traces, show the first in file order
+    unexpected_only  build only the traces of violations that the check does not expect
+    symmetry         store one state for all that differ by a renaming of members
+    tuning           sizes and switches of the kernel, for tests
+    threads          the number of threads that search
+    cache            the folder of the verdict cache
+    checkpoint       the folder in which searches keep their finished levels
+    cluster          the address of a Ray cluster, or an exchange, that takes over a large search
+    hand_over        the number of states in a level at which the cluster takes over
 
     The last three need a model whose histories have no numbers yet: see `with_new_history`.
     """
@@ -47,7 +47,7 @@ class SearchOptions:
     keep_going: bool = False
     until: tuple[str, ...] = ()
     least: bool = False
-    surprises: bool = False
+    unexpected_only: bool = False
     symmetry: bool = True
     tuning: Tuning | None = None
     # These say where the work is done. Verdicts, counts and traces do not depend on them.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from modelcheck.report import summary
 from modelcheck.report.reasons import reason_text
-from modelcheck.report.words import finding, surprises
+from modelcheck.report.words import finding, unexpected_violations
 from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
 
 _MOST_SHOWN = 3
@@ -23,7 +23,7 @@ def grown_lines(grown: Grown) -> list[str]:
     )
     if grown.failed is not None:
         sizes, outcome = grown.failed
-        broken = summary.few([finding(each) for each in surprises(outcome)])
+        broken = summary.few([finding(each) for each in unexpected_violations(outcome)])
         said.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
     if not grown.names:
         said.append("nothing to enlarge: no sort, no fault budget, no parameter that is a bound")

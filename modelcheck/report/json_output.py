@@ -26,7 +26,7 @@ from modelcheck.report.trace import timeline
 from modelcheck.report.trace.cells import member_name
 from modelcheck.report.unfinished import estimate_of
 from modelcheck.report.violation import explained, timeline_of
-from modelcheck.report.words import expectation, mismatch, surprises
+from modelcheck.report.words import expectation, mismatch, unexpected_violations
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.expectations import matters
 from modelcheck.results.itf import encode, encode_state
@@ -90,7 +90,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "verdict": outcome.verdict,
         "as_expected": outcome.as_expected,
         "summary": summary.result_text(outcome),
-        "surprises": [_surprise(model, each) for each in surprises(outcome)],
+        "unexpected": [_surprise(model, each) for each in unexpected_violations(outcome)],
         "expected": [expectation(expected) for expected in outcome.check.expectations],
         "unmet": [mismatch(expected, came) for expected, came in outcome.unmet],
         "settings": dict(model.settings),

@@ -15,7 +15,14 @@ from modelcheck.analysis.fairness_instances import checks_liveness, promises, sh
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.words import beside, finding, mismatch, relevant_results, settings, surprises
+from modelcheck.report.words import (
+    beside,
+    finding,
+    mismatch,
+    relevant_results,
+    settings,
+    unexpected_violations,
+)
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible, wrap
@@ -144,7 +151,9 @@ def result(outcome: Outcome) -> str:
 
 def unexpected(outcome: Outcome) -> str:
     """What did not come out, and what came instead; "" if nothing."""
-    unlisted = [each for each in surprises(outcome) if not is_listed(outcome.check, each.name)]
+    unlisted = [
+        each for each in unexpected_violations(outcome) if not is_listed(outcome.check, each.name)
+    ]
     broken = ", ".join(few([finding(each) for each in unlisted]))
     return "; ".join(
         mismatch(expected, broken if isinstance(expected, ExpectHolds) else came)

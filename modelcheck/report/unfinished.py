@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from modelcheck.model.limits import StopReason
 from modelcheck.report import summary
-from modelcheck.report.words import finding, surprises
+from modelcheck.report.words import finding, unexpected_violations
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.expectations import check_expectations
 from modelcheck.results.outcome import Outcome, Proposal, Smaller
@@ -43,7 +43,7 @@ def smaller_lines(first: Outcome, smaller: Smaller) -> list[str]:
         said += _proposed(fits, does, cost)
         said += (f"  note: {each}" for each in _notes(fits.outcome, first))
     if failed := smaller.failed:
-        broken = summary.few([finding(each) for each in surprises(failed.outcome)])
+        broken = summary.few([finding(each) for each in unexpected_violations(failed.outcome)])
         said += _proposed(failed, "FAILS", ", ".join(broken))
     if smaller.tried and not said:
         said.append(

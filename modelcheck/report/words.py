@@ -84,7 +84,7 @@ def beside(outcome: Outcome) -> list[PropertyResult]:
     return [each for each in found if not matters(outcome.check, each.name)]
 
 
-def surprises(outcome: Outcome) -> list[PropertyResult]:
+def unexpected_violations(outcome: Outcome) -> list[PropertyResult]:
     """The violations that explain why a check does not come out; causes first.
 
     If none that counts does, an error may: it cuts off what would come after it.
@@ -104,7 +104,7 @@ def most_relevant(outcome: Outcome) -> list[PropertyResult]:
 
     What the check did not expect comes before what it did, and that before what does not count.
     """
-    found = [*surprises(outcome), *relevant_results(outcome), *beside(outcome)]
+    found = [*unexpected_violations(outcome), *relevant_results(outcome), *beside(outcome)]
     violated = [each for each in found if each.verdict in VIOLATED]
     with_trace = [each for each in violated if each.trace is not None]
     examples = [f for f in outcome.found if f.kind == "reachable" and f.trace is not None]

@@ -95,7 +95,7 @@ def of_diagnostic(diagnostic: Diagnostic, status: Status) -> Case:
 def with_violations(case: Case, outcome: Outcome, command: Callable[[str], str]) -> Case:
     """With what the outcome violates against expectation. `command` shows a property's trace."""
     texts, problems = [], []
-    for group in violation.by_trace(words.surprises(outcome)):
+    for group in violation.by_trace(words.unexpected_violations(outcome)):
         for found in group:
             first, again = found is group[0], command(found.name)
             texts.append(violation.report(outcome, found, command=again, with_trace=first))

@@ -47,7 +47,7 @@ class Original:
     def read(cls, path: Path) -> Original:
         """The file, which must come out as it says it should."""
         file = api.load_file(path)
-        outcomes = [api.check(file[name], surprises=True) for name in file if name != LARGER]
+        outcomes = [api.check(file[name], unexpected_only=True) for name in file if name != LARGER]
         assert all(outcome.as_expected and not _surprise(outcome) for outcome in outcomes)
         small = frozenset(each.check.name for each in outcomes if each.stats.distinct <= _FEW)
         source = api.read_source(path)
@@ -104,7 +104,7 @@ def _noticed_at_all(file: api.File, original: Original, late: bool) -> str | Non
         if short:
             outcomes[name] = api.check(check, SHORT[0], "reference")
         if not short or (_surprise(outcomes[name]) is None and outcomes[name].limits):
-            outcomes[name] = api.check(check, WHOLE, surprises=True, threads=1)
+            outcomes[name] = api.check(check, WHOLE, unexpected_only=True, threads=1)
         if (surprise := _surprise(outcomes[name])) is not None:
             original.checks.sort(key=name.__ne__)
             return surprise

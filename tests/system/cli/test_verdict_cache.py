@@ -106,7 +106,7 @@ def test_nothing_is_searched_twice_also_where_a_collection_has_to_grow(
         {"keep_going": True},
         {"until": ("Low",)},
         {"least": True},
-        {"surprises": True},
+        {"unexpected_only": True},
         {"symmetry": False},
     ],
     ids=str,

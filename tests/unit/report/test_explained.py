@@ -6,7 +6,7 @@ from textwrap import dedent
 
 from modelcheck import api
 from modelcheck.report.violation import by_trace, violation
-from modelcheck.report.words import surprises
+from modelcheck.report.words import unexpected_violations
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
@@ -136,5 +136,5 @@ def test_findings_with_one_trace_come_together() -> None:
           table.shape is Dot
         """
     )
-    groups = [[found.name for found in group] for group in by_trace(surprises(result))]
+    groups = [[found.name for found in group] for group in by_trace(unexpected_violations(result))]
     assert groups == [["P", "Q"], ["Never"]]

@@ -71,7 +71,7 @@ def test_a_document_has_the_whole_trace() -> None:
         "verdict",
         "as_expected",
         "summary",
-        "surprises",
+        "unexpected",
         "expected",
         "unmet",
         "settings",
