@@ -44,7 +44,7 @@ if TYPE_CHECKING:
     from modelcheck.results.matrix import Axis, Cell
     from modelcheck.results.progress import Progress
     from modelcheck.results.proof import ProofResult
-    from modelcheck.results.sample import Sampled
+    from modelcheck.results.sample import SimulationResult
     from modelcheck.solver.queries import Settings as ProofSettings
 
 ENGINES = ("native", "reference")
@@ -502,7 +502,7 @@ def simulate(
     check: Check,
     settings: Settings | None = None,
     progress: Callable[[int, int], None] | None = None,
-) -> Sampled:
+) -> SimulationResult:
     """What random runs of the check's model show: never that it holds. Raises SpecError.
 
     progress  called now and then with the runs and steps so far

@@ -21,7 +21,7 @@ from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
 from modelcheck.report import sampled, summary
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
-from modelcheck.results.sample import Sampled
+from modelcheck.results.sample import SimulationResult
 from modelcheck.text import command_line
 
 
@@ -52,7 +52,7 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
             raise KeyboardInterrupt
 
 
-def _command(options: Options, path: str, result: Sampled, name: str) -> str:
+def _command(options: Options, path: str, result: SimulationResult, name: str) -> str:
     """The command that meets a violation again."""
     met = result.origin(name)
     if met is None:

@@ -22,7 +22,7 @@ from modelcheck.model.model import (
     Refinement,
 )
 from modelcheck.results.expectations import matters
-from modelcheck.results.outcome import Mark, Needs, Outcome, PropertyResult, Verdict
+from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
 
 Decide: TypeAlias = Callable[[Check], Outcome]
 """What searches a check."""
@@ -47,7 +47,7 @@ def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
     unsure = any(not _needed(of) for of in marks.values())
     without = asking.under(fair, weak=False) if unsure and fair else {}
     needs = (
-        Needs(
+        FairnessNeeded(
             each.name,
             marks[each.name],
             None if _needed(marks[each.name]) else without.get(each.name),

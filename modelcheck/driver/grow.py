@@ -13,7 +13,7 @@ from operator import ge
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION
-from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
+from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
 
 LEAST_SECONDS_TO_TRY = 0.1
 """With less time than this, no further instance is searched."""
@@ -21,7 +21,7 @@ LEAST_SECONDS_TO_TRY = 0.1
 
 def grow(
     first: Outcome, seconds: float, search: Callable[[dict[str, int], float], Outcome]
-) -> Grown:
+) -> LargerInstances:
     """From an outcome that holds, for so many seconds.
 
     search  from the sizes that differ, and the seconds that it may take. It may raise SpecError
@@ -57,7 +57,7 @@ def grow(
                     heapq.heappush(waiting, (sum(larger), max(held[e] for e in below), larger))
     top = (e for e in held if e != start and held.keys().isdisjoint(_neighbours(e, 1)))
     frontier = tuple(sorted(top, key=lambda e: -held[e]))
-    return Grown(tuple(given), frontier, failed, tuple(skipped), growth.left_alone)
+    return LargerInstances(tuple(given), frontier, failed, tuple(skipped), growth.left_alone)
 
 
 def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:

@@ -56,7 +56,7 @@ def by_rank(
     for ranking in lemmas.argument.rankings:
         prover = Prover(proof, ranking, assumed, instances, settings, on_progress)
         try:
-            unmet: Condition | str | None = prover.unmet()
+            unmet: Condition | str | None = prover.failed_condition()
         except Unsupported as unsupported:
             unmet = f"the encoding has no formula for {unsupported.what}"
         for asked, answer in prover.proved():
@@ -143,7 +143,7 @@ def _confirmed(
         False,
         reach,
         way and _ended(way, breach),
-        unmet=breach.unmet,
+        failed_condition=breach.failed_condition,
     )
 
 

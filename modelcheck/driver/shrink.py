@@ -18,7 +18,7 @@ from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.model import Check, ExpectCount, ExpectProperty
 from modelcheck.results.expectations import is_listed, matters
-from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, Smaller
+from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
 
 _MOST_TRIES = 5
 _LEAST_SECONDS, _SHARE_OF_TIME, _MOST_SECONDS = 10, 0.25, 60
@@ -42,13 +42,13 @@ def shrink(
     limits: Limits,
     search: Callable[[dict[str, int], Limits], Proposal],
     clock: Clock = monotonic,
-) -> Smaller:
+) -> SmallerInstances:
     """From an outcome that was too large for the limits.
 
     search  from the sizes that differ, within these limits. It may raise SpecError
     """
     plain, row = first.check.sizes(), list(candidates(first.check.sizes(ranges=True)))
-    limits, found = _allowance(first, limits), Smaller()
+    limits, found = _allowance(first, limits), SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
     while row and found.tried < _MOST_TRIES:
         if (left := deadline.remaining()) is not None:

@@ -13,7 +13,7 @@ from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.terms import Not, Term
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Instance, Semantics
-from modelcheck.results.rank import Unmet
+from modelcheck.results.rank import FailedCondition
 
 Helper: TypeAlias = tuple[str, tuple[Value, ...]]
 """A fairness instance: the action that stands for it, and the arguments after `per`."""
@@ -27,7 +27,7 @@ class Breach:
     helpers  the fair actions that help there, reliable or not
     """
 
-    unmet: Unmet
+    failed_condition: FailedCondition
     step: Instance | None
     helpers: tuple[str, ...]
 
@@ -135,7 +135,9 @@ class RankChecker:
         if helper is not None:
             helped = helper.action, helper.arguments
         helpers = tuple(name for name, _ in self._helping(state, len(ranking.parts)))
-        return Breach(Unmet(condition, ranking, binding, about, ranks, helped), step, helpers)
+        return Breach(
+            FailedCondition(condition, ranking, binding, about, ranks, helped), step, helpers
+        )
 
     def _holds(self, term: Term, state: State, after: State | None = None) -> bool:
         return bool(self._value(term, state, after))

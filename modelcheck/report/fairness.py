@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.outcome import Mark, Needs, Outcome, PropertyResult, Verdict
+from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible
 
 _MARGIN = " " * 12
@@ -19,7 +19,7 @@ def needs(outcome: Outcome) -> list[str]:
     return lines
 
 
-def _sum(each: Needs) -> str:
+def _sum(each: FairnessNeeded) -> str:
     if not each.marks:
         return "holds without fairness: no action has any"
     if each.without_any is None:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from modelcheck.report import summary
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.words import finding, unexpected_violations
-from modelcheck.results.outcome import Grown, Outcome, Sizes, Verdict
+from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
 
 _MOST_SHOWN = 3
 
 
-def grown_lines(grown: Grown) -> list[str]:
+def grown_lines(grown: LargerInstances) -> list[str]:
     """`also holds for Node <= 5, TERM <= 4, crash <= 3`"""
 
     def shown(sizes: Sizes, sign: str) -> str:

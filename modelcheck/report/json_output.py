@@ -30,7 +30,14 @@ from modelcheck.report.words import expectation, mismatch, unexpected_violations
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.expectations import matters
 from modelcheck.results.itf import encode, encode_state
-from modelcheck.results.outcome import Grown, Needs, Outcome, PropertyResult, Proposal, Smaller
+from modelcheck.results.outcome import (
+    FairnessNeeded,
+    LargerInstances,
+    Outcome,
+    PropertyResult,
+    Proposal,
+    SmallerInstances,
+)
 from modelcheck.results.trace import Disabled, LoopFairness, Step, Taken, Trace
 from modelcheck.source import Span
 
@@ -140,7 +147,7 @@ def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:
     }
 
 
-def _needs(needs: Needs) -> dict[str, Any]:
+def _needs(needs: FairnessNeeded) -> dict[str, Any]:
     """The marks that a liveness property needs; verdicts where something was decided anew."""
     return {
         "property": needs.name,
@@ -297,7 +304,7 @@ def _process(model: Model, step: Step) -> str:
     return process.owner
 
 
-def _grown(grown: Grown) -> dict[str, Any]:
+def _grown(grown: LargerInstances) -> dict[str, Any]:
     """The whole frontier, and the check that fails."""
     return {
         "holds": [dict(zip(grown.names, each, strict=True)) for each in grown.frontier],
@@ -312,7 +319,7 @@ def _estimate(outcome: Outcome) -> dict[str, Any] | None:
     return {"distinct": guess.states(outcome.stats.distinct), "early": guess.early}
 
 
-def _smaller(smaller: Smaller) -> dict[str, Any]:
+def _smaller(smaller: SmallerInstances) -> dict[str, Any]:
     def proposed(each: Proposal | None) -> dict[str, Any] | None:
         if each is None:
             return None

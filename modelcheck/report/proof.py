@@ -206,9 +206,9 @@ def _excerpt(
 ) -> str:
     run = run_of(met)
     notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
-    if met.unmet is not None:
+    if met.failed_condition is not None:
         why = [] if run else [_assumed(of, met, known), _reached(met)]
-        return rank.explained(met, met.unmet, [*why, *notes], command, width)
+        return rank.explained(met, met.failed_condition, [*why, *notes], command, width)
     found = as_found(met)
     if run is not None:
         lemmas = [lemma.name for lemma in of.argument.lemmas]

@@ -76,8 +76,8 @@ def _place(met: Counterexample) -> Span | None:
     """The place of what fails."""
     if met.failure is not None:
         return met.failure.span
-    if met.unmet is not None:
-        return rank.place(met.unmet)
+    if met.failed_condition is not None:
+        return rank.place(met.failed_condition)
     broken = met.model.property(met.name)
     assert isinstance(broken, Invariant | StepProperty | Liveness)
     lines = broken.obligations if isinstance(broken, Liveness) else broken.parts
@@ -102,7 +102,7 @@ def _counterexample(met: Counterexample) -> dict[str, Any]:
         "run": None if run is None else entries_of(met.model, run),
         "loop": met.trace.loop,
         "error": None if failure is None else {"kind": failure.kind, "message": failure.reason},
-        "rank": None if met.unmet is None else rank.record(met.unmet),
+        "rank": None if met.failed_condition is None else rank.record(met.failed_condition),
         "nearest": (
             None
             if met.nearest is None

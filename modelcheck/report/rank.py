@@ -24,7 +24,7 @@ from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import call, step_name
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import Counterexample, Reach
-from modelcheck.results.rank import Unmet
+from modelcheck.results.rank import FailedCondition
 from modelcheck.source import Span
 from modelcheck.text import visible
 
@@ -38,12 +38,12 @@ def method(ranking: Ranking) -> str:
     return "rank " + " while ".join(texts).replace("( ", "(").replace(" )", ")")
 
 
-def place(unmet: Unmet) -> Span | None:
+def place(unmet: FailedCondition) -> Span | None:
     """Of what is to blame."""
     return (unmet.about and unmet.about.span) or unmet.ranking.span
 
 
-def headline(met: Counterexample, unmet: Unmet) -> str:
+def headline(met: Counterexample, unmet: FailedCondition) -> str:
     """What goes wrong, a clause."""
     step = step_name(met.trace.steps[-1]) if met.trace.steps else ""
     rank = f"the rank of {met.name}"
@@ -59,7 +59,7 @@ def headline(met: Counterexample, unmet: Unmet) -> str:
 
 
 def explained(
-    met: Counterexample, unmet: Unmet, notes: Sequence[str], command: str, width: int
+    met: Counterexample, unmet: FailedCondition, notes: Sequence[str], command: str, width: int
 ) -> str:
     """The excerpt, with `notes` below its own; no line end."""
     kind, ranking = unmet.condition.kind, unmet.ranking
@@ -92,7 +92,7 @@ def fairness(met: Counterexample) -> list[str]:
     return fair_loop(evolve(met.found, treatment=treatment(Semantics(met.model), met.trace)))
 
 
-def record(unmet: Unmet) -> dict[str, Any]:
+def record(unmet: FailedCondition) -> dict[str, Any]:
     """As plain data; docs/json.md describes it."""
     return {
         "condition": unmet.condition.kind,
@@ -112,7 +112,7 @@ def _shown(ranking: Ranking, values: Sequence[Value | None]) -> str:
     return parts[0] if len(parts) == 1 else f"({', '.join(parts)})"
 
 
-def _helper(unmet: Unmet) -> str:
+def _helper(unmet: FailedCondition) -> str:
     if unmet.helper is None:
         return ""
     action, arguments = unmet.helper
@@ -137,7 +137,7 @@ def _fair_steps(met: Counterexample) -> list[str]:
     return notes[:_MOST_ACTIONS] or ["no action is `fair`"]
 
 
-def _help(met: Counterexample, unmet: Unmet) -> list[str]:
+def _help(met: Counterexample, unmet: FailedCondition) -> list[str]:
     if met.reach is not Reach.REACHABLE:
         return ["if no run gets there, rule the first state out by a lemma after `using`"]
     match unmet.condition.kind:

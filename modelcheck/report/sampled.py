@@ -21,20 +21,20 @@ from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import beside, expectation, finding, relevant_results, settings
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.sample import Sampled
+from modelcheck.results.sample import SimulationResult
 from modelcheck.text import plural, visible, wrap
 
 _HANG = " " * 4
 _NOT_JUDGED = ("liveness", "always possible", "refines")
 
 
-def verdict(sampled: Sampled) -> str:
+def verdict(sampled: SimulationResult) -> str:
     """`violated`, or `sampled 1,000`: never that something holds."""
     violated = sampled.outcome.verdict == "violated"
     return "violated" if violated else f"sampled {sampled.runs:,}"
 
 
-def line(sampled: Sampled, width: int | None = None) -> str:
+def line(sampled: SimulationResult, width: int | None = None) -> str:
     """What became of the check, and what weakens or qualifies it; no line end.
 
     width  where a line is broken; None: nowhere
@@ -46,7 +46,7 @@ def line(sampled: Sampled, width: int | None = None) -> str:
     return "\n".join([*lines, *remarks(outcome)])
 
 
-def result_text(sampled: Sampled) -> str:
+def result_text(sampled: SimulationResult) -> str:
     """What was found, what was left open, and how much was walked."""
     outcome = sampled.outcome
     surprise = unexpected(outcome)
@@ -58,7 +58,7 @@ def result_text(sampled: Sampled) -> str:
     return "; ".join(parts)
 
 
-def walked(sampled: Sampled) -> str:
+def walked(sampled: SimulationResult) -> str:
     """`50 runs, 49,011 steps, at most 1,000 in a run`"""
     runs, steps = plural(sampled.runs, "run"), plural(sampled.steps, "step")
     return f"{runs}, {steps}, at most {sampled.longest:,} in a run"
@@ -112,7 +112,7 @@ def _undecided(found: PropertyResult) -> str:
     return f"{found.name} held so far"
 
 
-def origin(sampled: Sampled, found: PropertyResult) -> list[str]:
+def origin(sampled: SimulationResult, found: PropertyResult) -> list[str]:
     """Where a violation was met, and what became of the walk: sentences for a report."""
     came = sampled.origin(found.name)
     if came is None or found.steps is None:
@@ -123,7 +123,7 @@ def origin(sampled: Sampled, found: PropertyResult) -> list[str]:
     return [f"{where}; there may be a shorter way"] if came.steps else [where]
 
 
-def record(sampled: Sampled) -> dict[str, Any]:
+def record(sampled: SimulationResult) -> dict[str, Any]:
     """The check in the JSON document; docs/simulate.md describes what is not as in others."""
     outcome = sampled.outcome
     entry = json_output.check(outcome)

@@ -7,7 +7,7 @@ from modelcheck.report import summary
 from modelcheck.report.words import finding, unexpected_violations
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.expectations import check_expectations
-from modelcheck.results.outcome import Outcome, Proposal, Smaller
+from modelcheck.results.outcome import Outcome, Proposal, SmallerInstances
 from modelcheck.text import visible
 
 _INDENT = " " * 12
@@ -32,7 +32,7 @@ def estimate_lines(outcome: Outcome) -> list[str]:
     return [f"{_INDENT}estimate: {said}"]
 
 
-def smaller_lines(first: Outcome, smaller: Smaller) -> list[str]:
+def smaller_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:
     """The smaller instances that are worth a look, each with its command."""
     said = []
     if fits := smaller.fits:

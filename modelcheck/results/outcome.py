@@ -213,7 +213,7 @@ class Mark:
 
 
 @frozen
-class Needs:
+class FairnessNeeded:
     """The fairness that a liveness property, which holds, holds thanks to.
 
     marks        each dropped alone, in the order of the file
@@ -325,13 +325,13 @@ class Outcome:
     warnings: tuple[Diagnostic, ...] = ()
     outside: int = 0
     """How many states the constraint has cut off."""
-    needs: tuple[Needs, ...] | None = None
+    needs: tuple[FairnessNeeded, ...] | None = None
     """For each liveness property that holds what it needs; None if that was not asked."""
     compared: Agreement | Disagreement | None = None
     """How it goes with a bounded search and the proofs; None if that was not asked."""
-    grown: Grown | None = None
+    grown: LargerInstances | None = None
     """What became of larger instances; None if that was not asked."""
-    smaller: Smaller | None = None
+    smaller: SmallerInstances | None = None
     """What became of smaller instances; None if none was looked for."""
 
     @property
@@ -366,7 +366,7 @@ Sizes: TypeAlias = tuple[int, ...]
 
 
 @frozen
-class Grown:
+class LargerInstances:
     """What became of larger instances.
 
     names     of the sorts, parameters and faults, in the order of all sizes
@@ -397,7 +397,7 @@ class Proposal:
 
 
 @frozen
-class Smaller:
+class SmallerInstances:
     """What became of smaller instances of a check that was too large for its limits.
 
     tried   how many were searched

@@ -18,7 +18,7 @@ from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.query_subject import Subject
-from modelcheck.results.rank import Unmet
+from modelcheck.results.rank import FailedCondition
 from modelcheck.results.trace import Trace
 
 
@@ -78,18 +78,19 @@ class Suggestion:
 class Counterexample:
     """To induction, in a finite instance; or a run from an initial state.
 
-    instance  the sizes and values of what the proof generalises: ("Node", "2")
-    model     the closed model that the trace's states belong to
-    trace     for an invariant: states that satisfy goals and lemmas, the last one excepted; if it
-              begins in an initial state and `initial` is set, it is a run
-    name      the goal or lemma that fails
-    line      which of its lines, from 0
-    reach     whether the first state is reachable in this instance
-    witness   then a run to the first state, followed by the trace
-    unmet     of a rank: the condition that the trace fails
-    found     of a liveness property that is false, and of a runtime error: the details
-    action    of a runtime error in a counterexample to induction: the action that has it
-    nearest   where no lemma is suggested: a reachable state that differs least from the first
+    instance          the sizes and values of what the proof generalises: ("Node", "2")
+    model             the closed model that the trace's states belong to
+    trace             for an invariant: states that satisfy goals and lemmas, the last one excepted;
+                      if it begins in an initial state and `initial` is set, it is a run
+    name              the goal or lemma that fails
+    line              which of its lines, from 0
+    reach             whether the first state is reachable in this instance
+    witness           then a run to the first state, followed by the trace
+    failed_condition  of a rank: the condition that the trace fails
+    found             of a liveness property that is false, and of a runtime error: the details
+    action            of a runtime error in a counterexample to induction: the action that has it
+    nearest           where no lemma is suggested: a reachable state that differs least from the
+                      first
     """
 
     instance: tuple[tuple[str, str], ...]
@@ -101,7 +102,7 @@ class Counterexample:
     reach: Reach
     witness: Trace | None = field(default=None, repr=False)
     suggestion: Suggestion | None = None
-    unmet: Unmet | None = None
+    failed_condition: FailedCondition | None = None
     found: PropertyResult | None = None
     nearest: State | None = None
     action: str | None = None

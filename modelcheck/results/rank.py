@@ -13,7 +13,7 @@ from modelcheck.model.values import Binding, Value
 
 
 @frozen
-class Unmet:
+class FailedCondition:
     """A condition that fails in the last state of a trace, or in its last step.
 
     ranking  as the finite instance has it

@@ -19,7 +19,7 @@ class Origin:
 
 
 @frozen
-class Sampled:
+class SimulationResult:
     """The result of a simulation.
 
     outcome      its findings never say that something holds, but for `reachable`; it is never

@@ -83,7 +83,7 @@ def judged(seed: int) -> bool | None:
     proof = open_proof(file.resolved, "Any")
     (ranking,) = proof.arguments[0].rankings
     prover = Prover(proof, ranking, (), instances(file.resolved, "Any"), Settings(), lambda _: None)
-    return holds(file, "Live") if prover.unmet() is None else None
+    return holds(file, "Live") if prover.failed_condition() is None else None
 
 
 if __name__ == "__main__":

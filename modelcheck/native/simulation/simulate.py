@@ -60,7 +60,7 @@ from modelcheck.results.notes import note
 from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
 from modelcheck.results.progress import NOTHING
 from modelcheck.results.reasons import NoTimeForTrace, NotInRuns, Undecided
-from modelcheck.results.sample import Origin, Sampled
+from modelcheck.results.sample import Origin, SimulationResult
 
 RUNS, SEED, STEPS = 1000, 0, 1000
 
@@ -97,7 +97,7 @@ def simulate(
     settings: Settings | None = None,
     progress: Progress | None = None,
     deadline: Deadline | None = None,
-) -> Sampled:
+) -> SimulationResult:
     """What random runs of the check's model show. Raises Unsupported, OutOfMemory.
 
     An interruption ends it; the result is then about the runs that were walked until then.
@@ -111,7 +111,7 @@ def simulate(
             walks = compile_walks(check.model)
     except OutOfTime:
         outcome = broken_off(check, NOTHING, deadline.reason)
-        return Sampled(outcome, settings.seed, settings.runs, settings.steps, 0, 0, 0)
+        return SimulationResult(outcome, settings.seed, settings.runs, settings.steps, 0, 0, 0)
     simulation = _Simulation(check, settings, progress, walks, deadline)
     if simulation.walks.tables is None:
         simulation.empty = True
@@ -411,7 +411,7 @@ class _Verdicts:
     def _is_over(self) -> bool:
         return self.interrupted or self.simulation.is_over()
 
-    def sampled(self) -> Sampled:
+    def sampled(self) -> SimulationResult:
         simulation, tally = self.simulation, self.simulation.tally
         found = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]
         events = simulation.events
@@ -442,7 +442,7 @@ class _Verdicts:
         wanted = settings.runs
         if wanted is None and settings.seconds is None:
             wanted = RUNS
-        return Sampled(
+        return SimulationResult(
             outcome, settings.seed, wanted, settings.steps, tally.runs, tally.steps,
             tally.longest, tally.lost, self.simulation.empty, tuple(self.origins),
             self.interrupted,

@@ -121,8 +121,11 @@ def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: 
     case = plain(path, proved.proof.name, at, status, description)
     problems = []
     for met in filter(None, (each.counterexample for each in proved.lines)):
-        if met.unmet is not None:
-            title, place = rank.headline(met, met.unmet), rank.place(met.unmet)
+        if met.failed_condition is not None:
+            title, place = (
+                rank.headline(met, met.failed_condition),
+                rank.place(met.failed_condition),
+            )
         elif proof.run_of(met) is None:
             title = f"{met.name} is not inductive"
             if met.failure is not None:

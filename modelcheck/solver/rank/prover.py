@@ -69,7 +69,7 @@ class Prover:
     _examples: dict[tuple[Condition, Reliable], Example | None] = Factory(dict)
     _tried: set[Hashable] = Factory(set)
 
-    def unmet(self) -> Condition | None:
+    def failed_condition(self) -> Condition | None:
         """The first condition that is not proved; None if there is none. Raises Unsupported."""
         actions, parts = self.proof.model.actions, len(self.ranking.parts)
         self._conditions[None] = Conditions(self.proof, self.ranking, self.assumed)

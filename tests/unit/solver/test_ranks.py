@@ -78,7 +78,11 @@ def came(result: ProofResult) -> str:
     if met is not None and (run := proof.run_of(met)) is not None:
         assert replay(met.model, run) is None
     assert proof.report(result) and json.dumps(proof_json.record(result))
-    return met.unmet.condition.kind if met and met.unmet else result.goal_results[-1].standing.value
+    return (
+        met.failed_condition.condition.kind
+        if met and met.failed_condition
+        else result.goal_results[-1].standing.value
+    )
 
 
 FAIRNESS = {
@@ -348,7 +352,7 @@ def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
     proof_ = open_proof(file.resolved, "Any")
     (ranking,) = proof_.arguments[0].rankings
     prover = Prover(proof_, ranking, (), lambda _: None, Settings(), lambda _: None)
-    assert (prover.unmet() is None) == is_proved
+    assert (prover.failed_condition() is None) == is_proved
 
 
 def test_a_missing_lemma_shows_as_a_state_that_is_not_reached() -> None:

@@ -14,17 +14,17 @@ from modelcheck.reference import engine
 from modelcheck.reference.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.sample import Sampled
+from modelcheck.results.sample import SimulationResult
 
 from . import texts
 
 pytestmark = pytest.mark.slow
 
 
-def same(one: Sampled, other: Sampled) -> bool:
+def same(one: SimulationResult, other: SimulationResult) -> bool:
     """Whether all but the time it took is equal, the traces too."""
 
-    def told(sampled: Sampled) -> object:
+    def told(sampled: SimulationResult) -> object:
         outcome = sampled.outcome
         traces = [
             (f.trace.states, [(s.action.name, s.arguments) for s in f.trace.steps])
@@ -36,14 +36,14 @@ def same(one: Sampled, other: Sampled) -> bool:
     return told(one) == told(other)
 
 
-def assert_sound(check: Check, *samples: Sampled) -> None:
+def assert_sound(check: Check, *samples: SimulationResult) -> None:
     """Traces are runs, and not longer than the walks; what is said agrees with the referee."""
     whole = engine.check(check, keep_going=True)
     for sampled in samples:
         _assert_sound(check, sampled, whole)
 
 
-def _assert_sound(check: Check, sampled: Sampled, whole: Outcome) -> None:
+def _assert_sound(check: Check, sampled: SimulationResult, whole: Outcome) -> None:
     for found in sampled.outcome.found:
         if found.verdict is Verdict.UNDECIDED:
             continue
