@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from modelcheck.report.reasons import reason_text
     from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
-    from modelcheck.results.proof import ProofResult, Standing
+    from modelcheck.results.proof import ProofResult, ProofStatus
     from modelcheck.results.trace import Step, Trace
 
     __version__: str
@@ -45,11 +45,11 @@ __all__ = [
     "Plain",
     "Position",
     "ProofResult",
+    "ProofStatus",
     "PropertyResult",
     "Record",
     "Snapshot",
     "SpecError",
-    "Standing",
     "Stats",
     "Step",
     "Stop",
@@ -82,7 +82,7 @@ _HOME = {
     "reason_text": "modelcheck.report.reasons",
     "Snapshot": "modelcheck.results.progress",
     "ProofResult": "modelcheck.results.proof",
-    "Standing": "modelcheck.results.proof",
+    "ProofStatus": "modelcheck.results.proof",
     "Step": "modelcheck.results.trace",
     "Trace": "modelcheck.results.trace",
     "Diagnostic": "modelcheck.diagnostics",

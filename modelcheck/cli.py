@@ -426,11 +426,11 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
     for any (default: all choices). Uses the initial state unless you give --at or --trace.
     """
     from modelcheck.commands.why_not import WhyNot
-    from modelcheck.diagnose.why_not import Question
+    from modelcheck.diagnose.why_not import WhyNotQuery
 
     out.answer["why_not"] = None
     for each in _single(out, file, "the question is about one file"):
-        WhyNot(options, out).ask(each, check, Question(**question))
+        WhyNot(options, out).ask(each, check, WhyNotQuery(**question))
 
 
 # --- prove -----------------------------------------------------------------------------

@@ -279,12 +279,12 @@ class ProofItem(_Item):
     def runtest(self) -> None:
         from modelcheck import api
         from modelcheck.api.readable import describe
-        from modelcheck.results.proof import Standing
+        from modelcheck.results.proof import ProofStatus
 
         with _interrupted_here():
             (proved,) = api.prove(self.file, self.name)
-        self.user_properties.append(("verdict", proved.standing.value))
-        if proved.standing is not Standing.PROVED:
+        self.user_properties.append(("verdict", proved.status.value))
+        if proved.status is not ProofStatus.PROVED:
             raise NotProved(proved)
         self.add_report_section("call", "modelcheck", describe(proved, width=_width(self.config)))
 
@@ -358,7 +358,7 @@ def _failure(
         case NotProved(proved=proved):
             assert isinstance(node, ProofItem)
             text = describe(proved, command=node.command, width=width)
-            message = f"{proved.standing.value}: {title(proved.proof)}"
+            message = f"{proved.status.value}: {title(proved.proof)}"
         case SpecError() as refused:
             text = describe(refused, width=width)
             first, *others = refused.diagnostics

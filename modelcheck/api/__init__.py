@@ -323,7 +323,7 @@ class File:
         replaced  parameters and sorts by name, each with a value as the file would write it
 
         >>> (proved,) = load("tests/unit/solver/models/lock_server.model").prove()
-        >>> proved.standing.value, proved.proof.general
+        >>> proved.status.value, proved.proof.general
         ('proved', ('Client',))
         """
         return prove(self, name, settings, replaced=replaced)

@@ -34,15 +34,15 @@ from modelcheck.report.ci import cases
 from modelcheck.report.refusals import no_checks, no_proofs
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
-from modelcheck.results.proof import Interrupted, ProofResult, Standing
+from modelcheck.results.proof import Interrupted, ProofResult, ProofStatus
 from modelcheck.solver.queries import Settings
 from modelcheck.text import command_line
 
 _CODES = {
-    Standing.PROVED: AS_EXPECTED,
-    Standing.VIOLATED: NOT_AS_EXPECTED,
-    Standing.NOT_INDUCTIVE: NOT_AS_EXPECTED,
-    Standing.UNKNOWN: NOT_DECIDED,
+    ProofStatus.PROVED: AS_EXPECTED,
+    ProofStatus.VIOLATED: NOT_AS_EXPECTED,
+    ProofStatus.NOT_INDUCTIVE: NOT_AS_EXPECTED,
+    ProofStatus.UNKNOWN: NOT_DECIDED,
 }
 
 
@@ -118,13 +118,13 @@ class Proving:
 
     def _show(self, file: api.File, proved: ProofResult, early: ProofResult | None) -> None:
         """Report a proof, of which an early result may have been shown."""
-        name, code = proved.proof.name, _CODES[proved.standing]
+        name, code = proved.proof.name, _CODES[proved.status]
         command, width = self._command(file, name), terminal_width()
         with interruption.held(), self.out.guarded(f"report of {name} of {file.path}"):
             self.out.codes.append(code)
             self.out.files[file.path]["proofs"].append(proof_json.record(proved))
             if early is None:
-                say = self.out.say if proved.standing is Standing.PROVED else self.out.say_apart
+                say = self.out.say if proved.status is ProofStatus.PROVED else self.out.say_apart
                 say(proof.report(proved, command, width))
             elif text := proof.sequel(early, proved, command, width):
                 self.out.say_apart(text)

@@ -20,7 +20,7 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnose.disabled import Attempt, attempts, furthest
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.why_not import (
-    Question,
+    WhyNotQuery,
     action_named,
     attempts_with,
     has_trace,
@@ -78,7 +78,7 @@ class WhyNot:
     options: Options
     out: Console
 
-    def ask(self, file: api.File, name: str, question: Question) -> None:
+    def ask(self, file: api.File, name: str, question: WhyNotQuery) -> None:
         """Answer for one check of the file."""
         with self.out.guarded(f"why-not of {name} of {file.path}"):
             self.out.start_item()
@@ -98,7 +98,7 @@ class WhyNot:
 
     # --- where ---
 
-    def _place(self, file: api.File, check: Check, question: Question) -> _Place | None:
+    def _place(self, file: api.File, check: Check, question: WhyNotQuery) -> _Place | None:
         """The state that is asked about; None if a limit came first, which has been reported."""
         if question.at is None and question.trace is None:
             states = Semantics(check.model).initial_states()

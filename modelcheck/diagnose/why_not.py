@@ -23,7 +23,7 @@ _MOST_VALUES = 100_000
 
 
 @frozen
-class Question:
+class WhyNotQuery:
     """What is asked: the action with values for its arguments, and where.
 
     arguments  as written, `_` for any; none for all choices

@@ -14,7 +14,7 @@ from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.model.proof import Proof
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.proof import ProofResult, Standing
+from modelcheck.results.proof import ProofResult, ProofStatus
 from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, Where
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import Bounded
@@ -79,7 +79,7 @@ def _proved(proved: ProofResult) -> Iterator[str]:
     if proved.alive is None:
         return
     for each in proved.goal_results:
-        if each.standing in (Standing.PROVED, Standing.CONDITIONAL):
+        if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
             yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 

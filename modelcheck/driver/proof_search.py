@@ -36,7 +36,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import Progress, Snapshot
-from modelcheck.results.proof import Counterexample, GoalResult, Reach, Searched, Standing
+from modelcheck.results.proof import Counterexample, GoalResult, ProofStatus, Reach, Searched
 from modelcheck.results.trace import Trace
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Settings
@@ -95,9 +95,9 @@ def with_searches(
             each = evolve(
                 each, searched=(*each.searched, Searched(shown, outcome.stats.distinct, complete))
             )
-        elif found is not None and (ends or each.standing is not Standing.VIOLATED):
+        elif found is not None and (ends or each.status is not ProofStatus.VIOLATED):
             met = as_counterexample(shown, outcome.check.model, found)
-            each = evolve(each, standing=Standing.VIOLATED, counterexample=met, reason=None)
+            each = evolve(each, status=ProofStatus.VIOLATED, counterexample=met, reason=None)
         yield each
         if ends:
             return

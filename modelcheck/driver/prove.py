@@ -31,8 +31,8 @@ from modelcheck.results.proof import (
     GoalResult,
     Interrupted,
     ProofResult,
+    ProofStatus,
     Reach,
-    Standing,
 )
 from modelcheck.results.trace import Trace
 from modelcheck.solver import engine
@@ -113,15 +113,15 @@ class _Run:
 
     def __attrs_post_init__(self) -> None:
         arguments = (*self.proof.arguments, self.proof.runtime_errors)
-        self.lines = [GoalResult(each, Standing.UNKNOWN, ()) for each in arguments]
+        self.lines = [GoalResult(each, ProofStatus.UNKNOWN, ()) for each in arguments]
 
     def result(self, stopped: str | None = None) -> ProofResult:
         """What is known now. `stopped` says why the work ended early, if it did."""
         *written, errors = self.lines
-        if errors.standing is not Standing.PROVED:
+        if errors.status is not ProofStatus.PROVED:
             written = [
-                evolve(each, standing=Standing.CONDITIONAL)
-                if each.standing is Standing.PROVED
+                evolve(each, status=ProofStatus.CONDITIONAL)
+                if each.status is ProofStatus.PROVED
                 else each
                 for each in written
             ]
@@ -140,7 +140,7 @@ class _Run:
             self._prove_no_runtime_errors()
         if settings.deadline.has_expired:
             return
-        if self.result().standing is Standing.PROVED and settings.self_check:
+        if self.result().status is ProofStatus.PROVED and settings.self_check:
             assert self.alive is not None
             self_check(proof, self.alive, self.instances, settings, self.on_progress)
         if self.not_inductive and settings.suggest:
@@ -156,11 +156,11 @@ class _Run:
     def _prove_line(self, number: int, argument: Argument) -> None:
         judged = self._judge(argument, self.known, self.instances)
         for each in self._conclusions(judged):
-            if argument.rankings and each.standing is Standing.PROVED:  # only its lemmas are
+            if argument.rankings and each.status is ProofStatus.PROVED:  # only its lemmas are
                 how = self.instances, self.settings, self.certificate, self.on_progress
                 each = by_rank(self.proof, each, self.known, *how)
             self.lines[number] = each
-        if self.lines[number].standing is Standing.NOT_INDUCTIVE and judged.example:
+        if self.lines[number].status is ProofStatus.NOT_INDUCTIVE and judged.example:
             self.not_inductive.append(_NotInductive(number, judged.example, self.known))
         if judged.proved:
             self.known = _with(self.known, (*argument.goals, *argument.lemmas))
@@ -179,20 +179,20 @@ class _Run:
         initial = engine.prove_initial_values(self.proof, *how)
         judged = self._judge_steps() if initial.proved else evolve(initial, queries=())
         judged = evolve(judged, queries=(*initial.queries, *judged.queries))
-        lacks_a_line = any(each.standing is not Standing.PROVED for each in written)
+        lacks_a_line = any(each.status is not ProofStatus.PROVED for each in written)
         for each in self._conclusions(judged, search_larger=not lacks_a_line):
-            if lacks_a_line and each.standing in (Standing.NOT_INDUCTIVE, Standing.UNKNOWN):
+            if lacks_a_line and each.status in (ProofStatus.NOT_INDUCTIVE, ProofStatus.UNKNOWN):
                 # The line that failed may be just what is missing here. Only a real run is news.
-                each = GoalResult(each.argument, Standing.UNKNOWN, ())
+                each = GoalResult(each.argument, ProofStatus.UNKNOWN, ())
             self.lines[-1] = each
-        if self.lines[-1].standing is not Standing.NOT_INDUCTIVE or judged.example is None:
+        if self.lines[-1].status is not ProofStatus.NOT_INDUCTIVE or judged.example is None:
             return
         if any(each.method == "pdr" for each in self.proof.arguments):
             by_pdr = evolve(self.proof.runtime_errors, method="pdr", k=1)
             again = self._judge(by_pdr, self.known, self.instances)
             if again.proved:
                 queries = (*initial.queries, *again.queries)
-                self.lines[-1] = GoalResult(by_pdr, Standing.PROVED, queries, None, again.found)
+                self.lines[-1] = GoalResult(by_pdr, ProofStatus.PROVED, queries, None, again.found)
                 return
         self.not_inductive.append(_NotInductive(len(written), judged.example, self.known))
 
@@ -213,11 +213,13 @@ class _Run:
     ) -> Iterator[GoalResult]:
         """Results for one line. Each is true, and says more than the one before."""
         proof, example = self.proof, judged.example
-        result = GoalResult(judged.argument, Standing.UNKNOWN, judged.queries, None, judged.found)
+        result = GoalResult(
+            judged.argument, ProofStatus.UNKNOWN, judged.queries, None, judged.found
+        )
         if judged.proved:
-            yield evolve(result, standing=Standing.PROVED)
+            yield evolve(result, status=ProofStatus.PROVED)
         elif judged.rejected is not None:
-            yield evolve(result, standing=Standing.VIOLATED, rejected=judged.rejected)
+            yield evolve(result, status=ProofStatus.VIOLATED, rejected=judged.rejected)
         elif example is None:
             yield (result := evolve(result, reason=judged.unknown))
             if search_larger:
@@ -231,7 +233,7 @@ class _Run:
             small = sorted([*small, own], key=lambda each: sum(each[0].values()))
             for result in with_searches(proof, result, small, self.settings, self.on_progress):  # noqa: B020
                 yield result
-            if result.standing is Standing.NOT_INDUCTIVE:
+            if result.status is ProofStatus.NOT_INDUCTIVE:
                 yield _with_counterexample(result, _classified(met, example.proof, self.settings))
 
     def _in_larger(
@@ -248,7 +250,7 @@ class _Run:
         each = self.lines[line.number]
         for each in self._in_larger(each, scopes(proof, self.instances, also=[larger])):  # noqa: B020
             yield each
-        if each.standing is Standing.VIOLATED or settings.deadline.has_expired or not suggest:
+        if each.status is ProofStatus.VIOLATED or settings.deadline.has_expired or not suggest:
             return
         met = each.counterexample
         assert met is not None
@@ -267,8 +269,8 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
 
 
 def _with_counterexample(each: GoalResult, met: Counterexample) -> GoalResult:
-    standing = Standing.VIOLATED if met.reach is Reach.REACHABLE else Standing.NOT_INDUCTIVE
-    return evolve(each, standing=standing, counterexample=met)
+    standing = ProofStatus.VIOLATED if met.reach is Reach.REACHABLE else ProofStatus.NOT_INDUCTIVE
+    return evolve(each, status=standing, counterexample=met)
 
 
 def _classified(met: Counterexample, instance: Proof, settings: Settings) -> Counterexample:

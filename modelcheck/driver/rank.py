@@ -26,7 +26,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.proof import Counterexample, GoalResult, Reach, Standing
+from modelcheck.results.proof import Counterexample, GoalResult, ProofStatus, Reach
 from modelcheck.results.trace import Step, Trace
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import scopes
@@ -70,7 +70,7 @@ def by_rank(
                 # The solver's counterexample may need an instance that is not among the small ones.
                 violated = _violated(proof, ranking, _instance_of(prover.example(unmet)), settings)
             if violated is not None:
-                return evolve(each, standing=Standing.VIOLATED, counterexample=violated)
+                return evolve(each, status=ProofStatus.VIOLATED, counterexample=violated)
             return _explained(each, prover, unmet)
     return each
 
@@ -86,14 +86,14 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 
 def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> GoalResult:
     if isinstance(unmet, str):
-        return evolve(each, standing=Standing.UNKNOWN, reason=unmet)
+        return evolve(each, status=ProofStatus.UNKNOWN, reason=unmet)
     (asked, answer), example = prover.answers[unmet], prover.example(unmet)
     queried = evolve(each, queries=(*each.queries, query(asked, answer, refuted=bool(example))))
     if example is None:
         reason = f"the solver does not know {asked.about}"
         if answer.status == "sat":
             reason = f"no finite instance confirms the solver's answer on {asked.about}"
-        return evolve(queried, standing=Standing.UNKNOWN, reason=reason)
+        return evolve(queried, status=ProofStatus.UNKNOWN, reason=reason)
     breach, met = _confirmed(prover.proof, example, unmet, prover.reliable, prover.settings)
     if unmet == STUCK and breach.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
@@ -101,7 +101,7 @@ def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> Goal
         why = prover.unreliable[fair]
         doubted = f"the proof cannot count on `{fair}`: {why}"
         return _explained(each, prover, doubted if isinstance(why, str) else why)
-    return evolve(queried, standing=Standing.NOT_INDUCTIVE, counterexample=met)
+    return evolve(queried, status=ProofStatus.NOT_INDUCTIVE, counterexample=met)
 
 
 def _confirmed(

@@ -62,7 +62,7 @@ class Renaming(NamedTuple):
         return int(self.numbers[self.sorts.index(sort)][old]) if sort in self.sorts else old
 
 
-Question: TypeAlias = tuple[int, Event | Renaming]
+HistoryQuery: TypeAlias = tuple[int, Event | Renaming]
 """What follows the history of this number, with this event?"""
 
 
@@ -80,8 +80,8 @@ class Tracker:
         self._lock = threading.RLock()
         self._numbers: dict[tuple[Possible, ...], int] = {}
         self._histories: list[tuple[Possible, ...]] = []
-        self._known: dict[Question, int | Failure] = {}
-        self._origins: list[Question] = []
+        self._known: dict[HistoryQuery, int | Failure] = {}
+        self._origins: list[HistoryQuery] = []
         first = tuple(each.first() for each in self._orders)
         self._numbers[first] = BEGIN
         self._histories.append(first)
@@ -129,7 +129,7 @@ class Tracker:
         return len(self._histories)
 
     @property
-    def questions(self) -> list[Question]:
+    def questions(self) -> list[HistoryQuery]:
         """Those that have been answered."""
         return list(self._known)
 

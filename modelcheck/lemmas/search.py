@@ -30,7 +30,7 @@ from modelcheck.solver.counterexample import Example, example, scopes, sizable
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.instances import sizes_for_axioms
-from modelcheck.solver.queries import Question, Settings, ask, ask_all
+from modelcheck.solver.queries import Query, Settings, ask, ask_all
 from modelcheck.solver.steps import NoAnswer, Steps
 
 MOST_COST = 7
@@ -168,7 +168,7 @@ class Search:
 
     # --- for any size ---
 
-    def _unproved(self, argument: Argument) -> Question | None:
+    def _unproved(self, argument: Argument) -> Query | None:
         """The first question that is not answered as a proof needs it.
 
         An instance that is likely to have a counterexample to it is asked about from now on.
@@ -185,7 +185,7 @@ class Search:
         self._check_time()  # past the deadline, questions are left out
         return None
 
-    def _has_example(self, argument: Argument, asked: Question) -> bool:
+    def _has_example(self, argument: Argument, asked: Query) -> bool:
         """Whether a new instance has a counterexample to the question; it is added then."""
 
         def with_lemmas(sizes: Mapping[str, int]) -> Proof | None:

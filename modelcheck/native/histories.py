@@ -20,7 +20,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from weakref import WeakKeyDictionary
 
-from modelcheck.histories.numbering import BITS, Question, Renaming, Tracker, tracker_of
+from modelcheck.histories.numbering import BITS, HistoryQuery, Renaming, Tracker, tracker_of
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.failure import Failure
@@ -70,7 +70,7 @@ class Histories:
         self._numbers: dict[tuple[object, ...], int] = {}
         self._failures: list[Failure] = []
         self._lock = threading.Lock()
-        self._follow: Callable[[Question], int | Failure] = self.follow
+        self._follow: Callable[[HistoryQuery], int | Failure] = self.follow
         # Pages of it that nobody writes take no memory.
         self._table = allocate(C.HISTORY_ENTRIES * struct("Transition").bytes // 8)
         kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * 3)
@@ -157,7 +157,7 @@ class Histories:
         known = self._follow((number, marker.make(tuple(values))))
         return self._as_failure(known) if isinstance(known, Failure) else known
 
-    def follow(self, question: Question) -> int | Failure:
+    def follow(self, question: HistoryQuery) -> int | Failure:
         """The answer of `@history`, or the failure."""
         number, event = question
         known = self.tracker.answer(number, event)
@@ -165,16 +165,16 @@ class Histories:
             return known
         return known | (self.tracker.holder(number, event.caller) or 0) << BITS
 
-    def answers(self) -> dict[Question, int | Failure]:
+    def answers(self) -> dict[HistoryQuery, int | Failure]:
         """All that the tracker knows so far."""
         return {question: self.follow(question) for question in self.tracker.questions}
 
     def rely_on(
-        self, ask: Callable[[Question], int | Failure], known: dict[Question, int | Failure]
+        self, ask: Callable[[HistoryQuery], int | Failure], known: dict[HistoryQuery, int | Failure]
     ) -> None:
         """Let another process number the histories: `ask` reaches its `follow`."""
 
-        def follow(question: Question) -> int | Failure:
+        def follow(question: HistoryQuery) -> int | Failure:
             if question not in known:
                 known[question] = ask(question)
             return known[question]

@@ -31,16 +31,16 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
-    Query,
+    ProofStatus,
+    QueryResult,
     Reach,
     RejectedInstance,
-    Standing,
 )
 from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.results.trace import Trace
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
-_STANDING_WIDTH = len(Standing.NOT_INDUCTIVE.value)
+_STANDING_WIDTH = len(ProofStatus.NOT_INDUCTIVE.value)
 _HANG = " " * (_STANDING_WIDTH + 2)
 _MOST_OPEN = 6
 _NO_ERRORS = "the absence of runtime errors"
@@ -61,7 +61,7 @@ def report(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
 
 def sequel(early: ProofResult, proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """What remains to be said after the `findings` of an early result; "" if nothing."""
-    if any(a.standing is not b.standing for a, b in zip(early.lines, proved.lines, strict=True)):
+    if any(a.status is not b.status for a, b in zip(early.lines, proved.lines, strict=True)):
         said = "a larger instance has a violation, which no lemma would mend:"
         return f"{said}\n\n{report(proved, command, width)}"
     stopped = [] if proved.stopped is None else [f"not finished: {proved.stopped}"]
@@ -73,7 +73,7 @@ def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     parts = [summary(proved, width)]
     known: list[str] = []
     for each in proved.lines:
-        if each.found is not None and each.standing is Standing.PROVED:
+        if each.found is not None and each.status is ProofStatus.PROVED:
             goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
             said = f"found for {goals}, and proved too:"
             parts.append("\n".join([*wrap(said, width), "", *_indented(each.found)]))
@@ -81,16 +81,16 @@ def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
             parts.append(counterexample(each, each.counterexample, command, width, known))
         if each.rejected is not None:
             parts.append(rejected(each.rejected, command, width))
-        if each.standing is Standing.UNKNOWN and (each.reason or each.queries):
+        if each.status is ProofStatus.UNKNOWN and (each.reason or each.queries):
             parts.append(unknown(each, command, width))
-        if each.standing in (Standing.PROVED, Standing.CONDITIONAL):
+        if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
             known += [name for name in _invariants(each.argument) if name not in known]
     return "\n\n".join(parts)
 
 
 def verdict(proved: ProofResult) -> str:
     """`proved`, `violated`, `not inductive` or `unknown`."""
-    return proved.standing.value
+    return proved.status.value
 
 
 # --- the lines of a proof ------------------------------------------------------------
@@ -102,15 +102,15 @@ def summary(proved: ProofResult, width: int = WIDTH) -> str:
     lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
     for each in proved.lines:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
-        if each.reason is not None and each.standing is not Standing.UNKNOWN:
+        if each.reason is not None and each.status is not ProofStatus.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
-    if proved.standing is Standing.PROVED and (assumed := assumptions(proved.proof)):
+    if proved.status is ProofStatus.PROVED and (assumed := assumptions(proved.proof)):
         lines += _hanging(f"assuming {'; '.join(assumed)}", width)
-    if any(each.standing is Standing.CONDITIONAL for each in proved.lines):
+    if any(each.status is ProofStatus.CONDITIONAL for each in proved.lines):
         lines += _hanging(f"note: {_CONDITIONAL}", width)
     if proved.stopped is not None:
         lines += _hanging(f"note: not finished: {proved.stopped}", width)
-    elif proved.alive is None and proved.standing is Standing.UNKNOWN:
+    elif proved.alive is None and proved.status is ProofStatus.UNKNOWN:
         lines += _hanging(f"note: {_NOT_ALIVE}", width)
     return "\n".join(lines)
 
@@ -166,7 +166,7 @@ def is_about_errors(of: Argument) -> bool:
 
 def _came(of: GoalResult) -> str:
     queries = f"{len(of.queries):,} {'query' if len(of.queries) == 1 else 'queries'}"
-    return f"{of.standing.value}, {queries}"
+    return f"{of.status.value}, {queries}"
 
 
 # --- counterexamples -----------------------------------------------------------------
@@ -290,7 +290,7 @@ def _advice(proved: ProofResult, width: int) -> Iterator[str]:
     """For each counterexample to induction: where no run was found, and a lemma or two states."""
     for each in proved.lines:
         met = each.counterexample
-        if met is None or each.standing is not Standing.NOT_INDUCTIVE:
+        if met is None or each.status is not ProofStatus.NOT_INDUCTIVE:
             continue
         if each.searched:
             end = ": a lemma seems to be missing"
@@ -379,7 +379,7 @@ def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
     return _noted(f"unknown: {argument(of.argument)}", notes, width)
 
 
-def query(of: Query) -> str:
+def query(of: QueryResult) -> str:
     """`NoLostUpdate, line 2, after accept: timeout`"""
     match of.about:
         case RankCondition():

@@ -15,7 +15,7 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
-    Query,
+    QueryResult,
     RejectedInstance,
 )
 from modelcheck.results.trace import Trace
@@ -47,7 +47,7 @@ def _concluded(of: GoalResult) -> dict[str, Any]:
         "lemmas": [lemma.name for lemma in of.argument.lemmas],
         "method": of.argument.method,
         "k": of.argument.k,
-        "verdict": of.standing.value,
+        "verdict": of.status.value,
         "reason": of.reason,
         "found": of.found,
         "queries": [_query(each) for each in of.queries],
@@ -61,7 +61,7 @@ def _concluded(of: GoalResult) -> dict[str, Any]:
     }
 
 
-def _query(of: Query) -> dict[str, Any]:
+def _query(of: QueryResult) -> dict[str, Any]:
     return {
         "about": str(of.about),
         "name": of.name,

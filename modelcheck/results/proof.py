@@ -22,7 +22,7 @@ from modelcheck.results.rank import FailedCondition
 from modelcheck.results.trace import Trace
 
 
-class Standing(Enum):
+class ProofStatus(Enum):
     """Of an argument. Only PROVED is success."""
 
     PROVED = "proved"
@@ -36,7 +36,7 @@ class Standing(Enum):
 
 
 @frozen
-class Query:
+class QueryResult:
     """One question to the solver.
 
     about     the states or steps that are asked about
@@ -149,8 +149,8 @@ class GoalResult:
     """
 
     argument: Argument
-    standing: Standing
-    queries: tuple[Query, ...]
+    status: ProofStatus
+    queries: tuple[QueryResult, ...]
     counterexample: Counterexample | None = None
     found: str | None = None
     reason: str | None = None
@@ -183,15 +183,17 @@ class ProofResult:
         return (*self.goal_results, self.runtime_errors)
 
     @property
-    def standing(self) -> Standing:
+    def status(self) -> ProofStatus:
         """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
-        standings = {each.standing for each in self.lines}
-        for failed in (Standing.VIOLATED, Standing.NOT_INDUCTIVE):
+        standings = {each.status for each in self.lines}
+        for failed in (ProofStatus.VIOLATED, ProofStatus.NOT_INDUCTIVE):
             if failed in standings:
                 return failed
         is_complete = self.alive is not None and self.stopped is None
         return (
-            Standing.PROVED if is_complete and standings == {Standing.PROVED} else Standing.UNKNOWN
+            ProofStatus.PROVED
+            if is_complete and standings == {ProofStatus.PROVED}
+            else ProofStatus.UNKNOWN
         )
 
 

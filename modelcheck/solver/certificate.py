@@ -19,7 +19,7 @@ import z3
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define
-from modelcheck.solver.queries import Question
+from modelcheck.solver.queries import Query
 
 INDEX = "certificate.json"
 
@@ -35,7 +35,7 @@ class Certificate:
     proof: str
     files: list[dict[str, Any]] = Factory(list)
 
-    def add(self, asked: Question, answer: Literal["unsat", "sat"]) -> None:
+    def add(self, asked: Query, answer: Literal["unsat", "sat"]) -> None:
         """Write a question, with the answer that it must have. Raises OSError."""
         self.directory.mkdir(parents=True, exist_ok=True)
         words = f"{asked.about} {asked.name} {asked.line + 1}" if asked.name else str(asked.about)
@@ -65,7 +65,7 @@ def _plain(words: str) -> str:
     return re.sub(r"[^A-Za-z0-9]+", "-", words).strip("-").lower()
 
 
-def _body(asked: Question) -> str:
+def _body(asked: Query) -> str:
     """Declarations, assertions, and the question; without what the solver says of itself."""
     lines = asked.text().splitlines()
     kept = (each for each in lines if not each.startswith((";", "(set-info", "(set-logic")))

@@ -40,7 +40,7 @@ from modelcheck.solver.instances import (
     weight,
     with_capacities,
 )
-from modelcheck.solver.queries import Incremental, Question, Settings
+from modelcheck.solver.queries import Incremental, Query, Settings
 
 SMALL = 2
 """Instances up to this size take no time to speak of."""
@@ -148,7 +148,7 @@ def _sized(
 
 def example(
     induction: Induction,
-    asked: Question,
+    asked: Query,
     instances: Instances,
     settings: Settings,
     seconds: float | None = None,
@@ -187,7 +187,7 @@ def example(
     return None
 
 
-def solvers_sizes(proof: Proof, asked: Question, settings: Settings) -> dict[str, int] | None:
+def solvers_sizes(proof: Proof, asked: Query, settings: Settings) -> dict[str, int] | None:
     """The sizes of the solver's own counterexample to a question about any size, made small."""
     if not sizable(proof):
         return None
@@ -195,7 +195,7 @@ def solvers_sizes(proof: Proof, asked: Question, settings: Settings) -> dict[str
 
 
 def _smaller(
-    found: Example, induction: Induction, asked: Question, instances: Instances, settings: Settings
+    found: Example, induction: Induction, asked: Query, instances: Instances, settings: Settings
 ) -> Example:
     """The example with every size by itself as small as it can be."""
     for name, size in found.sizes:
@@ -238,7 +238,7 @@ def _in_instance(
     sizes: Mapping[str, int],
     instance: Proof,
     general: Induction,
-    asked: Question,
+    asked: Query,
     settings: Settings,
 ) -> Example | None:
     known = tuple(_invariant(instance, each.name) for each in general.known)

@@ -11,7 +11,7 @@ from attrs import evolve
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Instances, Proof
-from modelcheck.results.proof import Query, RejectedInstance
+from modelcheck.results.proof import QueryResult, RejectedInstance
 from modelcheck.results.query_subject import BaseCase, InitialValue, NonVacuity
 from modelcheck.solver import initial_values
 from modelcheck.solver.certificate import Certificate
@@ -31,7 +31,7 @@ from modelcheck.solver.instances import allowed_state, with_capacities
 from modelcheck.solver.queries import (
     TIME_UP,
     Answer,
-    Question,
+    Query,
     Settings,
     ask,
     ask_all,
@@ -55,7 +55,7 @@ class InductionResult:
     """
 
     argument: Argument
-    queries: tuple[Query, ...]
+    queries: tuple[QueryResult, ...]
     example: Example | None = None
     unknown: str | None = None
     found: str | None = None
@@ -88,15 +88,15 @@ def prove_by_induction(
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
     tell = on_progress or (lambda _: None)
     quick = settings.each_within(_QUICK)
-    queries: list[Query] = []
-    open_: dict[Question, Answer] = {}
+    queries: list[QueryResult] = []
+    open_: dict[Query, Answer] = {}
 
-    def keep(asked: Question, answer: Answer) -> None:
+    def keep(asked: Query, answer: Answer) -> None:
         queries.append(_query(asked, answer, "proved"))
         if certificate is not None:
             certificate.add(asked, "unsat")
 
-    def refuted(questions: Iterable[Question], how: Settings) -> Example | None:
+    def refuted(questions: Iterable[Query], how: Settings) -> Example | None:
         """The first counterexample. What has neither that nor a proof is left open."""
         with closing(ask_all(questions, how)) as answers:
             for asked, answer in answers:
@@ -162,7 +162,7 @@ def prove_initial_values(
 def _misfit(
     so_far: InductionResult,
     proof: Proof,
-    asked: Question,
+    asked: Query,
     answer: Answer,
     instances: Instances,
     settings: Settings,
@@ -178,12 +178,12 @@ def _misfit(
     return evolve(so_far, queries=queries, rejected=rejected)
 
 
-def _query(asked: Question, answer: Answer, word: str) -> Query:
+def _query(asked: Query, answer: Answer, word: str) -> QueryResult:
     reason = answer.reason if word == "unknown" else None
-    return Query(asked.about, asked.name, asked.line, word, answer.seconds, reason)  # type: ignore[arg-type]
+    return QueryResult(asked.about, asked.name, asked.line, word, answer.seconds, reason)  # type: ignore[arg-type]
 
 
-def _why(query: Question, answer: Answer) -> str:
+def _why(query: Query, answer: Answer) -> str:
     where = f"`{query.name}` and {query.about}"
     if query.name == NO_RUNTIME_ERRORS.name:
         where = f"the absence of runtime errors in {query.about}"

@@ -23,7 +23,7 @@ from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.formulas.system import System, Transition, runtime_error
 from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Question, question
+from modelcheck.solver.queries import Query, question
 
 
 @frozen(eq=False)
@@ -34,7 +34,7 @@ class Situation:
     ends    for each choice of an action's arguments the condition that its step breaks the line
     """
 
-    question: Question
+    question: Query
     states: tuple[tuple[Sym, ...], ...]
     ends: tuple[tuple[Expr, Transition], ...]
 
@@ -104,7 +104,7 @@ class Induction:
         """The goals and lemmas that the file declares."""
         return tuple(each for each in self.to_prove if not isinstance(each, NoRuntimeErrors))
 
-    def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Question]:
+    def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
         """First those about the initial states, then action by action; each made when asked for.
 
         done  names and lines of which nothing is left to be asked
@@ -148,7 +148,7 @@ class Induction:
             case _:
                 raise ValueError(f"an induction has no counterexample about {about}")
 
-    def plain_questions(self) -> Iterator[Question]:
+    def plain_questions(self) -> Iterator[Query]:
         """Whether lines follow from what was proved before: then no step need be asked about."""
         if self.known and self.invariants:
             system, state, assertions = self.start()
@@ -157,7 +157,7 @@ class Induction:
 
     def _questions_of_state(
         self, about: Subject, system: Shared, state: Sequence[Sym], assertions: Sequence[Expr]
-    ) -> Iterator[Question]:
+    ) -> Iterator[Query]:
         for each in self.invariants:
             own = system.copy()
             for line in range(len(each.parts)):
@@ -166,7 +166,7 @@ class Induction:
 
     # --- from the initial states ---
 
-    def base_questions(self, steps: int) -> Iterator[Question]:
+    def base_questions(self, steps: int) -> Iterator[Query]:
         """Whether every line holds after `steps` steps from an initial state."""
         if self.invariants:
             system, state, assertions = self.start()

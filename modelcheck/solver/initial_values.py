@@ -27,10 +27,10 @@ from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.system import System, runtime_error
 from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Question, question
+from modelcheck.solver.queries import Query, question
 
 
-def questions(proof: Proof) -> Iterator[Question]:
+def questions(proof: Proof) -> Iterator[Query]:
     """One for each initial value that does not plainly fit. Raises Unsupported."""
     asked: list[Expr] = []
     for variable, first in zip(proof.model.variables, proof.model.initial, strict=True):

@@ -89,7 +89,7 @@ def set_timeout(solver: Any, seconds: float | None) -> None:
 
 
 @frozen(eq=False)
-class Question:
+class Query:
     """Whether nothing satisfies all assertions.
 
     about, name, line  as in `results/proof.py`
@@ -119,9 +119,9 @@ class Answer:
     reason: str | None = None
 
 
-def question(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Question:
+def question(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Query:
     """The question whether the assertions contradict one another."""
-    return Question(about, name, line, tuple(formula(each) for each in assertions))
+    return Query(about, name, line, tuple(formula(each) for each in assertions))
 
 
 class _Way(NamedTuple):
@@ -228,19 +228,17 @@ _COPYING = Lock()
 """The context that terms are made in is not for two threads."""
 
 
-def ask(asked: Question, settings: Settings, dropped: Event | None = None) -> Answer:
+def ask(asked: Query, settings: Settings, dropped: Event | None = None) -> Answer:
     """The answer, or "unknown" when the time is up, or soon after `dropped` is set."""
     return _ask(asked, settings, _WAYS, dropped)
 
 
-def ask_briefly(asked: Question, settings: Settings) -> Answer:
+def ask_briefly(asked: Query, settings: Settings) -> Answer:
     """The answer of a single attempt, limited by the solver's own count of its work."""
     return _ask(asked, settings, _WAYS[:1], None)
 
 
-def _ask(
-    asked: Question, settings: Settings, ways: Sequence[_Way], dropped: Event | None
-) -> Answer:
+def _ask(asked: Query, settings: Settings, ways: Sequence[_Way], dropped: Event | None) -> Answer:
     started, reason = time.monotonic(), "no way to ask it was tried"
     too_weak: list[_Way] = []
     for way in ways:
@@ -287,8 +285,8 @@ def words(reason: str) -> str:
 
 
 def ask_all(
-    questions: Iterable[Question], settings: Settings
-) -> Generator[tuple[Question, Answer], None, None]:
+    questions: Iterable[Query], settings: Settings
+) -> Generator[tuple[Query, Answer], None, None]:
     """Every question with its answer, in order. Only a few are taken and asked ahead.
 
     Close it to drop those. The caller may make terms meanwhile: other threads get copies.
@@ -297,7 +295,7 @@ def ask_all(
         yield from ((each, ask(each, settings)) for each in questions)
         return
     dropped = Event()
-    ahead: deque[tuple[Question, Future[Answer]]] = deque()
+    ahead: deque[tuple[Query, Future[Answer]]] = deque()
     with ThreadPoolExecutor(settings.threads) as pool:
         try:
             for each in questions:

@@ -32,8 +32,8 @@ def verdicts(path: Path) -> dict[str, Any]:
     for proof in file.proofs:
         try:
             (proved,) = api.prove(file, proof.name, Settings(suggest=False))
-            lines = [each.standing.name for each in proved.goal_results]
-            decided[f"proof {proof.name}"] = [proved.standing.name, *lines]
+            lines = [each.status.name for each in proved.goal_results]
+            decided[f"proof {proof.name}"] = [proved.status.name, *lines]
         except SpecError as refused:
             decided[f"proof {proof.name}"] = [each.id for each in refused.diagnostics]
     return decided

@@ -31,7 +31,7 @@ from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.formulas.unknowns import unknown
 from modelcheck.solver.induction import equals
 from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Question, question
+from modelcheck.solver.queries import Query, question
 
 State: TypeAlias = Sequence[Sym]
 
@@ -87,7 +87,7 @@ class Conditions:
         self.start += allowed_state(self.system, proof, self.state)[1:]
         self.owed = self._holds(ranking.owed, self.state)
 
-    def question(self, condition: Condition, reliable: Reliable) -> Question | None:
+    def question(self, condition: Condition, reliable: Reliable) -> Query | None:
         """Whether the condition can fail; None if it plainly cannot. Raises Unsupported."""
         fails = self._fails(condition, reliable)
         if any(each is False for each in fails):

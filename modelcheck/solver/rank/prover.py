@@ -12,7 +12,7 @@ from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.values import State
-from modelcheck.results.proof import Query
+from modelcheck.results.proof import QueryResult
 from modelcheck.solver.counterexample import (
     LARGER_CAPACITIES,
     LARGEST,
@@ -24,7 +24,7 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Situation
 from modelcheck.solver.instances import with_capacities
-from modelcheck.solver.queries import Answer, Question, Settings, ask
+from modelcheck.solver.queries import Answer, Query, Settings, ask
 from modelcheck.solver.rank.conditions import Conditions
 
 STUCK = Condition("stuck")
@@ -62,7 +62,7 @@ class Prover:
     settings: Settings
     on_progress: Callable[[str], None]
     reliable: Reliable = ()
-    answers: dict[Condition, tuple[Question, Answer]] = Factory(dict)
+    answers: dict[Condition, tuple[Query, Answer]] = Factory(dict)
     needed: list[Condition] = Factory(list)
     unreliable: dict[str, Condition | str] = Factory(dict)
     _conditions: dict[Hashable, Conditions] = Factory(dict)
@@ -143,7 +143,7 @@ class Prover:
 
     # --- what came of it ---
 
-    def proved(self) -> Iterator[tuple[Question, Answer]]:
+    def proved(self) -> Iterator[tuple[Query, Answer]]:
         """The questions that the proof rests on."""
         return (self.answers[each] for each in self.needed if each in self.answers)
 
@@ -204,14 +204,16 @@ class Prover:
         return Conditions(instance, ranking, [each for each in invariants if each.name in names])
 
 
-def query(asked: Question, answer: Answer, *, refuted: bool = False) -> Query:
+def query(asked: Query, answer: Answer, *, refuted: bool = False) -> QueryResult:
     """As a report has it. An answer that is no proof is `refuted` by an example, or unknown."""
     if answer.status == "unsat" or refuted:
-        return Query(
+        return QueryResult(
             asked.about,
             asked.name,
             asked.line,
             "counterexample" if refuted else "proved",
             answer.seconds,
         )
-    return Query(asked.about, asked.name, asked.line, "unknown", answer.seconds, answer.reason)
+    return QueryResult(
+        asked.about, asked.name, asked.line, "unknown", answer.seconds, answer.reason
+    )

@@ -137,7 +137,7 @@ check c
 
 def test_a_ghost_of_proofs_costs_no_states() -> None:
     comes_out(GHOST)
-    assert load(GHOST).prove()[0].standing.value == "proved"
+    assert load(GHOST).prove()[0].status.value == "proved"
     assert refusal(GHOST.replace("expect holds", "expect Remembered holds")).startswith(
         "proof-ghost"
     )

@@ -90,5 +90,5 @@ def test_the_command_line_knows_them(tmp_path: Path) -> None:
 
 def test_a_proof_fails_without_its_rule() -> None:
     file = load(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
-    assert file.prove()[0].standing.value == "proved"
-    assert file.prove(replaced=[("capped", "without")])[0].standing.value != "proved"
+    assert file.prove()[0].status.value == "proved"
+    assert file.prove(replaced=[("capped", "without")])[0].status.value != "proved"

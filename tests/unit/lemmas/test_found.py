@@ -9,7 +9,7 @@ import pytest
 
 from benchmarks import lemmas as shipped
 from benchmarks.proofs import without_lemmas
-from modelcheck.results.proof import GoalResult, Standing, Suggestion
+from modelcheck.results.proof import GoalResult, ProofStatus, Suggestion
 from modelcheck.solver.queries import Settings
 
 from .files import BROKEN_TICKETS, TICKETS, loaded, text_of
@@ -26,10 +26,10 @@ def line(text: str, settings: Settings = PATIENT) -> GoalResult:
 
 def is_found(text: str) -> None:
     found = line(text)
-    assert found.standing is Standing.PROVED, found
+    assert found.status is ProofStatus.PROVED, found
     assert found.found is not None
     pasted = text.replace("by pdr", "by induction using Found") + f"\n{found.found}\n"
-    assert line(pasted).standing is Standing.PROVED
+    assert line(pasted).status is ProofStatus.PROVED
 
 
 def test_what_is_found_proves_it_and_is_always_the_same() -> None:
@@ -44,22 +44,24 @@ def test_no_line_that_is_found_is_spare() -> None:
     assert len(lines) > 2
     for spare in lines[1:]:
         rest = "\n  ".join(each for each in lines if each != spare)
-        assert line(f"{text}\n{rest}\n", Settings(suggest=False)).standing is Standing.NOT_INDUCTIVE
+        assert (
+            line(f"{text}\n{rest}\n", Settings(suggest=False)).status is ProofStatus.NOT_INDUCTIVE
+        )
 
 
 def test_what_is_inductive_gets_no_lemma() -> None:
     found = line(
         TICKETS.replace("OneAtATime by", "Drawn by") + "invariant Drawn\n  desk.drawn >= 0\n"
     )
-    assert (found.standing, found.found) == (Standing.PROVED, None)
+    assert (found.status, found.found) == (ProofStatus.PROVED, None)
 
 
 def test_a_broken_protocol_is_violated() -> None:
-    assert line(BROKEN_TICKETS).standing is Standing.VIOLATED
+    assert line(BROKEN_TICKETS).status is ProofStatus.VIOLATED
 
 
 def test_at_the_deadline_nothing_is_proved() -> None:
-    assert line(TICKETS, Settings().within(0)).standing is Standing.UNKNOWN
+    assert line(TICKETS, Settings().within(0)).status is ProofStatus.UNKNOWN
 
 
 # It takes seven steps to ring the alarm, so every sampled instance is safe.
@@ -88,7 +90,7 @@ proof AnyTime
 
 def test_what_holds_in_small_instances_only_is_not_proved() -> None:
     found = line(ALARM)
-    assert found.standing is not Standing.PROVED and found.found is None
+    assert found.status is not ProofStatus.PROVED and found.found is None
 
 
 @pytest.mark.parametrize("steps", [4, 6])
@@ -151,7 +153,7 @@ def test_protocols_of_the_literature_need_no_lemmas(name: str) -> None:
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:
     for _, text in shipped.proofs(path):
         bare = shipped.without(text, shipped.lemmas(text), "pdr")
-        assert shipped.proved(bare, PATIENT).standing is Standing.PROVED
+        assert shipped.proved(bare, PATIENT).status is ProofStatus.PROVED
 
 
 @pytest.mark.slow

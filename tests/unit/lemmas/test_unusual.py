@@ -9,7 +9,7 @@ from modelcheck.lemmas.text import declaration, term_of
 from modelcheck.lemmas.vocabulary import Vocabulary
 from modelcheck.model.model import Invariant
 from modelcheck.model.terms import Majority
-from modelcheck.results.proof import Standing
+from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer, Steps
 
@@ -145,7 +145,7 @@ def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
 
 def test_no_reachable_state_need_be_known(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.lemmas.instance.Instance.reachable", lambda *_: [])
-    assert line(alarm("s.armed and s.ticked")).standing is Standing.PROVED
+    assert line(alarm("s.armed and s.ticked")).status is ProofStatus.PROVED
 
 
 def test_a_clause_about_what_no_state_has_still_has_a_literal() -> None:
@@ -195,4 +195,4 @@ def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
 @pytest.mark.slow
 def test_the_instance_in_which_a_run_breaks_the_goal_is_searched() -> None:
     text = alarm("A >= 4 and B >= 3", more="param A, B: int", general="A, B")
-    assert line(text).standing is Standing.VIOLATED
+    assert line(text).status is ProofStatus.VIOLATED

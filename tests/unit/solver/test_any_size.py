@@ -15,7 +15,7 @@ from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.order import ordered
-from modelcheck.solver.queries import Question, Settings, ask
+from modelcheck.solver.queries import Query, Settings, ask
 from tests.fuzz.test_drawn_any_size import is_refuted
 
 from .tokens import opened
@@ -126,7 +126,7 @@ def text_of(line: str, true: bool) -> str:
     return FILE.format(variables=variables, action=action, claim=claim)
 
 
-def questions(proof: Proof) -> list[Question]:
+def questions(proof: Proof) -> list[Query]:
     return list(Induction(proof, proof.arguments[0]).questions())
 
 

@@ -15,7 +15,7 @@ import pytest
 
 from benchmarks.proofs import FILES
 from modelcheck import api
-from modelcheck.results.proof import Standing
+from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import Settings
 
@@ -60,7 +60,7 @@ def certified(
 ) -> list[dict[str, Any]]:
     settings = Settings(certificate=directory)
     (proved,) = api.prove(loaded(path), name, settings, replaced=replaced)
-    assert proved.standing is Standing.PROVED
+    assert proved.status is ProofStatus.PROVED
     found = entries(directory / name)
     asked = {
         (str(q.about), q.name, q.line + 1) for each in proved.goal_results for q in each.queries

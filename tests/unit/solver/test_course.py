@@ -14,11 +14,11 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.results.proof import Interrupted, Standing
+from modelcheck.results.proof import Interrupted, ProofStatus
 from modelcheck.results.query_subject import BaseCase
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Question, Settings, ask_all, question
+from modelcheck.solver.queries import Query, Settings, ask_all, question
 
 from .test_instances import LATE
 from .tokens import PROOF, TOKENS, fencing, tokens
@@ -113,8 +113,8 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
 
     with pytest.raises(Interrupted) as raised:
         api.prove(tokens(), progress=told)
-    standings = [each.standing for each in raised.value.proved.goal_results]
-    assert standings == [Standing.NOT_INDUCTIVE, Standing.UNKNOWN]
+    standings = [each.status for each in raised.value.proved.goal_results]
+    assert standings == [ProofStatus.NOT_INDUCTIVE, ProofStatus.UNKNOWN]
 
 
 def test_without_time_nothing_is_proved() -> None:
@@ -136,17 +136,17 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
         monkeypatch.setattr(queries, "ask", counted)
         monkeypatch.setattr(Settings, "late", property(lambda _, a=asked, n=most: len(a) >= n))
         (proved,) = file.prove()
-        if proved.goal_results[0].standing is not Standing.UNKNOWN:
+        if proved.goal_results[0].status is not ProofStatus.UNKNOWN:
             break
         assert proved.stopped == "the time was up"
-    assert most > 3 and proved.goal_results[0].standing is Standing.NOT_INDUCTIVE
+    assert most > 3 and proved.goal_results[0].status is ProofStatus.NOT_INDUCTIVE
 
 
 @pytest.mark.parametrize("threads", [1, 2])
 def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
     made = count()
 
-    def endless() -> Iterator[Question]:
+    def endless() -> Iterator[Query]:
         while True:
             yield question("a step", "Line", next(made), [True])
 

@@ -19,7 +19,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.proof import Argument
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.proof import GoalResult, ProofResult, Standing
+from modelcheck.results.proof import GoalResult, ProofResult, ProofStatus
 
 ELECTION = """\
 protocol Election
@@ -92,7 +92,7 @@ def disagreement(outcome: Outcome, proved: tuple[ProofResult, ...] = ()) -> Disa
     return agreed
 
 
-def proved(file: api.File, standing: Standing = Standing.PROVED, **how: Any) -> ProofResult:
+def proved(file: api.File, standing: ProofStatus = ProofStatus.PROVED, **how: Any) -> ProofResult:
     """What comes of the file's proof, as it is claimed."""
     from modelcheck.resolve.proof import open_proof
 
@@ -139,7 +139,7 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
     file = api.load(str(election))
     wrong = changed(api.check(file["once"]), "Few", verdict=Verdict.FAILS)
     for claimed in (
-        proved(file, Standing.UNKNOWN),
+        proved(file, ProofStatus.UNKNOWN),
         evolve(proved(file), alive=None),
     ):
         assert isinstance(cross_check.cross_check(wrong, (claimed,)), Agreement)

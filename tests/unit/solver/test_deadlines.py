@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.results.proof import Standing
+from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.queries import Settings
 
 from .tokens import opened
@@ -35,4 +35,4 @@ proof Any
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:
     file = opened(FILE.format(top=top, method=method))
     (result,) = file.prove(None, Settings().within(1.0))
-    assert result.standing in (Standing.UNKNOWN, Standing.VIOLATED)
+    assert result.status in (ProofStatus.UNKNOWN, ProofStatus.VIOLATED)

@@ -10,8 +10,8 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
+    ProofStatus,
     Reach,
-    Standing,
     Suggestion,
 )
 from modelcheck.results.trace import Process, Step, Trace
@@ -119,8 +119,8 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
     proved = evolve(
         everything_proved(),
         goal_results=(
-            GoalResult(first, Standing.PROVED, ()),
-            GoalResult(second, Standing.NOT_INDUCTIVE, (), met),
+            GoalResult(first, ProofStatus.PROVED, ()),
+            GoalResult(second, ProofStatus.NOT_INDUCTIVE, (), met),
         ),
     )
     assert "a lemma that is false somewhere proves nothing: `TokenWasGranted`" in report(proved)
@@ -133,8 +133,8 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     met = Counterexample(INSTANCE, model, trace, "FenceNeverFalls", 0, False, Reach.UNKNOWN)
     first, second = fencing().arguments
     concluded = (
-        GoalResult(first, Standing.PROVED, ()),
-        GoalResult(second, Standing.NOT_INDUCTIVE, (), met),
+        GoalResult(first, ProofStatus.PROVED, ()),
+        GoalResult(second, ProofStatus.NOT_INDUCTIVE, (), met),
     )
     shown = report(evolve(everything_proved(), goal_results=concluded))
     assert "unproved[step]: FenceNeverFalls does not hold of write(n1)" in shown

@@ -233,7 +233,7 @@ def test_a_violation_that_a_bounded_search_meets_is_shown() -> None:
 
 def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
     (proved,) = tokens().prove()
-    assert proved.standing is modelcheck.Standing.PROVED
+    assert proved.status is modelcheck.ProofStatus.PROVED
     (again,) = tokens().prove("Fencing")
     assert again == proved
     assert modelcheck.describe(proved).startswith("proved         Fencing for any Node, MAX")

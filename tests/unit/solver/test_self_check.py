@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from modelcheck.cli import program
 from modelcheck.driver.solver_trace import Disagreement
-from modelcheck.results.proof import Standing
+from modelcheck.results.proof import ProofStatus
 from modelcheck.solver import induction
 from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most
@@ -41,13 +41,13 @@ TRUE = "invariant Goal\n  forall n in Node: n.x <= MAX"
 FALSE_FOR_TWO = "invariant Goal\n  forall n in Node, m in Node: n.x == m.x"
 
 
-def standing(text: str, *, self_check: bool) -> Standing:
+def standing(text: str, *, self_check: bool) -> ProofStatus:
     (result,) = opened(text).prove(None, Settings(suggest=False, self_check=self_check))
-    return result.standing
+    return result.status
 
 
 def assert_only_the_self_check_notices(text: str, match: str) -> None:
-    assert standing(text, self_check=False) is Standing.PROVED
+    assert standing(text, self_check=False) is ProofStatus.PROVED
     with pytest.raises(Disagreement, match=match):
         standing(text, self_check=True)
 

@@ -26,7 +26,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.results.proof import Counterexample, ProofResult, Reach, Standing
+from modelcheck.results.proof import Counterexample, ProofResult, ProofStatus, Reach
 from modelcheck.solver.queries import Settings
 from tests import corpus, declared
 
@@ -77,7 +77,7 @@ def proofs(paths: list[Path]) -> list[Any]:
 @pytest.mark.parametrize(("path", "name"), proofs(SAFE))
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, SETTINGS)
-    assert proved.standing is Standing.PROVED, proved
+    assert proved.status is ProofStatus.PROVED, proved
     assert proved.alive is not None
     for each in proved.goal_results:
         assert each.queries
@@ -87,7 +87,7 @@ def test_a_shipped_proof_proves(path: Path, name: str) -> None:
 @pytest.mark.parametrize(("path", "name"), proofs([p for p in FILES if p not in SAFE]))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, suggest=True))
-    assert proved.standing is Standing.VIOLATED
+    assert proved.status is ProofStatus.VIOLATED
     judge(proved)
 
 
@@ -156,8 +156,8 @@ def is_not_proved(file: api.File, variant: Variant) -> None:
     ]
     assert about
     for each in about:
-        assert each.standing in (Standing.VIOLATED, Standing.NOT_INDUCTIVE), each
-    assert proved.standing is not Standing.PROVED, variant
+        assert each.status in (ProofStatus.VIOLATED, ProofStatus.NOT_INDUCTIVE), each
+    assert proved.status is not ProofStatus.PROVED, variant
     judge(proved)
 
 
@@ -204,5 +204,5 @@ def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
             weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
             proved = prove.prove(weaker, instances(file.resolved, name), SETTINGS)
             # The protocol is what it was: whatever is missing, nothing false can be reached.
-            assert proved.standing is not Standing.VIOLATED, lemma.name
+            assert proved.status is not ProofStatus.VIOLATED, lemma.name
             judge(proved)

@@ -11,9 +11,9 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
-    Query,
+    ProofStatus,
+    QueryResult,
     Reach,
-    Standing,
     Suggestion,
 )
 from modelcheck.results.query_subject import BaseCase, InductiveStep
@@ -63,16 +63,16 @@ def stray_token(
     )
 
 
-def proved_queries(name: str, line: int) -> tuple[Query, ...]:
+def proved_queries(name: str, line: int) -> tuple[QueryResult, ...]:
     """That the line holds at first and after both actions."""
     subjects = BaseCase(), InductiveStep("grant"), InductiveStep("write")
-    return tuple(Query(about, name, line, "proved", 0.01) for about in subjects)
+    return tuple(QueryResult(about, name, line, "proved", 0.01) for about in subjects)
 
 
 def no_runtime_errors() -> GoalResult:
     """The implicit last line, proved."""
-    asked = Query(InductiveStep("grant"), NO_RUNTIME_ERRORS.name, 0, "proved", 0.01)
-    return GoalResult(fencing().runtime_errors, Standing.PROVED, (asked,))
+    asked = QueryResult(InductiveStep("grant"), NO_RUNTIME_ERRORS.name, 0, "proved", 0.01)
+    return GoalResult(fencing().runtime_errors, ProofStatus.PROVED, (asked,))
 
 
 def everything_proved() -> ProofResult:
@@ -82,8 +82,8 @@ def everything_proved() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, Standing.PROVED, proved_queries("FenceWasGranted", 0)),
-            GoalResult(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, ProofStatus.PROVED, proved_queries("FenceWasGranted", 0)),
+            GoalResult(second, ProofStatus.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -97,13 +97,13 @@ def not_inductive(met: Counterexample | None = None) -> ProofResult:
     first, second = proof.arguments
     asked = (
         *proved_queries("FenceWasGranted", 0),
-        Query(InductiveStep("write"), "FenceWasGranted", 1, "counterexample", 0.5),
+        QueryResult(InductiveStep("write"), "FenceWasGranted", 1, "counterexample", 0.5),
     )
     return ProofResult(
         proof,
         (
-            GoalResult(first, Standing.NOT_INDUCTIVE, asked, met or stray_token()),
-            GoalResult(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, ProofStatus.NOT_INDUCTIVE, asked, met or stray_token()),
+            GoalResult(second, ProofStatus.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -117,13 +117,13 @@ def no_answer() -> ProofResult:
     first, second = proof.arguments
     asked = (
         *proved_queries("FenceWasGranted", 0),
-        Query(InductiveStep("write"), "FenceWasGranted", 1, "unknown", 20.0, "timeout"),
+        QueryResult(InductiveStep("write"), "FenceWasGranted", 1, "unknown", 20.0, "timeout"),
     )
     return ProofResult(
         proof,
         (
-            GoalResult(first, Standing.UNKNOWN, asked, reason="one query has no answer"),
-            GoalResult(second, Standing.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, ProofStatus.UNKNOWN, asked, reason="one query has no answer"),
+            GoalResult(second, ProofStatus.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -142,8 +142,8 @@ def run_to_violation() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, Standing.VIOLATED, (), met),
-            GoalResult(second, Standing.PROVED, ()),
+            GoalResult(first, ProofStatus.VIOLATED, (), met),
+            GoalResult(second, ProofStatus.PROVED, ()),
         ),
         no_runtime_errors(),
         INSTANCE,
