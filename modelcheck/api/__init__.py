@@ -483,12 +483,12 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
         raise ValueError("checkpoints and clusters are for the native engine")
     from modelcheck.diagnose.after_error import with_possible_causes
     from modelcheck.diagnose.empty_check import nothing_to_check
-    from modelcheck.diagnose.fair_loop import with_treatment
+    from modelcheck.diagnose.fair_loop import with_loop_fairness
     from modelcheck.diagnose.limit_notes import with_edge
     from modelcheck.driver.engines import search
 
     def annotate(outcome: Outcome) -> Outcome:
-        return with_edge(with_treatment(outcome))
+        return with_edge(with_loop_fairness(outcome))
 
     outcome = search(check, options, progress, annotate)
     nothing = nothing_to_check(outcome)

@@ -26,7 +26,7 @@ class UnfairLoop(AssertionError):
     """A loop starves an instance of a fair action: a bug of whoever has found it."""
 
 
-def with_treatment(outcome: Outcome) -> Outcome:
+def with_loop_fairness(outcome: Outcome) -> Outcome:
     """The outcome in which every livelock says how its loop is fair. Raises UnfairLoop."""
     if all(found.verdict is not Verdict.LIVELOCKS for found in outcome.found):
         return outcome
@@ -38,10 +38,10 @@ def with_treatment(outcome: Outcome) -> Outcome:
 def _treated(semantics: Semantics, found: PropertyResult) -> PropertyResult:
     if found.verdict is not Verdict.LIVELOCKS or found.trace is None:
         return found
-    return evolve(found, treatment=treatment(semantics, found.trace))
+    return evolve(found, loop_fairness=loop_fairness(semantics, found.trace))
 
 
-def treatment(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
+def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
     """How the loop is fair to each instance enabled on it, in the order of the file.
 
     Cost: all steps from every state of the loop, by the referee. Raises UnfairLoop.
@@ -66,7 +66,7 @@ def treatment(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
 def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
     """The actions, faults aside, that the loop could take and never does, and that are not fair.
 
-    Cost: as `treatment`.
+    Cost: as `loop_fairness`.
     """
     assert trace.loop is not None, "the trace of a livelock has a loop"
     taken = {step.action.name for step in trace.steps[trace.loop :]}
@@ -85,7 +85,7 @@ def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
 def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
     """The actions that the loop never takes, and that could change ghosts there but nothing else.
 
-    Fairness does not force these. Faults are left out. Cost: as `treatment`.
+    Fairness does not force these. Faults are left out. Cost: as `loop_fairness`.
     """
     assert trace.loop is not None, "the trace of a livelock has a loop"
     taken = {step.action.name for step in trace.steps[trace.loop :]}

@@ -11,7 +11,7 @@ from itertools import islice
 from typing import Any
 
 from modelcheck.diagnose.disabled import Attempt, attempts
-from modelcheck.diagnose.fair_loop import UnfairLoop, treatment
+from modelcheck.diagnose.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Check, Liveness, Model
 from modelcheck.model.values import State
@@ -94,7 +94,7 @@ def _require_lasso(semantics: Semantics, trace: Trace, found: PropertyResult) ->
         raise Departure(0, f"`{found.name}` still {found.verdict.value}, but not on this run")
     if found.verdict is Verdict.LIVELOCKS:
         try:
-            treatment(semantics, trace)
+            loop_fairness(semantics, trace)
         except UnfairLoop:
             raise Departure(0, "its loop is not fair any more") from None
 

@@ -26,7 +26,7 @@ def fair_loop(found: PropertyResult, most: int = _MOST_LINES) -> list[str]:
     if found.verdict is not Verdict.LIVELOCKS:
         return []
     groups: dict[tuple[str, How], list[LoopFairness]] = {}
-    for each in found.treatment:
+    for each in found.loop_fairness:
         groups.setdefault((each.action.name, each.how), []).append(each)
     said = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
     if len(said) > most:
@@ -42,14 +42,14 @@ def _names(group: Sequence[LoopFairness]) -> str:
     return ", ".join(shown) + (f" and {left:,} more" if left else "")
 
 
-def _name(treatment: LoopFairness) -> str:
+def _name(loop_fairness: LoopFairness) -> str:
     """The action with the arguments that its fairness is asked for, and their names if not all."""
-    action = treatment.action
+    action = loop_fairness.action
     assert action.fairness is not None
     asked = [action.binders[position] for position in action.fairness.per]
     if len(asked) == len(action.binders) and len(action.fair_with) == 1:
-        return call(action.name, asked, treatment.arguments)
-    pairs = zip(asked, treatment.arguments, strict=True)
+        return call(action.name, asked, loop_fairness.arguments)
+    pairs = zip(asked, loop_fairness.arguments, strict=True)
     named = ", ".join(f"{each.name} = {show(each.type, value)}" for each, value in pairs)
     return " or ".join(visible(f"{name}({named})") if named else name for name in action.fair_with)
 

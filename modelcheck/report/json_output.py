@@ -220,7 +220,7 @@ def _found(model: Model, found: PropertyResult) -> dict[str, Any]:
         "trace": None if trace is None else run_of(*with_proof_variables(model, trace), abstract),
         "loop": None if trace is None else trace.loop,
         **_operations(model, found),
-        "treatment": [_treatment(each) for each in found.treatment],
+        "loop_fairness": [_treatment(each) for each in found.loop_fairness],
         "picture": None
         if trace is None
         else if_time_allows(
@@ -248,12 +248,12 @@ def _vacuous(model: Model, found: PropertyResult) -> list[dict[str, Any]]:
     ]
 
 
-def _treatment(treatment: LoopFairness) -> dict[str, Any]:
+def _treatment(loop_fairness: LoopFairness) -> dict[str, Any]:
     """How a loop is fair to an instance: exactly one of `taken` and `disabled` is a number."""
-    action, how = treatment.action, treatment.how
+    action, how = loop_fairness.action, loop_fairness.how
     assert action.fairness is not None
     binders = [action.binders[position] for position in action.fairness.per]
-    pairs = zip(binders, treatment.arguments, strict=True)
+    pairs = zip(binders, loop_fairness.arguments, strict=True)
     return {
         "action": " or ".join(action.fair_with),
         "arguments": {binder.name: encode(binder.type, value) for binder, value in pairs},

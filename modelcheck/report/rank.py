@@ -14,7 +14,7 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.diagnose.fair_loop import treatment
+from modelcheck.diagnose.fair_loop import loop_fairness
 from modelcheck.model.rank import Ranking
 from modelcheck.model.values import Value, show
 from modelcheck.reference.semantics import Semantics
@@ -89,7 +89,9 @@ def fairness(met: Counterexample) -> list[str]:
     """How the loop of a livelock is fair; nothing of other counterexamples."""
     if met.found is None or met.found.verdict is not Verdict.LIVELOCKS:
         return []
-    return fair_loop(evolve(met.found, treatment=treatment(Semantics(met.model), met.trace)))
+    return fair_loop(
+        evolve(met.found, loop_fairness=loop_fairness(Semantics(met.model), met.trace))
+    )
 
 
 def record(unmet: FailedCondition) -> dict[str, Any]:

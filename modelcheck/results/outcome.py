@@ -138,7 +138,7 @@ class PropertyResult:
     reason: Reason | None = None
     coverage: tuple[Coverage, ...] = ()
     """What came up of each line, in the order of the file; () if there is nothing to be asked."""
-    treatment: tuple[LoopFairness, ...] = field(default=(), repr=False)
+    loop_fairness: tuple[LoopFairness, ...] = field(default=(), repr=False)
     """Of a livelock: how its loop is fair; filled in by whoever has checked that it is."""
     shortest: bool = True
     """False if a trace with fewer than `steps` steps may exist, as after random runs."""

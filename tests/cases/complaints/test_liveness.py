@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnose.fair_loop import treatment
+from modelcheck.diagnose.fair_loop import loop_fairness
 from modelcheck.model.limits import Limits
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
@@ -79,7 +79,7 @@ def test_c05_every_lasso_is_a_real_run_whose_loop_is_fair(file: str, check: str,
     assert found.trace is not None and found.trace.loop is not None
     assert replay(model, found.trace) is None
     if found.verdict is Verdict.LIVELOCKS:
-        assert treatment(Semantics(model), found.trace) == found.treatment
+        assert loop_fairness(Semantics(model), found.trace) == found.loop_fairness
 
 
 def test_c06_missing_fairness_is_said_before_the_search(tmp_path: Path) -> None:

@@ -85,7 +85,7 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
         settings = SearchOptions(threads=threads, keep_going=True, tuning=SANITY)
         ours = native(check, settings)
         # How a loop is fair is added to what the engines find.
-        assert ours.found == tuple(evolve(found, treatment=()) for found in right.found)
+        assert ours.found == tuple(evolve(found, loop_fairness=()) for found in right.found)
         assert [f.trace for f in ours.found] == [f.trace for f in right.found]
 
 

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.diagnose.fair_loop import UnfairLoop, treatment, with_treatment
+from modelcheck.diagnose.fair_loop import UnfairLoop, loop_fairness, with_loop_fairness
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.violation import report
 from modelcheck.results.outcome import Verdict
@@ -61,7 +61,7 @@ def test_each_instance_that_is_enabled_on_the_loop_is_taken_or_disabled(engine):
     assert found.verdict is Verdict.LIVELOCKS
     # Round without looking: the two that may look are disabled where the ring is elsewhere, and
     # nothing is ever seen that could be forgotten.
-    said = [(each.action.name, each.arguments, each.how) for each in found.treatment]
+    said = [(each.action.name, each.arguments, each.how) for each in found.loop_fairness]
     assert said == [
         ("forward", (), Taken(1)),
         ("look", (2,), Disabled(0)),
@@ -102,7 +102,7 @@ def test_what_stutters_is_fair_if_nothing_fair_is_enabled_there():
     text = RING.replace("fair action forward", "action forward")
     found = outcome_of(text)["Full"]
     assert found.trace is not None and found.trace.loop == len(found.trace.states) - 1
-    assert found.treatment == ()
+    assert found.loop_fairness == ()
 
 
 def test_a_strongly_fair_instance_must_be_taken():
@@ -112,14 +112,14 @@ def test_a_strongly_fair_instance_must_be_taken():
     strong = RING.replace("fair action look", "strongly fair action look")
     unfair = evolve(outcome_of(strong), found=(found,))
     with pytest.raises(UnfairLoop, match="unfair to `look`"):
-        with_treatment(unfair)
+        with_loop_fairness(unfair)
 
 
 def test_a_weakly_fair_instance_that_is_always_enabled_must_be_taken():
     model = outcome_of(RING).check.model
     start = (0, ())
     with pytest.raises(UnfairLoop, match="unfair to `forward`"):
-        treatment(Semantics(model), Trace((start,), (), 0))
+        loop_fairness(Semantics(model), Trace((start,), (), 0))
 
 
 def test_an_unfair_loop_is_a_bug_of_ours(tmp_path, monkeypatch):
@@ -141,12 +141,12 @@ def test_random_lassos_are_fair_exactly_where_the_judge_of_the_tests_says_so(see
         complaint = _unfair(semantics, trace)
         if complaint is None:
             fair += 1
-            for each in treatment(semantics, trace):
+            for each in loop_fairness(semantics, trace):
                 assert_true(semantics, trace, each)
         else:
             unfair += 1
             with pytest.raises(UnfairLoop):
-                treatment(semantics, trace)
+                loop_fairness(semantics, trace)
     assert fair + unfair == 20
 
 
