@@ -90,7 +90,7 @@ def blame(term: Term, frame: Frame) -> Blame:
     return search.explain(term, frame, value)
 
 
-def clause(why: Blame, known: Iterable[str] = ()) -> str:
+def blame_message(why: Blame, known: Iterable[str] = ()) -> str:
     """The blame in one clause: `service.granted < MAX` is false (`service.granted` is 2)
 
     known  names whose values have been said
@@ -190,7 +190,7 @@ class _Search:
             why = _Search(self.evaluators).explain(term.body, inside, value)
             chosen = dict(_chosen(term.binders, frame))
             with_ = ", ".join(f"{name} = {shown}" for name, shown in chosen.items())
-            yield f"for {with_}: {clause(why, chosen)}"
+            yield f"for {with_}: {blame_message(why, chosen)}"
             said += 1
         if not said:
             yield f"there is no {' and '.join(f'`{b.name}`' for b in term.binders)} to choose"

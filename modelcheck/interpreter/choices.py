@@ -12,7 +12,7 @@ from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.members import is_unordered
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, undefined
-from modelcheck.model.error_text import the_clause
+from modelcheck.model.error_text import not_unique_message
 from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll, polling
 from modelcheck.model.terms import (
@@ -205,6 +205,6 @@ def _the(term: The, walk: Choices, body: Evaluator) -> Evaluator:
         if len(fitting) == 1:
             return fitting[0]
         shown = tuple(show(type_, value) for value in fitting[:2])
-        raise undefined(the_clause(len(fitting), shown), span)
+        raise undefined(not_unique_message(len(fitting), shown), span)
 
     return the

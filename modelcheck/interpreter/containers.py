@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
-from modelcheck.model.error_text import empty_clause, index_failure
+from modelcheck.model.error_text import empty_message, index_failure
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import (
     AsBag,
@@ -134,7 +134,7 @@ def _extreme(term: Extreme, collection: Evaluator) -> Evaluator:
     def extreme(frame: Frame) -> Any:
         numbers = collection(frame)
         if not numbers:
-            raise undefined(empty_clause(term.which, "collection"), term.span)
+            raise undefined(empty_message(term.which, "collection"), term.span)
         return choose(numbers)
 
     return extreme
@@ -193,7 +193,7 @@ def _end(term: End | Rest, sequence: Evaluator) -> Evaluator:
     def end(frame: Frame) -> Any:
         elements = sequence(frame)
         if not elements:
-            raise undefined(empty_clause(word, "sequence"), term.span)
+            raise undefined(empty_message(word, "sequence"), term.span)
         return elements[part]
 
     return end

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any, TypeAlias
 
 from modelcheck.lazy_attrs import define
-from modelcheck.model.error_text import no_key_clause
+from modelcheck.model.error_text import no_key_message
 from modelcheck.model.failure import Failure
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
@@ -58,4 +58,4 @@ def slot(key: Type, index: Value, index_type: Type, span: Span | None) -> int:
 
 def no_key(key: Type, index: Value, index_type: Type, span: Span | None) -> Failed:
     """To be raised for an index that is none of the values of a key's type."""
-    return undefined(no_key_clause(key, index, index_type), span)
+    return undefined(no_key_message(key, index, index_type), span)

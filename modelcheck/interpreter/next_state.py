@@ -22,7 +22,7 @@ from attrs import Factory
 from modelcheck.interpreter.bounds import Fits, misfit_failure
 from modelcheck.interpreter.frame import Failed, Frame, slot, undefined
 from modelcheck.lazy_attrs import define
-from modelcheck.model.error_text import index_failure, no_field_clause, twice_clause
+from modelcheck.model.error_text import index_failure, no_field_message, twice_message
 from modelcheck.model.events import Event
 from modelcheck.model.failure import Failure
 from modelcheck.model.statements import AtField, Place
@@ -116,7 +116,7 @@ def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -
         form = type_.forms[value[0]]
         index = fields_of(type_, step, at.type)[value[0]]
         if index is None:
-            raise undefined(no_field_clause(step, form.name), span)
+            raise undefined(no_field_message(step, form.name), span)
         return index + 1, form.fields[index].type
     key, key_type = step
     if isinstance(type_, Map):
@@ -176,7 +176,7 @@ def _combinable(first: Write, at: _Target, second: Write, where: _Target) -> Non
         fine = False
     if not fine:
         name, other = place_name(first), place_name(second)
-        raise Failed(Failure("two-writes", twice_clause(name, other), first.span, second.span))
+        raise Failed(Failure("two-writes", twice_message(name, other), first.span, second.span))
 
 
 def _agree(outer: Write, inner: Write) -> bool:

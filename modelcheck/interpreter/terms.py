@@ -19,7 +19,7 @@ from modelcheck.interpreter.bounds import BoundsChecker, bounds_checker
 from modelcheck.interpreter.choices import quantified_evaluator
 from modelcheck.interpreter.containers import container_evaluator
 from modelcheck.interpreter.frame import Evaluator, Frame, Of, no_key, undefined
-from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_clause, no_field_clause
+from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_message, no_field_message
 from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Absent,
@@ -352,7 +352,7 @@ def _get(term: Get, of: Of) -> Evaluator:
         value = subject(frame)
         place = places[value[0]]
         if place is None:
-            raise undefined(no_field_clause(name, union.forms[value[0]].name), span)
+            raise undefined(no_field_message(name, union.forms[value[0]].name), span)
         return value[place]
 
     return get
@@ -372,7 +372,7 @@ def _replace(term: Replace, of: Of) -> Evaluator:
         for (places, name, meaning), fit in zip(fields, judges[form], strict=True):
             place = places[form]
             if place is None:
-                raise undefined(no_field_clause(name, union.forms[form].name), term.span)
+                raise undefined(no_field_message(name, union.forms[form].name), term.span)
             new[place] = value = meaning(frame)
             if fit is not None:
                 fit(value)
@@ -474,7 +474,7 @@ def _division(term: Arithmetic, left: Evaluator, right: Evaluator) -> Evaluator:
     def division(frame: Frame) -> Any:
         dividend, divisor = left(frame), right(frame)
         if divisor <= 0:
-            raise undefined(division_clause(term.operator, divisor), term.span)
+            raise undefined(division_message(term.operator, divisor), term.span)
         return divide(dividend, divisor)
 
     return division

@@ -32,7 +32,7 @@ def overflow_failure(
     return Failure("capacity", message, span, overflow=overflow)
 
 
-def no_key_clause(keys: Type, index: Value, index_type: Type) -> str:
+def no_key_message(keys: Type, index: Value, index_type: Type) -> str:
     """Of an index that is none of a map's or group's keys."""
     shown = show(index_type, index)
     if isinstance(keys, Range):
@@ -51,17 +51,17 @@ def index_failure(position: int, length: int, span: Span | None = None) -> Failu
     return Failure("undefined", message, span, help=help)
 
 
-def no_field_clause(name: str, form: str) -> str:
+def no_field_message(name: str, form: str) -> str:
     """Of a field that the value's form does not have."""
     return f"field `{name}` of `{form}`"
 
 
-def division_clause(operator: str, divisor: int) -> str:
+def division_message(operator: str, divisor: int) -> str:
     """Of a division by a number that is not positive."""
     return f"`{operator}` by {divisor}"
 
 
-def the_clause(count: int, shown: tuple[str, ...]) -> str:
+def not_unique_message(count: int, shown: tuple[str, ...]) -> str:
     """Of `the` where not exactly one value fits; `shown` are the first two that do."""
     if not count:
         return "`the` has no value that fits"
@@ -69,12 +69,12 @@ def the_clause(count: int, shown: tuple[str, ...]) -> str:
     return f"`the` has {count} values that fit: {', '.join(shown)}{more}"
 
 
-def empty_clause(word: str, noun: str) -> str:
+def empty_message(word: str, noun: str) -> str:
     """Of `first`, `min` and the like of something empty: "a sequence", "a collection"."""
     return f"`{word}` of an empty {noun}"
 
 
-def twice_clause(name: str, other: str) -> str:
+def twice_message(name: str, other: str) -> str:
     """Of two writes to overlapping places."""
     if name == other:
         return f"`{name}` is written twice"

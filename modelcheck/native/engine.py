@@ -329,9 +329,9 @@ class Run:
         if self._is_foreseen(each.name, steps):
             return PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=said)
         if isinstance(each, StepProperty):
-            way = self.way_or_reason(Goal(steps, stepping=number))
+            way = self.path_or_reason(Goal(steps, stepping=number))
         else:
-            way = self.way_or_reason(Goal(steps, checking=number))
+            way = self.path_or_reason(Goal(steps, checking=number))
         if isinstance(way, NoTrace):
             return PropertyResult(each.name, kind, Verdict.FAILS, steps, reason=way, coverage=said)
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
@@ -355,7 +355,7 @@ class Run:
         if steps is not None and self.options.unexpected_only:
             return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
-            way = self.way_or_reason(Goal(steps, checking=number))
+            way = self.path_or_reason(Goal(steps, checking=number))
             if isinstance(way, NoTrace):
                 return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
             return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
@@ -389,7 +389,7 @@ class Run:
             return self._absent("deadlock")
         if self._is_foreseen("deadlock", steps):
             return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
-        way = self.way_or_reason(Goal(steps, expanding=self.events.deadlock))
+        way = self.path_or_reason(Goal(steps, expanding=self.events.deadlock))
         if isinstance(way, NoTrace):
             return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
         return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
@@ -408,7 +408,7 @@ class Run:
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
-        way = self.way_or_reason(self.error_goal(kind, steps))
+        way = self.path_or_reason(self.error_goal(kind, steps))
         if isinstance(way, NoTrace):
             return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=way)
         if (explained := self.in_time(lambda: self._explain(kind, way, steps))) is None:
@@ -496,18 +496,18 @@ class Run:
             self.trace_cut = (self._interruptible.reason,)
             return None
 
-    def way(self, goal: Goal) -> ShortestPath:
+    def path_to(self, goal: Goal) -> ShortestPath:
         """The one trace to a goal. Raises StatesLost, OutOfTime."""
         if self.explored.cancelled and goal.steps >= len(self.explored.levels):
             raise OutOfTime
-        return Backtracker(self.stepper, self.explored, least=self.options.least).way(goal)
+        return Backtracker(self.stepper, self.explored, least=self.options.least).path_to(goal)
 
-    def way_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
+    def path_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
         """The same, or why there is none."""
         if goal.steps > MOST_STEPS:
             return TraceTooLong(goal.steps)
         try:
-            return self.in_time(lambda: self.way(goal)) or NoTimeForTrace()
+            return self.in_time(lambda: self.path_to(goal)) or NoTimeForTrace()
         except StatesLost:
             return TraceLost()
 

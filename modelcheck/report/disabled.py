@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from modelcheck.diagnose.blame import blame, clause
+from modelcheck.diagnose.blame import blame, blame_message
 from modelcheck.diagnose.disabled import (
     Answer,
     BudgetSpent,
@@ -71,7 +71,7 @@ def obstacle(answer: Answer, state: State) -> str:
                 return f"no `{binder.name}` satisfies its `where`"
             return f"there is no `{binder.name}` to choose"
         case GuardFalse(guard, names):
-            return clause(blame(guard.condition, Frame(state, dict(names))))
+            return blame_message(blame(guard.condition, Frame(state, dict(names))))
         case NoValue(failure):
             return failure.reason
         case NotTaken(failure):

@@ -150,7 +150,7 @@ def _meets(
 def _all_hold(found: Sequence[PropertyResult]) -> tuple[bool | None, str]:
     broken = by_cause(each for each in found if each.verdict in VIOLATED)
     if broken:
-        return False, ", ".join(clause(each) for each in broken)
+        return False, ", ".join(result_message(each) for each in broken)
     if any(each.verdict is Verdict.UNDECIDED for each in found):
         return None, ""
     return True, ""
@@ -159,24 +159,26 @@ def _all_hold(found: Sequence[PropertyResult]) -> tuple[bool | None, str]:
 def _property(expected: ExpectProperty, found: PropertyResult) -> tuple[bool | None, str]:
     """`fails` covers the two ways in which a liveness property fails."""
     if found.verdict is Verdict.UNDECIDED:
-        return None, clause(found)
+        return None, result_message(found)
     same = found.verdict.value == expected.verdict
     if expected.verdict == "fails":
         same = found.verdict in VIOLATED
     if not same or expected.steps is None:
-        return same, clause(found)
+        return same, result_message(found)
     if not found.shortest and found.steps is not None and found.steps >= expected.steps:
-        return None, clause(found)  # the shortest trace may or may not have the expected length
-    return expected.steps == found.steps, clause(found)
+        return None, result_message(
+            found
+        )  # the shortest trace may or may not have the expected length
+    return expected.steps == found.steps, result_message(found)
 
 
 def _occurs(found: PropertyResult) -> tuple[bool | None, str]:
     if found.verdict is Verdict.UNDECIDED:
-        return None, clause(found)
-    return found.verdict in VIOLATED, clause(found)
+        return None, result_message(found)
+    return found.verdict in VIOLATED, result_message(found)
 
 
-def clause(found: PropertyResult) -> str:
+def result_message(found: PropertyResult) -> str:
     """What came: `P fails in 3 steps`, `P holds`, `no deadlock`, `range after 2 steps`."""
     if found.kind == found.name:
         if found.verdict in VIOLATED:

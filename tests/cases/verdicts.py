@@ -64,10 +64,10 @@ def _of_outcome(outcome: Outcome) -> dict[str, Any]:
 def messages() -> list[str]:
     """One message each from several parts of the package, to see that they are scrambled."""
     from modelcheck.diagnostics import there_are
-    from modelcheck.model.error_text import division_clause
+    from modelcheck.model.error_text import division_message
     from modelcheck.report.refusals import no_proofs
 
-    return [there_are(["a"]), division_clause("div", 0), no_proofs("a.model").headline]
+    return [there_are(["a"]), division_message("div", 0), no_proofs("a.model").headline]
 
 
 if __name__ == "__main__":

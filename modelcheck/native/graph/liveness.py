@@ -312,7 +312,7 @@ class Obligations:
             if steps > MOST_STEPS:
                 raise TooLong(steps)
             is_target = Test(self.runs.code.native.function("is_set", 3), targets.address)
-            trace = self.run.way(Goal(steps, state=is_target)).trace
+            trace = self.run.path_to(Goal(steps, state=is_target)).trace
         return evolve(trace, loop=len(trace.steps))
 
     def _lasso(self, stem: Trace, found: Components, open_: Bitmap) -> Trace:

@@ -80,7 +80,7 @@ def shortest_pending(
     level = FOR_LONG_SEARCHES if explored.levels.states > _MANY_STATES else AT_ONCE
     detailed = lower_pending(run.model, known, level, symmetry, detailed=True)
     stepper = Stepper(detailed.model, level, program.shape, detailed)
-    trace = Backtracker(stepper, explored, least=options.least).way(goal).trace
+    trace = Backtracker(stepper, explored, least=options.least).path_to(goal).trace
     assert explored.store is not None
     explored.store.close()
     return evolve(trace, states=tuple(state[:-1] for state in trace.states))

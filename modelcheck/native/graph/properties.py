@@ -247,7 +247,7 @@ class GraphChecker:
                     continue
                 found = PropertyResult(each.name, "always possible", Verdict.HOLDS)
                 if goal is not None:
-                    trace = run.way(goal).trace
+                    trace = run.path_to(goal).trace
                     found = evolve(found, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
                 self.found[each.name] = GraphFinding(found)
 
@@ -285,7 +285,7 @@ class GraphChecker:
                 found = PropertyResult(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
                 self.found[each.name] = GraphFinding(found, "state")
             elif refined.goal is not None:
-                way = run.way_or_reason(refined.goal)
+                way = run.path_or_reason(refined.goal)
                 found = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
                 self.found[each.name] = (
                     GraphFinding(evolve(found, reason=way))
@@ -422,7 +422,7 @@ class GraphChecker:
             stepper, self.run.explored, least=self.run.options.least, mappings=self._mappings
         )
         try:
-            way = backtracker.way(goal)
+            way = backtracker.path_to(goal)
         except StatesLost:
             return PropertyResult(kind, kind, Verdict.FAILS, late, reason=TraceLost())
         failure, where = self._explain(kind, way, expanded=goal.expanding is not None)

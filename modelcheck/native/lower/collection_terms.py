@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any, assert_never
 
 from modelcheck.model.error_text import (
-    empty_clause,
+    empty_message,
     index_failure,
 )
 from modelcheck.model.terms import (
@@ -115,7 +115,7 @@ def container_term(c: Context, term: Any, scope: Scope) -> Value:
             return Word(length_type(value.type), count_of(c, value))
         case Extreme(which, collection):
             value = c.evaluate(c, collection, scope)
-            undefined_if(c, is_empty(c, value), scope, lambda _: empty_clause(which, "collection"),
+            undefined_if(c, is_empty(c, value), scope, lambda _: empty_message(which, "collection"),
                 term.span,
             )  # fmt: skip
             return extreme_of(c, which, value)
@@ -272,7 +272,7 @@ def _at(c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | 
 
 def _not_empty(c: Context, sequence: Value, word: str, scope: Scope, span: Span | None) -> None:
     empty = c.f.icmp("eq", length_of(c, sequence), 0)
-    undefined_if(c, empty, scope, lambda _: empty_clause(word, "sequence"), span)
+    undefined_if(c, empty, scope, lambda _: empty_message(word, "sequence"), span)
 
 
 def _clamped(c: Context, number: Operand, length: Operand) -> Operand:

@@ -7,7 +7,7 @@ from typing import Any, Literal
 
 from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.error_text import (
-    no_key_clause,
+    no_key_message,
     overflow_failure,
 )
 from modelcheck.model.failure import Failure
@@ -77,7 +77,7 @@ def slot_of(c: Context, key: Type, index: Value, scope: Scope, span: Span | None
             c,
             scope,
             "undefined",
-            lambda shown: no_key_clause(key, shown[0], index_type),
+            lambda shown: no_key_message(key, shown[0], index_type),
             span,
             [index],
         )

@@ -13,8 +13,8 @@ from attrs import evolve
 
 from modelcheck.analysis.members import is_unordered
 from modelcheck.model.error_text import (
-    division_clause,
-    the_clause,
+    division_message,
+    not_unique_message,
 )
 from modelcheck.model.terms import (
     Absent,
@@ -412,7 +412,7 @@ def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope)
         c,
         f.icmp("sle", b, 0),
         scope,
-        lambda shown: division_clause(operator, shown[0]),
+        lambda shown: division_message(operator, shown[0]),
         term.span,
         [Word(INT, b)],
     )
@@ -475,16 +475,16 @@ def _the(c: Context, term: The, scope: Scope) -> Value:
     each_choice(c, [binder], scope, one, c.weights.of(term.body))
     number = f.load(count)
     if not kept:
-        fail_here(c, scope, "undefined", lambda _: the_clause(0, ()), term.span)
+        fail_here(c, scope, "undefined", lambda _: not_unique_message(0, ()), term.span)
         return placeholder(c, binder.type)
     # Where none fits nothing was kept, and nothing may be shown.
     none = f.icmp("eq", number, 0)
-    undefined_if(c, none, scope, lambda _: the_clause(0, ()), term.span)
+    undefined_if(c, none, scope, lambda _: not_unique_message(0, ()), term.span)
     shown = [Word(INT, number), *(cell.get() for cell in kept)]
     type_ = shown[1].type
 
     def describe(values: Sequence[Any]) -> str:
-        return the_clause(values[0], tuple(show(type_, value) for value in values[1:]))
+        return not_unique_message(values[0], tuple(show(type_, value) for value in values[1:]))
 
     undefined_if(c, f.icmp("ugt", number, 1), scope, describe, term.span, shown)
     return kept[0].get()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import assert_never
 
-from modelcheck.model.error_text import NO_ITEM, no_field_clause
+from modelcheck.model.error_text import NO_ITEM, no_field_message
 from modelcheck.model.terms import Get, Item, Make, Present, Replace
 from modelcheck.model.types import Type, Union
 from modelcheck.native.lower.bits import placeholder
@@ -77,7 +77,7 @@ def get_field(
     def field(form: int) -> Value:
         if (place := places[form]) is not None:
             return field_of(c, subject, form, place)
-        clause = no_field_clause(name, forms[form].name)
+        clause = no_field_message(name, forms[form].name)
         fail_here(c, scope, "undefined", lambda _: clause, span)
         return placeholder(c, type_)
 
@@ -108,7 +108,7 @@ def _with_in(
     for name, replacement in term.fields:
         place = form.position(name)
         if place is None:
-            clause = no_field_clause(name, form.name)
+            clause = no_field_message(name, form.name)
             fail_here(c, scope, "undefined", lambda _, clause=clause: clause, term.span)  # type: ignore[misc]
             return placeholder(c, union)
         value = c.evaluate(c, replacement, scope)

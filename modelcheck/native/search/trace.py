@@ -75,7 +75,7 @@ class Backtracker:
         self.columns = self.marker.columns
         self._number = {process: i for i, process in enumerate(stepper.processes)}
 
-    def way(self, goal: Goal) -> ShortestPath:
+    def path_to(self, goal: Goal) -> ShortestPath:
         """The trace. There must be a way. Raises OutOfTime, StatesLost."""
         marked = self._mark(goal)
         return self._walk(goal, marked)

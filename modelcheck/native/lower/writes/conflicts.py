@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from modelcheck.model.error_text import (
-    twice_clause,
+    twice_message,
 )
 from modelcheck.model.statements import AtField
 from modelcheck.model.terms import fields_of
@@ -81,7 +81,7 @@ def check_conflict(
 
         def describe(shown: Sequence[Any]) -> str:
             first = place_name(c, a, shown[: len(left)])
-            return twice_clause(first, place_name(c, b, shown[len(left) :]))
+            return twice_message(first, place_name(c, b, shown[len(left) :]))
 
         shown = [*left, *right]
         defer_failure(c, b.order, "two-writes", describe, a.span, shown, step, b.span)

@@ -14,8 +14,8 @@ from attrs import Factory
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.error_text import (
     index_failure,
-    no_field_clause,
-    no_key_clause,
+    no_field_message,
+    no_key_message,
 )
 from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.statements import AtField
@@ -151,7 +151,7 @@ def _field_place(
     for number, form in enumerate(union.forms):
         place, is_here = places[number], f.icmp("eq", tag, number)
         if place is None:
-            clause = no_field_clause(field.name, form.name)
+            clause = no_field_message(field.name, form.name)
 
             def describe(_: Sequence[Any], clause: str = clause) -> str:
                 return clause
@@ -181,7 +181,7 @@ def _key_place(
 
         def misfit(kind: str, number: Operand, explain: Explain) -> None:
             defer_failure(c, write.order, "undefined",
-                lambda shown: no_key_clause(keys, shown[0], key_type), span, (key,), step,
+                lambda shown: no_key_message(keys, shown[0], key_type), span, (key,), step,
             )  # fmt: skip
             f.jump(missing)
 

@@ -16,7 +16,7 @@ from typing import Any, TypeAlias
 from attrs import evolve
 
 from modelcheck.lazy_attrs import define, frozen
-from modelcheck.model.error_text import twice_clause
+from modelcheck.model.error_text import twice_message
 from modelcheck.model.types import INT, NOTHING, Bag, Map, Seq, Set, Type
 from modelcheck.model.values import cardinality
 from modelcheck.native.ir import Flag, Operand
@@ -271,7 +271,7 @@ def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Ste
 
     def describe(shown: Sequence[Any]) -> str:
         name = place_name(c, first, shown[: len(left)])
-        return twice_clause(name, place_name(c, write, shown[len(left) :]))
+        return twice_message(name, place_name(c, write, shown[len(left) :]))
 
     shown = [*left, *right]
     defer_failure(
