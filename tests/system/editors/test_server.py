@@ -82,9 +82,9 @@ def shown(editor: Editor, folder: Path) -> set[tuple[Any, ...]]:
     }
 
 
-def told(path: Path) -> set[tuple[Any, ...]]:
+def told(path: Path, command: str = "check") -> set[tuple[Any, ...]]:
     """The diagnostics of the command line, in the same form."""
-    result = CliRunner().invoke(program, ["check", str(path), "--format", "json"])
+    result = CliRunner().invoke(program, [command, str(path), "--format", "json"])
     found = set()
     for each in json.loads(result.stdout)["diagnostics"]:
         start = {"line": 1, "column": 1}
@@ -106,6 +106,8 @@ def test_a_diagnostic_of_the_command_line_is_at_the_same_place(
     path = saved(editor, tmp_path / MAIN, text)
     monkeypatch.setattr("modelcheck.commands.check.search", _no_search)
     wanted = {each for each in told(path) if each[1] != "no-checks"}
+    if "\nproof " in text and id not in {each[1] for each in wanted}:
+        wanted |= told(path, "prove")  # only `prove` rejects what is wrong with a proof's model
     assert id in {each[1] for each in wanted}
     editor.until(lambda: shown(editor, tmp_path) == wanted)
     editor.ask("hover", path, "^")  # names are looked for in a wrong file too
