@@ -194,6 +194,7 @@ class StateBlock:
                 notes=() if later else ("`lose` resets a volatile variable to a constant",),
                 help=("declare first what it reads" if later else "set it back by an update",),
             )
+        self._judge_has_values(variable, declared, written.span)
         value = _checked(variable, value, written.span)
         return of_all(
             variable, name, core.Equal(read_of(variable, name), value, span=declared.span)
@@ -373,6 +374,22 @@ class StateBlock:
         value = evaluate(initial, self.collector, declared.initial.span)
         if value is not None:
             self._judge_first(value, type_, declared, declared.initial.span)
+
+    def _judge_has_values(self, variable: Variable, declared: tree.Variable, span: Span) -> None:
+        """Reject a computed initial value if the type is empty, as a constant one would be.
+
+        Such an instance has no state at all, so a proof says nothing about it.
+        """
+        key = variable.owner.key
+        whole = variable.type if key is None else Map(key, variable.type)
+        if self.terms.closed and is_finite(whole) and cardinality(whole) == 0:
+            self.collector.error(
+                "initial-range",
+                f"no initial value fits `{variable.name}`: its type has no values",
+                span,
+                labels=(Label(declared.type.span, "its type"),),
+                help=("set the parameters so that the type has a value, or widen the type",),
+            )
 
     def _judge_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
         assert declared.choice is not None
