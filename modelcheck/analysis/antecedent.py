@@ -1,11 +1,11 @@
-"""The conditions under which a line of a property is not vacuous.
+"""Vacuity detection: the conditions under which a line of a property claims anything.
 
-Three questions are asked of a line, each of the states (or steps) that the line
-is judged in, until one answers it:
+Three conditions are evaluated for each line, in the states (or steps) in which the line is checked,
+until one of these satisfies the condition:
 
-    chosen     was there ever something to choose for its outermost quantifier?
-    triggered  was its condition, the left side of an implication or of `~>`, ever true?
-    needed     was it ever false without the condition, so that the condition is needed?
+    chosen     the domain of the outermost quantifier is not empty
+    triggered  the antecedent, the left side of an implication or of `~>`, is true
+    needed     the line without its antecedent is false, so the antecedent is needed
 """
 
 from __future__ import annotations
@@ -39,12 +39,12 @@ from modelcheck.source import Span
 
 @frozen
 class Line:
-    """The questions for a line of a property, as terms; None where the answer needs no search.
+    """The expressions that test one line of a property for vacuity.
 
-    chosen     true where there is a choice; None: there always is one
-    triggered  true where the condition is; None: it has none, and speaks wherever it is judged
-    stronger   the line without its condition; None: it has none, or nothing is claimed under it
-    condition  where the condition stands in the text
+    chosen     true where the outermost quantifier's domain is not empty; None if it never is empty
+    triggered  true where the antecedent is true; None if the line has no antecedent
+    stronger   the line without its antecedent; None if it has none, or if the rest is just `true`
+    condition  the source position of the antecedent
     """
 
     span: Span | None
@@ -55,14 +55,14 @@ class Line:
 
 
 def lines_of(each: Property) -> tuple[Line, ...]:
-    """The lines of which it can be said whether they say anything; none for other properties."""
+    """Return the vacuity tests for each line of a property; () if its kind has no such test."""
     match each:
         case Invariant() | StepProperty():
             return tuple(_line(part) for part in each.parts)
         case Liveness():
             return tuple(_obligation(obligation) for obligation in each.obligations)
         case Linearizable() | SequentiallyConsistent():
-            # Whether an operation was called is told by the steps, not asked of them.
+            # The steps show whether an operation was called, so no expression has to test it.
             return (Line(each.span, None, Truth(True), None),)
         case _:
             return ()
@@ -76,7 +76,7 @@ def _line(term: Term) -> Line:
 
 
 def _obligation(each: Obligation) -> Line:
-    """Of a temporal line: it says something if its goal was ever owed."""
+    """Build the vacuity tests of a liveness line, which is vacuous if it is never pending."""
     binders, premise = each.binders, each.premise
     some = Exists(binders, Truth(True)) if binders and not _always_some(binders) else None
     if premise is None:
@@ -88,7 +88,10 @@ def _obligation(each: Obligation) -> Line:
 
 
 def chosen(line: Term) -> Term | None:
-    """True where the outermost quantifiers have something to choose; None if they always do."""
+    """Build the condition that the outermost `forall`s of a line have a non-empty domain.
+
+    Return None if the line has no `forall`, or if the domains are never empty.
+    """
     match line:
         case Forall(binders, body):
             inner = chosen(body)
@@ -105,7 +108,10 @@ def chosen(line: Term) -> Term | None:
 
 
 def antecedent(line: Term) -> Term | None:
-    """True where the line's condition is; None if it has none."""
+    """Build the condition that the left side of a line's implication is true for some binding.
+
+    Return None if the line is not an implication.
+    """
     match line:
         case Implies(left, _):
             return left
@@ -122,7 +128,7 @@ def antecedent(line: Term) -> Term | None:
 
 
 def consequent(line: Term) -> Term | None:
-    """The line without its condition; None if it has none."""
+    """Return the line with its implication replaced by the right side; None if there is none."""
     match line:
         case Implies(_, right):
             return right
@@ -139,7 +145,7 @@ def consequent(line: Term) -> Term | None:
 
 
 def _is_switched_off(claim: Term) -> bool:
-    """Whether it comes down to `true`: a line of a template does that was given `true` for it."""
+    """Return true if the claim reduces to `true`, as when a template gets `true` as argument."""
     match claim:
         case Truth(value):
             return value
@@ -162,7 +168,7 @@ def _condition(line: Term) -> Span | None:
 
 
 def _always_some(binders: tuple[Binder, ...]) -> bool:
-    """Whether each binder goes through the values of a type that has some."""
+    """Return true if every binder ranges, without a filter, over a non-empty type."""
     return all(
         binder.where is None
         and isinstance(binder.domain, Values)

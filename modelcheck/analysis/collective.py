@@ -1,4 +1,4 @@
-"""Steps that belong to no one process, because they write in a loop over members."""
+"""Detects actions whose steps belong to no one process, as they write in a loop over members."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from modelcheck.model.visit import walk
 
 
 def is_collective(action: Action) -> bool:
-    """Whether the order of members may decide whose step it is: it writes first in their loop.
+    """Return true if the process that owns a step of the action may depend on member order.
 
-    Where the simplest trace is chosen, all such steps count as those of one further process.
+    That is so if the action's first write may be in a loop over the members of a sort. When the
+    trace with the fewest context switches is chosen, all such steps count as one extra process.
     """
     for statement in action.updates if action.process is None else ():
         if not isinstance(statement, Choice | Repeat | Invoke):
@@ -21,7 +22,8 @@ def is_collective(action: Action) -> bool:
                 return False
             continue
         for loop in member_loops(statement):
-            owners = _owners(loop)  # after an error it matters whether anything was written
+            # With a runtime error in the loop, the order decides whether anything was written.
+            owners = _owners(loop)
             if len(owners) > 1 or any(owner.key or errors_of(loop) for owner in owners):
                 return True
     return False

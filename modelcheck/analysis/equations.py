@@ -16,9 +16,10 @@ from modelcheck.model.visit import walk
 
 
 def with_equations(model: Model) -> Model:
-    """The same initial states, with fewer combinations to try.
+    """Return the model with the equations of its `init` extracted, to compute initial values.
 
-    Errors stay the same too: all values of a variable are tried if they may decide about one.
+    The initial states stay the same, but fewer combinations of values are tried. Runtime errors
+    stay the same too: all values of a variable are tried if they may decide whether one occurs.
     """
     found, read, tried = dict[Variable, Equation](), set[Variable](), set[Variable]()
     for line in (part for term in model.init for part in _conjuncts(term)):
@@ -48,7 +49,7 @@ def _conjuncts(term: core.Term) -> Iterator[core.Term]:
 
 
 def _equations(line: core.Term) -> Iterator[Equation]:
-    """The ways to read `x == t`, and `forall n in Node: n.x == t`."""
+    """Yield each reading of `x == t` or `forall n in Node: n.x == t` as a variable's definition."""
     member, key = None, None
     match line:
         case core.Forall((core.Binder(name, core.Values(core.Universe(of)), None),), body):
@@ -62,7 +63,7 @@ def _equations(line: core.Term) -> Iterator[Equation]:
 
 
 def _ordered(waiting: list[Equation]) -> tuple[Equation, ...]:
-    """Each after those that it reads; none if that goes round in a circle."""
+    """Sort equations topologically by the variables they read; return () if there is a cycle."""
     done = list[Equation]()
     while waiting:
         unknown = {each.variable for each in waiting}
@@ -74,31 +75,34 @@ def _ordered(waiting: list[Equation]) -> tuple[Equation, ...]:
 
 
 def variables_read(part: object) -> set[Variable]:
-    """Also by way of a `let`."""
+    """Return the state variables read anywhere in a model node, including in called `let`s."""
     return {each.variable for each in walk(part) if isinstance(each, core.Read)}
 
 
 def read_of(variable: Variable, member: str | None) -> core.Read:
-    """The variable; in an `each` group that of the member with this name."""
+    """Build the expression that reads a variable; in an `each` group, the copy of `member`."""
     key = variable.owner.key
     index = core.Name(member, type=key) if key and member else None
     return core.Read(variable, index, type=variable.type, span=variable.span)
 
 
 def of_all(variable: Variable, member: str, line: core.Term) -> core.Term:
-    """The line, for each member of the variable's group."""
+    """Wrap `line` in a `forall member` over the variable's `each` group, if it has one."""
     if (key := variable.owner.key) is None:
         return line
     return core.Forall((core.Binder(member, any_value(key), type=key),), line, span=line.span)
 
 
 def any_value(type_: Type) -> core.Values:
-    """The domain of all its values."""
+    """Build the domain that contains all values of a type."""
     return core.Values(core.Universe(type_, type=Set(type_)))
 
 
 def in_choice(variable: Variable, choice: core.Domain | None) -> core.Term | None:
-    """That the variable has a value of its choice; None if any will do."""
+    """Build the condition that a variable's value lies in the domain of its initial choice.
+
+    Return None if the domain allows every value.
+    """
     read = read_of(variable, "<member>")
     match choice:
         case core.Interval(low, high):
@@ -112,7 +116,7 @@ def in_choice(variable: Variable, choice: core.Domain | None) -> core.Term | Non
 
 
 def least_value(type_: Type) -> Value:
-    """The first value of a type."""
+    """Return the first value of a type in the canonical order."""
     match type_:
         case Bool():
             return False

@@ -1,4 +1,4 @@
-"""Tells the overflow of an inferred bound from an error of the protocol."""
+"""Distinguishes the overflow of an inferred bound from a runtime error of the protocol."""
 
 from __future__ import annotations
 
@@ -11,13 +11,16 @@ from modelcheck.model.types import Bag, Range, Seq, Set, Type
 
 
 def too_small(exceeded: Type, sizes: Mapping[Inferred, int]) -> list[Inferred]:
-    """The inferred bounds to raise after a value did not fit `exceeded`; [] if the file is wrong.
+    """Return the inferred bounds to raise after a value did not fit the type `exceeded`.
+
+    The list is empty if there is none to raise, as when the bound is written in the file.
+
+    Types are equal whether or not their bound was inferred, so a cache may return one for the
+    other. A type that is not marked as inferred therefore counts as written only if no inferred
+    bound equals it. Raising a bound needlessly costs a search; missing one would report a false
+    error.
 
     sizes  the current size of each inferred bound
-
-    Types are equal whether or not their bound was inferred, so a cache may hand out one for the
-    other. A type without the mark therefore counts as written only once no inferred bound equals
-    it. Raising a bound needlessly costs a search; missing one would report a false error.
     """
     equal = [each for each, size in sizes.items() if _has_bound(exceeded, each.kind, size)]
     if isinstance(exceeded, Range | Set | Bag | Seq) and exceeded.inferred in equal:
@@ -26,7 +29,7 @@ def too_small(exceeded: Type, sizes: Mapping[Inferred, int]) -> list[Inferred]:
 
 
 def reported_kind(kind: ErrorKind, place_type: Type, probed: Probed) -> ErrorKind:
-    """The kind under which an engine reports that a value does not fit a place of this type.
+    """Return the error kind that an engine reports when a value does not fit `place_type`.
 
     That is `kind` itself, except in a probe. A probe looks for overflows of inferred bounds, and
     the first error of a kind hides all later ones. So it reports an error that can only come from

@@ -1,7 +1,7 @@
 """Counts fairness instances: one for each choice of a fair action's arguments.
 
-They are counted by the types of the arguments, whether or not every choice ever comes up: that is
-what the file promises, and what the loop of a counterexample has to be fair to.
+They are counted by the types of the arguments, whether or not every choice ever occurs, because
+that is what the file assumes and what the loop of a counterexample has to be fair to.
 """
 
 from __future__ import annotations
@@ -15,20 +15,26 @@ from modelcheck.model.types import Int, Type
 from modelcheck.model.values import cardinality
 
 MANY = 1_000
-"""Above it a warning says so. Nobody schedules a thousand things fairly one by one; the shipped
-protocols ask for at most a few dozen, and a loop that is fair to a thousand is not read."""
+"""The number of fairness instances above which a warning is given.
+
+The shipped protocols need at most a few dozen, and a loop that is fair to a thousand is too long to
+read.
+"""
 
 
 @frozen
 class InstanceCount:
-    """An action's, and how many."""
+    """A fair action and its number of fairness instances."""
 
     action: Action
     count: int
 
 
 def promises(model: Model) -> tuple[InstanceCount, ...]:
-    """For each fair action, in the order of the file."""
+    """Count the fairness instances of each fair action, in the order of the file.
+
+    The actions of a `fair one of` share their instances, so only the first is listed.
+    """
     return tuple(
         InstanceCount(action, _count(action, action.fairness.per))
         for action in model.actions
@@ -41,12 +47,12 @@ def _count(action: Action, positions: tuple[int, ...]) -> int:
 
 
 def _choices(type_: Type) -> int:
-    """How many values the type has; of a whole number that only a term bounds that is not known."""
+    """Return the number of values of a type, or 1 for an integer type without known bounds."""
     return 1 if isinstance(type_, Int) else cardinality(type_)
 
 
 def checks_liveness(model: Model) -> bool:
-    """Whether fairness matters to the model's properties."""
+    """Return true if the model has a property whose verdict depends on fairness."""
     return any(
         isinstance(each, Liveness) or (isinstance(each, Refinement) and each.liveness)
         for each in model.properties
@@ -54,9 +60,9 @@ def checks_liveness(model: Model) -> bool:
 
 
 def too_many(model: Model) -> str | None:
-    """That fairness is asked for more choices than anybody means, as a clause; None if it is not.
+    """Return a warning message if the model has excessively many fairness instances, else None.
 
-    Where it is asked for each subset or position, the file has been warned of already.
+    Fairness for each subset or position gives None, because the resolver has already warned of it.
     """
     asked = promises(model)
     total = sum(each.count for each in asked)
@@ -72,12 +78,12 @@ def too_many(model: Model) -> str | None:
 
 
 def shown(count: int) -> str:
-    """The number, as far as it can be read."""
+    """Format a count with thousands separators, or as "more than 10^15" if it is huge."""
     return f"{count:,}" if count < 10**15 else "more than 10^15"
 
 
 def _is_told(action: Action) -> bool:
-    """Whether resolving warns that fairness is asked for each subset, or each position."""
+    """Return true if the resolver warns that the action is fair for each subset or position."""
     assert action.fairness is not None
     whole = len(action.fairness.per) == len(action.binders)
     domains = (binder.domain for binder in action.binders)
@@ -85,7 +91,7 @@ def _is_told(action: Action) -> bool:
 
 
 def _repair(action: Action) -> str:
-    """How `per` would make it fewer."""
+    """Return advice on how `fair per` would reduce the action's number of fairness instances."""
     assert action.fairness is not None
     per = action.fairness.per
     if len(per) == 1:
@@ -94,7 +100,8 @@ def _repair(action: Action) -> str:
             f"give the action an argument that says for whom, such as a field of `{binder.name}`, "
             "and ask `fair per` that"
         )
-    # Who acts is whom a scheduler is fair to; else whatever there is least of.
+    # Suggest the acting process, since a scheduler is fair to processes. Otherwise suggest the
+    # argument with the fewest values.
     kept = action.process if action.process in per else None
     if kept is None:
         kept = min(per, key=lambda position: (_count(action, (position,)), position))

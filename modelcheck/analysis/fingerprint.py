@@ -1,4 +1,4 @@
-"""What a check or a model says, without its doc comments and the positions of its spans."""
+"""A canonical text for a check or model that ignores doc comments and source positions."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ PLAIN = (type(None), bool, int, float, str)
 
 
 class Content:
-    """Numbers the parts of a check or a model; parts with the same content get the same number."""
+    """A structural description of a check or model, in which equal nodes share one number."""
 
     def __init__(self, whole: object) -> None:
         self._described: dict[str, int] = {}
@@ -25,14 +25,15 @@ class Content:
 
     @property
     def text(self) -> str:
-        """Of each part its class, and its fields or their numbers."""
+        """The description as a string: for each node its class, and its fields or their numbers."""
         return repr(list(self._described))
 
     def _describe(self, part: Any) -> str:
         if type(part) in PLAIN or isinstance(part, Enum):
             return repr(part)
         if id(part) not in self._numbers:
-            if isinstance(part, Span):  # which spans are the same counts, not where they are
+            if isinstance(part, Span):
+                # Record only which spans are equal, not their positions.
                 inside = [str(self._spans.setdefault(part, len(self._spans)))]
             else:
                 inside = list(map(self._describe, _content(part)))
@@ -44,7 +45,10 @@ class Content:
 
 
 def _content(part: Any) -> tuple[object, ...]:
-    """All fields, also those that `==` leaves out. Of a check, those that an engine reads."""
+    """Return the fields of a node that affect a verdict, including those that `==` ignores.
+
+    Doc comments are left out, and so are the fields of a check that no engine reads.
+    """
     if isinstance(part, tuple):
         return part
     if isinstance(part, Check):

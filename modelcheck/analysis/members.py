@@ -1,4 +1,4 @@
-"""Where the members of sorts occur: in types, in values, and in what a loop goes through."""
+"""Finds and renames the members of sorts in types, values and loop domains."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Member: TypeAlias = tuple[Sort, int]
 
 
 def types_in(type_: Type) -> Iterator[Type]:
-    """The type and all that it is made of, outer ones first."""
+    """Yield a type and all the types nested in it, outer ones first."""
     yield type_
     match type_:
         case Union(_, forms):
@@ -31,7 +31,7 @@ def types_in(type_: Type) -> Iterator[Type]:
 
 
 def is_unbounded(type_: Type) -> bool:
-    """Whether the type has infinitely many values even when all sizes and parameters are set."""
+    """Return true if a type has infinitely many values even with all sizes and parameters set."""
     return any(
         each == INT or (isinstance(each, Bag | Seq) and not has_capacity(each))
         for each in types_in(type_)
@@ -45,19 +45,25 @@ def sorts_in(type_: Type) -> tuple[Sort, ...]:
 
 
 def is_unordered(binder: Binder) -> bool:
-    """Whether the order of its values depends on the names of members. A sequence has its own."""
+    """Return true if the iteration order of a binder depends on how sort members are numbered.
+
+    A sequence has an order of its own, so a binder over a sequence gives false.
+    """
     in_sequence = isinstance(binder.domain, Values) and isinstance(binder.domain.term.type, Seq)
     return bool(sorts_in(binder.type)) and not in_sequence
 
 
 def member_loops(part: object) -> Iterator[Repeat]:
-    """The `for` statements in it that go through members."""
+    """Yield the `for` statements in a model node whose order depends on the members of a sort."""
     loops = (each for each in walk(part) if isinstance(each, Repeat))
     return (each for each in loops if any(map(is_unordered, each.binders)))
 
 
 def renamed(type_: Type, value: Any, name: Callable[[Member], int]) -> Value:
-    """The value with each member replaced. `name` must not give two of a sort the same number."""
+    """Return a value with each sort member replaced by `name(member)`, in canonical form.
+
+    `name` must not map two members of one sort to the same number.
+    """
     match type_:
         case Sort():
             return name((type_, value))

@@ -1,4 +1,4 @@
-"""Which errors a term or an update may have, judged by its types. In doubt it may."""
+"""Over-approximates, from types alone, the runtime errors an expression or update can raise."""
 
 from __future__ import annotations
 
@@ -44,19 +44,23 @@ from modelcheck.model.visit import walk
 
 
 def errors_of(part: object) -> set[ErrorKind]:
-    """Of evaluating all terms in a term, binder or statement; not of storing what is written."""
+    """Return the kinds of runtime error that evaluating the expressions in a node may raise.
+
+    The node is an expression, a binder or a statement. Errors of storing a value are not included.
+    """
     return {kind for node in walk(part) for kind in _own_errors(node)}
 
 
 def may_fail(write: Assign | Change) -> bool:
-    """Of an update by itself."""
+    """Return true if an update may raise a runtime error, ignoring conflicting writes."""
     return bool(errors_of(write) or _write_errors(write)) or _may_be_missing(write.place)
 
 
 def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
-    """The kinds of which one may be reported instead of another, by the order of members.
+    """Return the error kinds that may mask one another, depending on the order of sort members.
 
-    Of several errors the first is reported. Whether there is any never depends on that order.
+    Only the first of several errors is reported. Whether there is any error never depends on the
+    order.
     """
     parts = model.init, model.actions, model.properties, model.stops, model.constraint
     rivals = (kinds for node in walk(parts) for kinds in _rivals(node))
@@ -64,14 +68,15 @@ def errors_that_hide_each_other(model: Model) -> set[ErrorKind]:
 
 
 def _rivals(node: Any) -> Iterator[set[ErrorKind]]:
-    """Groups of errors that are looked for member by member."""
+    """Yield the sets of error kinds that a node may raise while it iterates over sort members."""
     binders = (node.binder,) if isinstance(node, The) else getattr(node, "binders", ())
     loops = not isinstance(node, Action | Obligation) and any(map(is_unordered, binders))
     if loops or (isinstance(node, MapOf) and sorts_in(node.type)):
         yield errors_of(node)
         if any(_may_be_missing(each.place) for each in _writes(node)):
             yield {"undefined", "two-writes"}
-    if isinstance(node, Action):  # places are judged in the order of their first writes
+    # Places are checked in the order of their first writes.
+    if isinstance(node, Action):
         looped = {each.place.variable for loop in member_loops(node) for each in _writes(loop)}
         writes = (each for each in _writes(node) if each.place.variable in looped)
         yield {kind for each in writes for kind in _write_errors(each)}
@@ -126,7 +131,7 @@ def _may_be_missing(place: Place) -> bool:
 
 
 def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
-    """The types that values must fit, each with the type that they have, if that is known."""
+    """Yield (required type, actual type or None) for each value that the node converts."""
     match node:
         case Make(form, arguments, type=Union(_, forms)):
             wanted = (field.type for field in forms[form].fields)
@@ -141,9 +146,10 @@ def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
 
 
 def _write_errors(write: Assign | Change) -> set[ErrorKind]:
-    """Of a written value that does not fit its place."""
+    """Return the error kinds that arise if the written value does not fit its place."""
     target, source = write.place.type, write.value.type
-    if any(isinstance(step, AtField) for step in write.place.path):  # its type depends on the form
+    # The type of a field depends on the variant.
+    if any(isinstance(step, AtField) for step in write.place.path):
         return _misfits(write.place.variable.type, None)
     if isinstance(write, Assign):
         return _misfits(target, source)
@@ -165,5 +171,5 @@ def _misfits(target: Type, source: Type | None) -> set[ErrorKind]:
 
 
 def _is_bounded(type_: Type) -> bool:
-    """Also by a bound that a proof leaves open."""
+    """Return true if a number or collection type has a bound, even one that a proof leaves open."""
     return type_ != INT if isinstance(type_, Range | Int) else has_capacity(type_)

@@ -1,1 +1,1 @@
-"""From a syntax tree to a model: names, types, and the settings of a check."""
+"""Name resolution and type checking: turns a syntax tree and a check's settings into a model."""

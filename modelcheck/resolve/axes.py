@@ -1,4 +1,4 @@
-"""The axes of a file's matrix, and which check stands where in it."""
+"""The axes of a file's configuration matrix, and the position of each check in the matrix."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ _MOST_VALUES = 100
 
 
 def axes(file: ResolvedFile) -> tuple[Axis, ...]:
-    """The file's axes in its order, rules last; () if it declares none. Raises SpecError.
+    """Return the matrix axes that a file declares: parameters in file order, then named rules.
 
-    What is refused is an axis of which the values cannot be listed before a check sets the rest.
+    Raises SpecError if the values of an axis cannot be listed before a check sets the other
+    parameters.
     """
     collector = Collector()
     types = open_elaborator(collector).types
@@ -54,7 +55,7 @@ def _is_listable(type_: Type) -> bool:
 def set_apart(
     file: ResolvedFile, settings: Iterable[tuple[str, str]]
 ) -> frozenset[tuple[str, str]]:
-    """The settings as written, without those that say what the file says anyway."""
+    """Return the (name, value text) settings that differ from the defaults of the file."""
     defaults = {
         (each.name, each.default.span.text)
         for each in _parameters(file)

@@ -1,4 +1,4 @@
-"""Checks that the settings of a check satisfy the axioms, and give every choice a value."""
+"""Validates an instance against the axioms, and the domains of its temporal `forall`s."""
 
 from __future__ import annotations
 
@@ -19,9 +19,11 @@ from modelcheck.resolve.declarations.state import evaluate
 def validate_choices(
     properties: Sequence[Property], collector: Collector, most: float = inf
 ) -> None:
-    """Report a temporal `forall` without a value: a search has no state at which to report it.
+    """Report each temporal `forall` whose domain cannot be evaluated without a runtime error.
 
-    most  one with more choices is not gone through
+    This is done here because a search has no state in which to report the error.
+
+    most  a `forall` with more choices than this is skipped
     """
     for line in (o for each in properties if isinstance(each, Liveness) for o in each.obligations):
         assert line.span is not None
@@ -31,7 +33,7 @@ def validate_choices(
 
 
 def validate_axioms(axioms: list[Axiom], collector: Collector) -> tuple[Term, ...]:
-    """Report each line that is false; the lines that read variables are given back."""
+    """Report axiom lines that are false; return, unevaluated, those that read variables."""
     reading: list[Term] = []
     for axiom in axioms:
         for part in axiom.parts:

@@ -1,4 +1,4 @@
-"""Checks as written: what they set, what they take over, what they expect."""
+"""Validates the `check` blocks of a file, and reads their settings and expectations."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.source import Span
 
 Kind: TypeAlias = Literal["safety", "reachable", "liveness", "refines"]
-"""What verdicts a property can have."""
+"""The category of a property, which determines the verdicts that a check may expect of it."""
 
 NO_FAULTS = "none"
 
 
 @define(eq=False)
 class CheckTable:
-    """The checks of a file by name, and the properties that they may name."""
+    """The `check` blocks of a file by name, and the properties that they may refer to."""
 
     module: Module
     collector: Collector
@@ -63,7 +63,7 @@ class CheckTable:
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
-        """The file's declarations."""
+        """The top-level declarations of the file."""
         return () if self.module.file is None else self.module.file.declarations
 
     def _properties_of(self, each: tree.AnyDeclaration) -> Iterable[tuple[str, Kind, Span]]:
@@ -88,10 +88,10 @@ class CheckTable:
             case _:
                 pass
 
-    # --- judgements -----------------------------------------------------------------
+    # --- validation -----------------------------------------------------------------
 
     def validate(self) -> None:
-        """Report what is wrong with the checks, whatever their values."""
+        """Report the errors in the `check` blocks that do not depend on the values they set."""
         circles: set[str] = set()
         validate_rules(self.module, self.rules, self.collector)
         for check in self.checks.values():
@@ -134,11 +134,11 @@ class CheckTable:
 
     @cached_property
     def rules(self) -> list[str]:
-        """Those that a check can leave out."""
+        """The names of the rules that a check can remove with `without`."""
         return rules_of(self.module)
 
     def settable(self) -> list[str]:
-        """Parameters and sorts that a check can set."""
+        """Return the names of the parameters and sorts that a check can set."""
         return [
             name
             for name, entity in self.module.upper.items()
@@ -146,7 +146,7 @@ class CheckTable:
         ]
 
     def validate_settings(self, settings: Iterable[tree.Setting]) -> None:
-        """Report names that cannot be set, or are set twice."""
+        """Report settings whose name cannot be set, or is set twice."""
         seen: dict[str, Span] = {}
         for each in settings:
             self._refuse_second(each.name, seen)
@@ -164,7 +164,7 @@ class CheckTable:
         seen[name.name] = name.span
 
     def validate_setting_name(self, name: tree.Identifier, collector: Collector) -> bool:
-        """Whether a name can be set; if not, that is reported."""
+        """Return true if a name is a parameter, sort or named rule; otherwise report an error."""
         if not name.name[0].isupper():
             return validate_rule_name(name, self.rules, self.module, collector)
         entity = self.module.upper.get(name.name)
@@ -180,7 +180,7 @@ class CheckTable:
         return False
 
     def validate_fault_name(self, name: tree.Identifier, collector: Collector) -> bool:
-        """Whether a name is that of a fault; if not, that is reported."""
+        """Return true if a name denotes a declared fault; otherwise report an error."""
         action = self.module.actions.get(name.name)
         if action is not None and action.fault:
             return True
@@ -250,12 +250,12 @@ class CheckTable:
     # --- values ---------------------------------------------------------------------
 
     def settings(self, check: tree.Check) -> dict[str, tree.Setting]:
-        """What is set, `like` included, by name; a check's own values win."""
+        """Return a check's settings by name; its own override those inherited through `like`."""
         inherited = {} if check.like is None else self.settings(self.checks[check.like.name])
         return changed(inherited, check.settings)
 
     def written_settings(self, check: tree.Check) -> tuple[tuple[str, str], ...]:
-        """Names and values as written, and the fault budgets."""
+        """Return a check's settings, fault budgets and restrictions as (name, source text)."""
         shown = [(name, each.value.span.text) for name, each in self.settings(check).items()]
         faults = self.faults(check)
         if faults is not None:
@@ -263,43 +263,49 @@ class CheckTable:
         return (*shown, *self.written_restrictions(check))
 
     def restrictions(self, check: tree.Check) -> list[tree.Restriction]:
-        """Its `init` and `constraint` lines; of a kind that it lacks, those of what it is like."""
+        """Return a check's `init` and `constraint` lines.
+
+        If it has no line of one kind, it inherits the lines of that kind through `like`.
+        """
         inherited = [] if check.like is None else self.restrictions(self.checks[check.like.name])
         own = {each.word for each in check.restrictions}
         return [*(each for each in inherited if each.word not in own), *check.restrictions]
 
     def written_restrictions(self, check: tree.Check) -> Iterable[tuple[str, str]]:
-        """The same, as settings."""
+        """Return a check's `init` and `constraint` lines as (keyword, source text) pairs."""
         texts = defaultdict[str, list[str]](list)
         for each in self.restrictions(check):
             texts[each.word].append(" ".join(each.condition.span.text.split()))
         return ((word, "; ".join(lines)) for word, lines in texts.items())
 
     def faults(self, check: tree.Check) -> tuple[tree.Budget, ...] | None:
-        """Its budgets, `like` included: empty for `faults none`, None if it sets none."""
+        """Return a check's own or inherited fault budgets: () for `faults none`, None if unset."""
         if check.faults is not None:
             return check.faults
         return None if check.like is None else self.faults(self.checks[check.like.name])
 
     def expectations(self, check: tree.Check) -> tuple[core.Expectation, ...]:
-        """What the check expects."""
+        """Convert a check's `expect` lines from syntax to the model's expectations."""
         return tuple(_expectation(each) for each in check.expectations)
 
 
 def changed(old: dict[str, tree.Setting], new: Iterable[tree.Setting]) -> dict[str, tree.Setting]:
-    """Settings by name, with some replaced. That a rule is in force goes without saying."""
+    """Return the settings `old` overridden by `new`, by name.
+
+    Settings that keep a named rule in force are dropped, because that is the default.
+    """
     both = old | {each.name.name: each for each in new}
     return {n: each for n, each in both.items() if not is_rule(n) or each.value.span.text != WITH}
 
 
 def _verdict(expected: tree.ExpectProperty) -> Span:
-    """What stands after the property's name: `fails in 3 steps`."""
+    """Return the span of the expected verdict after the property's name: `fails in 3 steps`."""
     after = Span(expected.span.source, expected.path[-1].span.end, expected.span.end)
     return Span(after.source, after.end - len(after.text.lstrip()), after.end)
 
 
 def shown_budgets(budgets: tuple[tree.Budget, ...]) -> str:
-    """`crash = 2, suspect = any`, or `none`."""
+    """Format fault budgets as source text, such as `crash = 2, suspect = any` or `none`."""
     if not budgets:
         return NO_FAULTS
     return "only " * any(each.only for each in budgets) + ", ".join(

@@ -1,7 +1,7 @@
-"""A file resolved: its names in place, its imports read, everything typed with parameters open.
+"""Resolves a file: loads its imports, declares its names and type-checks it with parameters unset.
 
-What is found here holds whatever a check sets; what depends on the settings
-is found when `instance` closes the model.
+The errors found here do not depend on any check. Those that depend on a check's settings are found
+when `modelcheck/resolve/instance.py` builds its model.
 """
 
 from __future__ import annotations
@@ -53,20 +53,20 @@ from modelcheck.source import NotAModelFile, Source, Span
 
 Parsed: TypeAlias = tuple[Source, tree.File]
 Read: TypeAlias = Callable[[str, str], Parsed | None]
-"""Reads and parses what a file imports: the importing path, the path as written; None if absent.
+"""A callback that parses an import, given the importing file's path and the path as written.
 
-Raises NotAModelFile.
+Returns None if the file does not exist. Raises NotAModelFile.
 """
 
 Names: TypeAlias = Callable[[str, str], Sequence[str]]
-"""What could be imported instead of a path that is not there, as it would be written."""
+"""A callback that lists importable paths, to suggest one in place of a missing import."""
 
 
 @frozen
 class CheckInfo:
-    """What the file says of a check.
+    """The summary of a `check` block: its name, doc comment, expectations and settings.
 
-    settings  names and values as written, those taken over by `like` included
+    settings  (name, source text of the value), including those inherited through `like`
     """
 
     name: str
@@ -78,10 +78,10 @@ class CheckInfo:
 
 @frozen
 class ProofInfo:
-    """What the file says of a proof.
+    """The summary of a `proof` block: its name, doc comment and settings.
 
-    general   what it leaves open
-    settings  names and values as written
+    general   the names of the sorts and parameters that it leaves open with `for any`
+    settings  (name, source text of the value)
     """
 
     name: str
@@ -93,7 +93,13 @@ class ProofInfo:
 
 @frozen
 class ResolvedFile:
-    """A file without errors."""
+    """A file that has passed name resolution and type checking, with its checks and proofs.
+
+    protocol  the protocol's name; None for a library
+    module    the file's symbol table
+    table     the `check` blocks as syntax trees; `proof_table` has the `proof` blocks
+    uses      which declaration each name refers to, if that was recorded
+    """
 
     source: Source = field(repr=False)
     protocol: str | None
@@ -107,7 +113,7 @@ class ResolvedFile:
 
     @property
     def unset(self) -> dict[str, bool]:
-        """The file's sorts and parameters that every check must set, and whether each is a sort."""
+        """The sorts and parameters that every check must set, each mapped to true if a sort."""
         return {
             name.name: isinstance(each, tree.Sort)
             for each in (self.module.file.declarations if self.module.file else ())
@@ -120,9 +126,9 @@ class ResolvedFile:
 def resolve(
     source: Source, file: tree.File, read: Read, names: Names | None = None, uses: Uses = UNWANTED
 ) -> ResolvedFile:
-    """The file with everything it imports. Raises SpecError with all that is wrong.
+    """Resolve and type-check a parsed file and its imports. Raises SpecError with all errors.
 
-    uses  gets the meaning of each name, as far as it is found, also if the file is refused
+    uses  output: the declaration that each name refers to, even if the file is rejected
     """
     collector = Collector()
     loader = _Loader(collector, read, names, uses)
@@ -169,7 +175,7 @@ def _proof_info(proof: tree.Proof) -> ProofInfo:
 
 
 def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol:
-    """Type everything in the module with parameters open."""
+    """Type-check all declarations of a file with its parameters and sort sizes unset."""
     terms = open_elaborator(collector, uses)
     protocol = Protocol(
         module, terms, collector, refine=lambda p, declared: refine_open(p, declared)
@@ -191,7 +197,7 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
 
 
 def open_elaborator(collector: Collector, uses: Uses = UNWANTED) -> Elaborator:
-    """An elaborator for which parameters and sorts stand for anything."""
+    """Create an expression type checker that leaves parameters and sort sizes unset."""
 
     def sort(entity: SortEntity) -> Type:
         return Sort(entity.name)
@@ -232,7 +238,7 @@ _ONLY_IN_PROTOCOL: tuple[tuple[type, str], ...] = (
 
 
 def _judge_shape(file: tree.File, collector: Collector) -> None:
-    """What a protocol needs, and what a library may not have."""
+    """Report repeated blocks, a protocol without state, and declarations a library may not have."""
     if file.protocol is None:
         _judge_library(file, collector)
     once: dict[type, tree.AnyDeclaration] = {}
@@ -271,7 +277,7 @@ def _names_part(declared: tree.AnyDeclaration) -> bool:
 
 
 def _judge_library(file: tree.File, collector: Collector) -> None:
-    """The first declaration that makes the file a protocol; the others are so for its reason."""
+    """Report the first declaration in a library that only a protocol may have."""
     for each in file.declarations:
         for kind, words in _ONLY_IN_PROTOCOL:
             if isinstance(each, kind):
@@ -308,9 +314,10 @@ class _Loader:
     done: dict[str, Module] = Factory(dict)
     open: list[str] = Factory(list)
     broken: set[str] = Factory(set)
-    """Files of which an import failed: that a name is missing there is its consequence."""
+    """The files with a failed import. Names missing from them are not reported again."""
 
     def module(self, source: Source, file: tree.File) -> Module:
+        """Build the symbol table of a file, loading its imports recursively."""
         module = declare(file, source, self.collector)
         self.uses.enter(module)
         self.open.append(source.path)
@@ -318,7 +325,8 @@ class _Loader:
             if isinstance(each, tree.Import):
                 self._import(each, module)
         self.open.pop()
-        if source.path not in self.broken:  # else a name may be missing that is a type
+        # After a failed import, a missing type would be mistaken for a new variant.
+        if source.path not in self.broken:
             declare_single_forms(module)
             declare_parts(module, self.collector)
         self.done[source.path] = module

@@ -1,4 +1,4 @@
-"""An instance: a file with one check's settings, closed to a finite model."""
+"""Builds the finite model of one check from a resolved file and the check's settings."""
 
 from __future__ import annotations
 
@@ -29,10 +29,11 @@ from modelcheck.resolve.symbols.scope import Bound, Scope, Site
 
 @frozen
 class Overrides:
-    """What the command line sets instead of the file.
+    """Command-line values that override the settings of a check.
 
-    faults  budgets that replace the file's; empty for `none`, None where nothing was said
-    shown   terms for traces to show, each with its text
+    settings  values of parameters, sorts and named rules
+    faults    budgets that replace the file's; empty for `none`, None if not given
+    shown     extra expressions to show in traces, each with its source text
     """
 
     settings: tuple[tree.Setting, ...] = ()
@@ -46,11 +47,12 @@ def instantiate(
     overrides: Overrides | None = None,
     capacities: dict[Inferred, int] | None = None,
 ) -> Check:
-    """The check `name`, closed. Raises SpecError with all that its settings make wrong.
+    """Build the check `name` with its finite model, by applying its settings to the file.
 
-    capacities  for what the file leaves to the run; raised here if a constant needs more
+    Raises SpecError with all errors that the settings cause, and KeyError if there is no such
+    check.
 
-    Raises KeyError if the file has no check of this name.
+    capacities  the sizes of inferred bounds; raised in place if a constant needs more
     """
     overrides = overrides or Overrides()
     declared = file.table.checks[name]
@@ -67,7 +69,8 @@ def instantiate(
     except SpecError as refused:
         if enlarge_for_constant(refused.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
-        if capacities is None and used:  # the ample ones may be too many to go through
+        if capacities is None and used:
+            # The generous default bounds may give too many values to enumerate: try the smallest.
             return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
         raise SpecError(closing.with_settings(each) for each in refused.diagnostics) from None
     return evolve(
@@ -91,9 +94,9 @@ def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> 
 
 @define(eq=False)
 class _Instance:
-    """Makes a check of a file whose parameters are set.
+    """Builds the `Check` and its model for one `check` block.
 
-    over  budgets that replace those of the check
+    over  fault budgets that replace those of the check
     """
 
     file: ResolvedFile
@@ -108,10 +111,11 @@ class _Instance:
 
     @property
     def module(self) -> Module:
+        """The symbol table of the file."""
         return self.file.module
 
     def check(self, terms: Sequence[tuple[str, tree.Term]]) -> Check:
-        """The check with its model."""
+        """Elaborate the protocol and build the check; `terms` are expressions to show in traces."""
         self.closing.everything()
         self.collector.refuse_if_any()
         budgets, shown = self.budgets()
@@ -142,7 +146,10 @@ class _Instance:
     def actions_with_proof_updates(
         self, model: Model, budgets: Budgets | None
     ) -> tuple[Action, ...]:
-        """See `Model`. An error in these updates must not make the check fail, so it is dropped."""
+        """Elaborate the actions again, keeping their updates of `proof` variables.
+
+        An error in these updates must not make the check fail, so the result is () then.
+        """
         errors = Collector()
         closing = Closing(self.module, self.declared, self.closing.settings, errors)
         # No search enlarges the capacities of `proof` variables, so they get the largest at once.
@@ -161,7 +168,7 @@ class _Instance:
             return ()
 
     def shown(self, term: tree.Term, model: Model) -> Term:
-        """A term over one state, in which members of sorts have the names that traces give them."""
+        """Elaborate an expression to show in traces; it may name sort members as traces do."""
         used = {each.name for each in tree.nodes(term) if isinstance(each, tree.Name)}
         members = {
             name: Number(number, type=sort)
@@ -178,12 +185,13 @@ class _Instance:
         return made
 
     def refine(self, concrete: Protocol, declared: tree.Refines) -> Property | None:
+        """Elaborate a `refines` declaration with the settings of this check."""
         return refine(concrete, declared, self.closing.constant_value)
 
     # --- faults ---------------------------------------------------------------------
 
     def budgets(self) -> tuple[Budgets | None, str]:
-        """The budgets that replace the file's, and how they are shown."""
+        """Return the fault budgets that replace the file's, and their text for display."""
         own, over = self.file.table.faults(self.declared), self.over
         if own is None and over is None:
             return None, ""
@@ -219,5 +227,5 @@ class _Instance:
 
 
 def _excludes_others(budgets: tuple[tree.Budget, ...] | None) -> bool:
-    """Whether it is `faults none`, or `faults only ...`."""
+    """Return true for `faults none` and `faults only ...`, which disable unlisted faults."""
     return budgets is not None and all(each.only for each in budgets)

@@ -1,4 +1,4 @@
-"""Giving every sort its size and every parameter its value, for a check or a proof."""
+"""Gives every sort its size and every parameter its value, for a check or a proof."""
 
 from __future__ import annotations
 
@@ -30,19 +30,19 @@ SETTING = Site("a setting", state=False)
 SIZE = Site("the size of a sort", state=False)
 
 FIXED = "parameters"
-"""The group of the parameters that a proof makes variables of."""
+"""The name of the state group for the parameters that a proof turns into variables."""
 
 
 @define(eq=False)
 class Closing:
-    """Gives every sort its size and every parameter its value.
+    """Applies the settings of a check or proof: computes sort sizes and parameter values.
 
-    general  what a proof leaves open: sorts have no size then, numbers and truth values are
-             `Parameter`s, and all else is a variable that nothing writes
-    sizes    what an instance of the proof puts in place of sorts, numbers and truth values
-    fixed    the variables made of parameters
-    truncated  whether one of these has a type without bounds, so that an instance has only some
-             of its values
+    general    the names that a proof leaves open. Such a sort has no size, a number or Boolean is
+               a `Parameter`, and any other parameter is a variable that nothing writes
+    sizes      for a finite instance of a proof, the values of the open sorts, numbers and Booleans
+    fixed      the variables that stand for parameters
+    truncated  whether one of these has an unbounded type, so that an instance has only some of its
+               values
     """
 
     module: Module
@@ -76,7 +76,7 @@ class Closing:
         self.terms.without = {self.module: left_out(written)}
 
     def everything(self) -> None:
-        """Close what the file declares or imports."""
+        """Compute the size of every sort and the value of every parameter of the file."""
         for entity in self.module.upper.values():
             if isinstance(entity, SortEntity):
                 self.sort(entity)
@@ -84,7 +84,7 @@ class Closing:
                 self.parameter(entity, entity.span)
 
     def with_settings(self, found: Diagnostic) -> Diagnostic:
-        """A remark on the file, told with the settings that made it wrong."""
+        """Add a note with the current settings to a diagnostic outside the check or proof block."""
         span = None if found.primary is None else found.primary.span
         block = self.declared.span
         if span is None or span.source is not block.source or _inside(span, block):
@@ -103,7 +103,7 @@ class Closing:
         return f"the {what} `{self.declared.name.name}`"
 
     def constant_value(self, term: core.Term) -> int | None:
-        """The number that a closed term comes to; None if it is left open."""
+        """Evaluate a constant number expression; None if it is left open or has an error."""
         if isinstance(term.type, Nothing) or not self.terms.settled(term):
             return None
         assert term.span is not None
@@ -113,7 +113,7 @@ class Closing:
     # --- sorts ----------------------------------------------------------------------
 
     def sort(self, entity: SortEntity) -> Type:
-        """The sort with its size."""
+        """Return the type of a sort with the size that the settings give it, computed once."""
         if entity.name not in self.sorts:
             self.sorts[entity.name] = self._sort(entity)
         return self.sorts[entity.name]
@@ -196,7 +196,7 @@ class Closing:
     # --- parameters -----------------------------------------------------------------
 
     def parameter(self, entity: ParameterEntity, span: Span) -> core.Term:
-        """The parameter's value, as it stands at `span`."""
+        """Return the expression for a parameter's value, with the source position `span`."""
         if entity not in self.values:
             self.values[entity] = self._parameter(entity)
         return evolve(self.values[entity], span=span)
@@ -232,7 +232,7 @@ class Closing:
     def _value(
         self, entity: ParameterEntity, term: core.Term, type_: Type, span: Span
     ) -> core.Term:
-        """What a parameter of this type is set to."""
+        """Validate the expression that a parameter is set to, and fold it if it is a scalar."""
         open_ = term if dependence(term) is not None else type_
         if self.general and dependence(open_) is not None and not always_fits(type_):
             self._refuse_open(entity.name, open_, entity.span, span)
@@ -294,8 +294,9 @@ class Closing:
         return self._fixed(entity, type_)
 
     def _fixed(self, entity: ParameterEntity, type_: Type) -> core.Term:
-        """A variable that begins as any value of its type, and keeps it."""
-        # However many they are: where a search cannot go through them, the solver picks some.
+        """Turn an open parameter into a variable that starts with any value and never changes."""
+        # The number of values is not limited: if a search cannot enumerate them, the solver picks
+        # some.
         self.truncated = self.truncated or self.terms.types.is_endless(type_)
         if self.terms.types.is_endless(type_):
             type_ = self.terms.types.sized(type_, FIXED, entity.name)
@@ -323,7 +324,7 @@ def _inside(span: Span, outer: Span) -> bool:
 
 
 def stems(sorts: list[str]) -> dict[str, str]:
-    """For each sort the shortest lower-case prefix that no other sort shares: n for n1, n2."""
+    """Return each sort's shortest unique lower-case prefix, which names its members: n1, n2."""
     result: dict[str, str] = {}
     lower = {name: name.lower() for name in sorts}
     for name, word in lower.items():

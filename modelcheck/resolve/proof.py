@@ -1,4 +1,4 @@
-"""Proofs of a resolved file: open ones to be proved, and finite instances of them."""
+"""Entry points that build a file's proofs: the general proof, and finite instances of it."""
 
 from __future__ import annotations
 
@@ -15,9 +15,11 @@ from modelcheck.resolve.proof_model import elaborate_proof
 
 
 def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Proof:
-    """The proof `name` with an open model. KeyError if the file has no such proof.
+    """Build the proof `name` with its `for any` sorts and parameters left symbolic.
 
-    others  values that replace the proof's; what they set is no longer generalised
+    Raises KeyError if the file has no such proof, and SpecError if the proof has errors.
+
+    others  settings that override the proof's; the names that they set are no longer left open
     """
     proof = elaborate_proof(file.module, file.proof_table, name, None, others)
     checked = (
@@ -30,16 +32,21 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
 def proof_instance(
     file: ResolvedFile, name: str, sizes: Mapping[str, int], others: Sequence[tree.Setting] = ()
 ) -> Proof:
-    """The proof `name` in which what it generalises has these sizes and values.
+    """Build a finite instance of the proof `name`, with `sizes` for the names it leaves open.
 
-    A truth value is 0 or 1. Parameters that are sets or maps remain variables that no step writes.
-    Raises SpecError if the file refuses the sizes, or an axiom is false for them.
+    A Boolean is given as 0 or 1. Parameters that are sets or maps remain variables that no step
+    writes.
+
+    Raises SpecError if the sizes are rejected, or if an axiom is false for them.
     """
     return elaborate_proof(file.module, file.proof_table, name, sizes, others)
 
 
 def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Instances:
-    """The finite instances of the proof `name`, with the same other values. Each is made once."""
+    """Return a memoised function from sizes to the finite instance of the proof `name`.
+
+    The function returns None for sizes that are rejected.
+    """
 
     @cache
     def instance(sizes: tuple[tuple[str, int], ...]) -> Proof | None:

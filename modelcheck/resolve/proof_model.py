@@ -1,4 +1,4 @@
-"""A proof's model and what it argues, from the declaration: open, or an instance of it."""
+"""Builds the model, goals and lemmas of a `proof` block, in general or for a finite instance."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, SortEntity
 
 _MOST_CHOICES = 1 << 16
-"""Of a temporal `forall` in an instance. The solver needs no list of them, however many."""
+"""The most choices of a temporal `forall` that are enumerated to validate an instance."""
 
 
 def elaborate_proof(
@@ -36,12 +36,14 @@ def elaborate_proof(
     others: Sequence[tree.Setting] = (),
     capacities: dict[Inferred, int] | None = None,
 ) -> Proof:
-    """The proof `name`. Raises SpecError with all that is wrong with it, KeyError if there is none.
+    """Build the proof `name`, either in general or as a finite instance.
 
-    sizes   of an instance, for each sort, number and truth value that is generalised; else None
-    others  values that replace the proof's; what they set is no longer generalised
-    capacities  of an instance: the bounds for types that have none. By default they are the
-            smallest that the constants of the file fit. The open proof leaves such types unbounded
+    Raises SpecError with all its errors, and KeyError if there is no such proof.
+
+    sizes       for an instance, the value of each open sort, number and Boolean; otherwise None
+    others      settings that override the proof's; the names that they set are no longer open
+    capacities  for an instance, the bounds of types that have none. The defaults are the smallest
+                that fit the file's constants. The general proof leaves such types unbounded
     """
     declared = _with(table.proofs[name], others)
     collector = Collector()
@@ -80,7 +82,7 @@ def elaborate_proof(
 
 
 def _with(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:
-    """The proof with other settings."""
+    """Return the proof declaration with `others` overriding its settings and `for any` names."""
     names = {each.name.name for each in others}
     kept = tuple(each for each in declared.settings if each.name.name not in names)
     general = tuple(each for each in declared.generalised if each.name not in names)
@@ -89,7 +91,7 @@ def _with(declared: tree.Proof, others: Sequence[tree.Setting]) -> tree.Proof:
 
 @define(eq=False)
 class _Proving:
-    """Makes one proof: `finite` for an instance."""
+    """Builds one `Proof` from its declaration; `finite` is true for a finite instance."""
 
     module: Module
     table: ProofTable
@@ -102,7 +104,7 @@ class _Proving:
         self.collector = self.closing.collector
 
     def proof(self) -> Proof:
-        """The proof. Raises SpecError."""
+        """Elaborate the protocol and the goals, and build the `Proof`. Raises SpecError."""
         protocol = Protocol(
             self.module, self.closing.terms, self.collector, only=self.table.wanted(self.declared)
         )
@@ -144,7 +146,7 @@ class _Proving:
         return frozenset((*module.lower_names(), *module.upper_names(), *claims))
 
     def _lets(self, model: Model) -> tuple[Function, ...]:
-        """For arguments of their declared types."""
+        """Return the `let`s that the model uses, elaborated for their declared parameter types."""
         used = {each.span for each in walk(model) if isinstance(each, Function)}
         found: list[Function] = []
         for name, entity in self.module.lower.items():
@@ -191,7 +193,7 @@ class _Proving:
         )
 
     def _judge_lemma(self, lemma: Invariant, goals: list[Goal], used: tree.Identifier) -> None:
-        """A lemma that says what a goal says is no help: it would be assumed to be proved."""
+        """Report a lemma that is identical to a goal, and therefore adds nothing to the proof."""
         for goal in goals:
             if isinstance(goal, Invariant) and goal.parts == lemma.parts:
                 assert goal.span is not None

@@ -1,4 +1,4 @@
-"""Proofs as written: what they leave open and set, what they name to be proved and used."""
+"""Validates the names in a file's `proof` blocks: open parameters, settings, goals and lemmas."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _KINDS: dict[type, str] = {
 
 @define(eq=False)
 class ProofTable:
-    """The proofs of a file by name, and what they may name."""
+    """The `proof` blocks of a file by name, and the properties and axioms that they may name."""
 
     checks: CheckTable
     collector: Collector
@@ -50,7 +50,7 @@ class ProofTable:
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
-        """The file's declarations."""
+        """The top-level declarations of the file."""
         return self.checks.declarations
 
     def _add(self, proof: tree.Proof) -> None:
@@ -87,10 +87,10 @@ class ProofTable:
             case _:
                 pass
 
-    # --- judgements -----------------------------------------------------------------
+    # --- validation -----------------------------------------------------------------
 
     def validate(self) -> None:
-        """Report what is wrong with the names in proofs."""
+        """Report unknown, repeated and unsuitable names in the `proof` blocks."""
         for proof in self.proofs.values():
             self._generalised(proof)
             self.checks.validate_settings(proof.settings)
@@ -193,7 +193,7 @@ class ProofTable:
         return None
 
     def validate_constraint(self, proof: tree.Proof, collector: Collector) -> None:
-        """Report a `constraint` in the file. It prevents the proof, but not the checks."""
+        """Report an error if the file of a proof has a `constraint`, which proofs cannot use."""
         constraints = [d for d in self.declarations if isinstance(d, tree.Constraint)]
         if constraints:
             collector.error(
@@ -208,11 +208,11 @@ class ProofTable:
     # --- values ---------------------------------------------------------------------
 
     def lemmas(self, goal: tree.Goal) -> tuple[tree.Identifier, ...]:
-        """What is named after `using`, axioms aside: those are assumed in any case."""
+        """Return the names after a goal's `using`, except axioms, which are always assumed."""
         return tuple(each for each in goal.using if each.name not in self.axioms)
 
     def wanted(self, proof: tree.Proof) -> frozenset[str]:
-        """The names of the properties that a proof is about."""
+        """Return the names of all goals and lemmas of a proof."""
         return frozenset(self._wanted(proof.goals))
 
     def _wanted(self, goals: Iterable[tree.Goal]) -> Iterator[str]:

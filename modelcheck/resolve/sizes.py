@@ -15,15 +15,17 @@ from modelcheck.resolve.upper_bounds import upper_bounds
 
 
 def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Iterator[tuple[str, int]]:
-    """Their names and values. A fault that never happens is meant not to.
+    """Yield (name, value) for each sort size, bounding parameter and fault budget of a model.
 
-    ranges  also the parameters at which a type of numbers ends
+    A budget of 0 is left out, because it is meant to switch the fault off.
+
+    ranges  also yield the parameters that are upper bounds of range types
     """
     return _sizes(model, closing, _size_names(closing.module, ranges))
 
 
 def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restriction]) -> Growth:
-    """What `--grow` raises, and the number parameters that it leaves alone.
+    """Return the sizes that `--grow` raises, and the number parameters that it leaves alone.
 
     restrictions  the check's own `init` and `constraint` lines
     """
@@ -60,7 +62,7 @@ def _written_value(parameter: ParameterEntity, closing: Closing) -> tree.Term | 
 
 
 def _sizes(model: Model, closing: Closing, named: Container[str]) -> Iterator[tuple[str, int]]:
-    """The sorts, the number parameters among `named`, and the fault budgets."""
+    """Yield the sizes of sorts, the number parameters among `named`, and the fault budgets."""
     for name, entity in closing.module.upper.items():
         if isinstance(sort := closing.sorts.get(name), Sort) and sort.size:
             yield name, sort.size
@@ -71,7 +73,7 @@ def _sizes(model: Model, closing: Closing, named: Container[str]) -> Iterator[tu
 
 
 def _size_names(module: Module, ranges: bool) -> set[str]:
-    """All that limits and the ranges of groups depend on."""
+    """Return the names that `limit` lines and the keys of `each` groups depend on, transitively."""
     assert module.file is not None
     waiting = _bounds(module.file)
     if ranges:

@@ -21,7 +21,7 @@ from modelcheck.resolve.declarations.parts import Part
 def upper_bounds(
     declarations: Sequence[tree.Node], parts: Sequence[Part], derived: Mapping[str, tree.Term]
 ) -> set[str]:
-    """The names that bound a type or a constraint, and those that only ever relax a guard.
+    """Return the names that are upper bounds of a type or constraint, or only relax guards.
 
     declarations  of the protocol, with the constraints of the check
     derived       the parameters that are computed from others, with their expressions
@@ -54,7 +54,7 @@ def _types_and_constraints(declarations: Sequence[tree.Node]) -> Iterator[tree.N
 
 
 def _guards(declarations: Sequence[tree.Node]) -> Iterator[tree.Node]:
-    """With the parameters of actions, which have ranges and `where` conditions."""
+    """Yield the guards, and the parameters of actions with their ranges and `where` conditions."""
     for node in tree.nodes(tuple(declarations)):
         if isinstance(node, tree.When):
             yield node.condition
@@ -69,9 +69,9 @@ def _branch_conditions(declarations: Sequence[tree.Node]) -> Iterator[tree.Node]
 
 
 class _Polarity:
-    """The directions in which names must move to increase the expressions visited so far.
+    """A syntax tree visitor that finds whether raising or lowering a name allows more behaviour.
 
-    scope        the declarations whose `let`s give names a meaning
+    scope        the declarations whose `let`s define names
     definitions  further names with their values
     """
 
@@ -88,10 +88,11 @@ class _Polarity:
                 self._parameters[node.name.name] = [e.name.name for e in node.parameters or ()]
 
     def names(self, *, up: bool) -> set[str]:
+        """Return the names that must increase (`up`) or decrease to allow more behaviour."""
         return {name for name, direction in self._seen if direction == up}
 
     def visit_arguments(self, use: tree.Use, template: _Polarity) -> None:
-        """Carry the directions of a template's parameters over to the arguments of its use."""
+        """Propagate the polarity of a template's parameters to the arguments of its `use`."""
         for binding in use.bindings:
             for up in template._directions(binding.name.name):
                 self._visit(binding.value, up)
@@ -100,11 +101,12 @@ class _Polarity:
         return [up for up in (True, False) if (name, up) in self._seen]
 
     def visit_all(self, nodes: Iterable[tree.Node], up: bool) -> None:
+        """Record the polarity of the names in `nodes`; `up` says that greater values allow more."""
         for node in nodes:
             self._visit(node, up)
 
     def _visit(self, node: tree.Node, up: bool) -> None:
-        """`up` says whether a greater value of the node allows more, or a smaller one."""
+        """Record the polarity of the names in a node; `up` says greater values allow more."""
         match node:
             case tree.Name(name=name) | tree.Upper(name=name):
                 self._visit_name(name, up)

@@ -19,16 +19,18 @@ from modelcheck.model.visit import walk
 from modelcheck.resolve.declarations.protocol import Protocol
 
 Sizes: TypeAlias = Mapping[str, int]
-"""A size for "range" and one for "capacity", as in `SIZES`."""
+"""The size of inferred bounds by kind, "range" or "capacity", as in `SIZES`."""
 
 _MAGNITUDE_BITS = (63, 62, 56, 48, 40, 31, 20, 16)
-"""With 63 every number of the language fits. Fewer leave room for arithmetic on the field."""
+"""The widths to try for integer fields. 63 fits every number; fewer allow arithmetic on them."""
 
 
 def field_sizes(abstract: Protocol) -> list[Sizes]:
-    """The sizes to try, the largest first; none if no field needs one.
+    """Return candidate bounds for an abstract protocol's unbounded record fields, largest first.
 
-    abstract  elaborated with its fields as they are written
+    The list is empty if no field needs a bound.
+
+    abstract  the protocol, elaborated with its field types as they are written
     """
     types = set(_types(abstract))
     if not any(isinstance(each, Union) and abstract.terms.types.is_endless(each) for each in types):
@@ -39,7 +41,7 @@ def field_sizes(abstract: Protocol) -> list[Sizes]:
 
 
 def _types(abstract: Protocol) -> Iterator[Type]:
-    """The types of all its expressions, and the types inside these."""
+    """Yield the types of all expressions of the protocol, and the types nested in them."""
     parts = (*abstract.actions, *abstract.properties, *abstract.init, *abstract.computed)
     for node in walk((*parts, *abstract.module.initial)):
         if (type_ := getattr(node, "type", None)) is not None:

@@ -1,4 +1,4 @@
-"""Fairness: of an action for each choice of some arguments, and of one of several actions."""
+"""Elaborates fairness declarations: `fair`, `fair per` and `fair one of`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from modelcheck.parse import tree
 def fairness_of(
     declared: tree.Action, binders: tuple[core.Binder, ...], collector: Collector
 ) -> Fairness | None:
-    """What the action's own head asks."""
+    """Return the fairness that an action's own declaration asks for; None if it is not fair."""
     fairness = declared.fairness
     if fairness is None:
         return None
@@ -25,7 +25,7 @@ def fairness_of(
 
 
 def share_fairness(group: tree.FairGroup, actions: list[Action], collector: Collector) -> None:
-    """Give the actions of a `fair one of` their fairness."""
+    """Give the actions named by a `fair one of` their shared fairness, in place in `actions`."""
     numbers = {action.name: number for number, action in enumerate(actions)}
     among = tuple(name for name in numbers if any(each.name == name for each in group.actions))
     types = set[tuple[object, ...]]()

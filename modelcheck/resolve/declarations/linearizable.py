@@ -1,4 +1,4 @@
-"""Sequential objects, and protocols that claim to behave like one."""
+"""Elaborates sequential objects, and the claims that a protocol behaves like one."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ ARGUMENT = Site("an argument of an object", state=False)
 
 @frozen
 class _Instance:
-    """An object with its arguments: the names that its operations see."""
+    """A sequential object with its parameters bound, and the symbol table of its operations."""
 
     entity: ObjectEntity
     module: Module
@@ -38,14 +38,17 @@ class _Instance:
 
 @define(eq=False)
 class Objects:
-    """Checks objects and their use."""
+    """Elaborates sequential objects and the consistency claims that refer to them."""
 
     terms: Elaborator
     collector: Collector
     _instances: dict[tree.Claim, _Instance | None] = Factory(dict)
 
     def bind(self, claim: tree.Claim, module: Module) -> Claim | None:
-        """`linearizable name: Object(...)`; None after an error."""
+        """Build the property for a `linearizable` or `sequentially consistent` declaration.
+
+        Return None after an error.
+        """
         instance = self._instance(claim, module)
         if instance is None:
             return None
@@ -58,7 +61,7 @@ class Objects:
                 return SequentiallyConsistent(name, made, doc=doc, span=span)
 
     def operations(self, claim: tree.Claim, module: Module) -> dict[str, Signature]:
-        """The types of each operation of the object that `claim` makes."""
+        """Return the parameter and result types of each operation of a claim's object, by name."""
         instance = self._instance(claim, module)
         if instance is None:
             return {}
@@ -113,7 +116,7 @@ class Objects:
         return _Instance(entity, instance)
 
     def alone(self, entity: ObjectEntity) -> None:
-        """Check an object that may not be used anywhere."""
+        """Type-check a sequential object with opaque parameters, so unused ones are checked too."""
         instance = Module(entity.module.source, None, _without_state(entity.module))
         open_parameters(entity.declaration.parameters, instance, self.terms)
         self._body(entity, instance)
@@ -167,7 +170,7 @@ class Objects:
 
 
 def _without_state(module: Module) -> Module:
-    """What an object sees of its file: everything but groups, since its state is its own."""
+    """Return a file's symbol table without its state groups, which an object may not read."""
     lower: dict[str, LowerEntity] = {
         name: each for name, each in module.lower.items() if not isinstance(each, GroupEntity)
     }

@@ -1,4 +1,4 @@
-"""Markers: the statements of a protocol that tell of the calls and returns of operations."""
+"""Elaborates markers: the `call`, `return` and `abandon` statements that record a history."""
 
 from __future__ import annotations
 
@@ -28,10 +28,11 @@ Signature: TypeAlias = tuple[tuple[Type, ...], Type | None]
 
 @frozen(eq=False)
 class Markers:
-    """Elaborates markers.
+    """Elaborates the `call`, `return` and `abandon` statements that mark operations in actions.
 
-    objects     the names that `call` may use
-    operations  the signatures of the operations of an object
+    objects       the consistency claims, by the name that `call` uses
+    operations    returns the signatures of the operations of a claim's object
+    reads_result  whether some `step` property may read `result`
     """
 
     terms: Elaborator
@@ -43,9 +44,9 @@ class Markers:
     def marker(
         self, statement: tree.CallMarker | tree.ReturnMarker | tree.Abandon, scope: Scope, at: Scope
     ) -> stmt.CallOperation | stmt.ReturnOperation | stmt.AbandonOperation:
-        """The marker as a statement.
+        """Type-check a `call`, `return` or `abandon` marker and build its model statement.
 
-        at  where what is returned is elaborated
+        at  the scope in which a returned value is elaborated
         """
         span = statement.span
         match statement:
@@ -89,9 +90,13 @@ class Markers:
         return stmt.CallOperation(name, call.operation.name, arguments, caller, span=call.span)
 
     def _caller(self, written: tree.Term, scope: Scope) -> core.Term:
-        """Who calls. A number of no named type is a member of the only group over a range."""
+        """Elaborate the caller after `by`.
+
+        A number without a named type is taken as a member of the only `each` group over a range.
+        """
         who = self.terms.term(written, scope)
-        # The type is part of who a caller is, and these have other types for the same value.
+        # A caller is identified by its type and value. Options and collections are rejected because
+        # equal values of these can have different types.
         if isinstance(who.type, Option):
             self.collector.error(
                 "option-unopened",
@@ -116,18 +121,19 @@ class Markers:
         return evolve(who, type=evolve(who.type, declared=declared))
 
     def _result(self, value: tree.Term, scope: Scope) -> core.Term:
-        """What a step returns: a value that some operation of the objects may return."""
+        """Elaborate a returned value, which must have the result type of some operation."""
         types: list[Type] = []
         for claim in self.objects.values():
             signatures = self.operations(claim, scope.module)
-            if not signatures:  # the object is not known: anything may be meant
+            if not signatures:
+                # The object is unknown, so accept any type.
                 return self.terms.term(value, scope)
             found = [type_ for _, type_ in signatures.values() if type_ is not None]
             types += [each for each in found if each not in types]
         if len(types) == 1:
             return self.terms.wanted(value, scope, types[0])
         result = self.terms.term(value, scope)
-        # Which operation returns is known when it does; a T may be meant for a T?.
+        # Which operation returns is known only at run time. A `T` may stand for a `T?`.
         items = [each.item for each in types if isinstance(each, Option)]
         if types and not any(agree(result.type, each) for each in (*types, *items)):
             self.collector.error(
@@ -139,7 +145,7 @@ class Markers:
         return result
 
     def _judge_operation(self, call: tree.CallMarker, module: Module) -> None:
-        """Whether the object has the operation, with so many parameters."""
+        """Report a call of an unknown operation, or one with the wrong number of arguments."""
         entity = module.find_upper(self.objects[call.object.name].object.name)
         if not isinstance(entity, ObjectEntity):
             return

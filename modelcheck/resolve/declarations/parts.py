@@ -1,7 +1,8 @@
-"""Parts: templates with state and actions, used under a name.
+"""Instantiates modules: templates with state and actions, which a protocol uses under a name.
 
-Of `use Network(...) as votes` the group is called `votes`, and everything else `votes.send`. The
-variables of an `each` group join those that the members have already.
+After `use Network(...) as votes` the module's state group is called `votes`, and its other names
+are qualified, as in `votes.send`. The variables of an `each` group are added to those that the
+members already have. The source calls a module a `Part`; `Module` is a symbol table.
 """
 
 from __future__ import annotations
@@ -27,29 +28,32 @@ from modelcheck.resolve.symbols.names import (
 
 @frozen(eq=False)
 class Part:
-    """A use of a template that has more than properties."""
+    """One `use` of a module, that is, of a template that declares more than properties."""
 
     use: tree.Use
     template: TemplateEntity
 
     @property
     def name(self) -> tree.Identifier:
+        """The name of the module instance: the alias after `as`, or else the template's name."""
         return self.use.alias or self.use.template
 
     @property
     def members(self) -> tuple[tree.AnyDeclaration, ...]:
+        """The declarations of the module's template other than its properties."""
         return self.template.declaration.members
 
     @property
     def groups(self) -> list[tree.Group]:
+        """The state groups that the module's template declares."""
         return [g for each in self.members if isinstance(each, tree.State) for g in each.groups]
 
     def outside(self, name: tree.Identifier) -> tree.Identifier:
-        """What the protocol calls something of the part."""
+        """Qualify a name declared in the module with the instance name, as in `votes.send`."""
         return evolve(name, name=f"{self.name.name}.{name.name}")
 
     def declarations(self) -> Iterator[tree.AnyDeclaration]:
-        """What it adds to the protocol, under the names that it has there."""
+        """Yield the state, actions and properties that the module adds, with qualified names."""
         for each in (*self.members, *self.template.declaration.properties):
             if isinstance(each, tree.Step) and each.events:
                 events = (evolve(e, action=self.outside(e.action)) for e in each.events)
@@ -63,9 +67,9 @@ class Part:
                 yield evolve(each, groups=tuple(groups))
 
     def instance(self, user: Module, terms: Elaborator, *, alone: bool = False) -> Module:
-        """The names that its declarations see; its `let`s and effects become known to the user.
+        """Build the module's symbol table, and add its `let`s and effects to the table `user`.
 
-        alone  its parameters stand for anything
+        alone  leave the parameters opaque, to check the template without a use
         """
         library, head = self.template.module, self.template.declaration.parameters
         made = Module(library.source, None, library)
@@ -89,7 +93,7 @@ class Part:
         return made
 
     def _judge_group(self, module: Module, collector: Collector) -> None:
-        """All that goes by the part's name must differ."""
+        """Report a second named group, and variables whose qualified name is already taken."""
         own = [each for each in self.groups if each.kind != "each"]
         for group in own[1:]:
             collector.error(
@@ -108,7 +112,7 @@ class Part:
 
 
 def part_of(declared: tree.AnyDeclaration, module: Module) -> Part | None:
-    """None unless the declaration uses a part."""
+    """Return the module instance that a `use` declaration creates; None for anything else."""
     if isinstance(declared, tree.Use):
         template = module.find_upper(declared.template.name)
         if isinstance(template, TemplateEntity) and template.declaration.members:
@@ -117,13 +121,16 @@ def part_of(declared: tree.AnyDeclaration, module: Module) -> Part | None:
 
 
 def parts_of(module: Module) -> list[Part]:
-    """Those that a file uses."""
+    """Return the module instances that a file creates with `use`."""
     declarations = module.file.declarations if module.file else ()
     return [part for each in declarations if (part := part_of(each, module))]
 
 
 def declare_parts(module: Module, collector: Collector) -> None:
-    """Make the parts and their actions known. Imports must be in place."""
+    """Add a file's module instances and their actions to its symbol table.
+
+    Imports must have been resolved.
+    """
     for part in parts_of(module):
         name, own = part.name, [each for each in part.groups if each.kind != "each"]
         if name.name[0].isupper():

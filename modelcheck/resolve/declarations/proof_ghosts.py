@@ -1,4 +1,7 @@
-"""Ghosts that only proofs have. A check drops their updates, and the lemmas that read them."""
+"""Validates `proof` variables: ghost variables that exist only in proofs.
+
+A check drops their updates, and the lemmas that read them.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from modelcheck.resolve.symbols.names import Module
 
 
 def is_for_proofs(part: object) -> bool:
-    """Whether it is a lemma that reads such a ghost."""
+    """Return true if a model node is a lemma that reads a `proof` variable."""
     return isinstance(part, Invariant) and part.lemma and any(_reads(walk(part)))
 
 
@@ -23,7 +26,7 @@ def _reads(nodes: Iterable[object]) -> Iterator[core.Read]:
 
 
 def validate_proof_ghosts(parts: Sequence[object], module: Module, collector: Collector) -> None:
-    """Refuse whatever would let a check depend on one."""
+    """Report every use that would make a check depend on a `proof` variable."""
     lemmas = [each.name for each in parts if isinstance(each, Invariant) and is_for_proofs(each)]
     spans = [each.span for each in _reads(_in_checks(parts))]
     for each in tree.nodes((module.file,)):

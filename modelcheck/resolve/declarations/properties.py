@@ -1,4 +1,4 @@
-"""Properties: from trees to core, those of templates included."""
+"""Elaborates properties from syntax trees into a model, and binds template parameters."""
 
 from __future__ import annotations
 
@@ -47,11 +47,11 @@ Lines: TypeAlias = dict[int, tuple[Scope, Condition | None]]
 
 @define(eq=False)
 class Properties:
-    """Elaborates properties.
+    """Type-checks property declarations and builds the model's properties.
 
     arguments  the names and types of each action's arguments
-    returns    the types of what each action returns
-    lines      gets for each obligation, by identity, the names that it binds and its premise
+    returns    the types of the values that each action returns
+    lines      output: the scope and the premise of each liveness obligation, by its `id`
     """
 
     terms: Elaborator
@@ -61,7 +61,7 @@ class Properties:
     lines: Lines = Factory(dict)
 
     def property(self, declared: tree.Property, module: Module, prefix: str = "") -> Property:
-        """One property; in a template its name is preceded by the instance's."""
+        """Elaborate one property declaration; `prefix` qualifies the name of one in a template."""
         name = prefix + declared.name.name
         scope = Scope(module, PROPERTY)
         doc, span = declared.doc, declared.name.span
@@ -128,7 +128,7 @@ class Properties:
         )
 
     def _event(self, event: tree.Event) -> tuple[Event | None, dict[str, Bound]]:
-        """The event, and the names it binds; after an error they stand for anything."""
+        """Elaborate an event after `on` (None after an error) and the names that it binds."""
         action = event.action.name
         written = event.names or ()
         names: dict[str, Bound] = {}
@@ -241,7 +241,10 @@ class Properties:
     # --- templates ------------------------------------------------------------------
 
     def use(self, use: tree.Use, module: Module, wants: Callable[[str], bool]) -> list[Property]:
-        """The properties of a template's instance that are wanted, named `Instance.Property`."""
+        """Instantiate a template and elaborate the properties whose names `wants` accepts.
+
+        They are named `Instance.Property`.
+        """
         entity = module.find_upper(use.template.name)
         if not isinstance(entity, TemplateEntity):
             templates = [
@@ -279,7 +282,7 @@ class Properties:
         ]
 
     def template_alone(self, entity: TemplateEntity) -> None:
-        """Check a template that may not be used anywhere, its parameters standing for anything."""
+        """Type-check a template with opaque parameters, so that unused ones are checked too."""
         instance = Module(entity.module.source, None, entity.module)
         open_parameters(entity.declaration.parameters, instance, self.terms)
         for each in entity.declaration.properties:
@@ -287,7 +290,10 @@ class Properties:
 
 
 def _common_type(types: Sequence[Type]) -> Type | None:
-    """One that has all their values as they are. A `T` and a `T?` have none: nobody converts."""
+    """Return a type that holds the values of all `types` without conversion, or None.
+
+    `T` and `T?` have no such type.
+    """
     common: Type | None = NOTHING
     for each in types:
         common = join(common, each) if common and agree(common, each) else None
@@ -297,7 +303,7 @@ def _common_type(types: Sequence[Type]) -> Type | None:
 def open_parameters(
     parameters: Sequence[tree.HeadParameter], instance: Module, terms: Elaborator
 ) -> None:
-    """Let a head's parameters stand for anything of their kind."""
+    """Bind the parameters of a template or object to opaque placeholders in `instance`."""
     for each in parameters:
         name, span = each.name.name, each.name.span
         match each:
@@ -326,7 +332,14 @@ def bind_parameters(
     collector: Collector,
     site: Site = ARGUMENT,
 ) -> None:
-    """Give a template's or object's parameters their arguments, read where it is used."""
+    """Bind the parameters of a template or object to their arguments in the table `instance`.
+
+    Unknown, missing and ill-typed arguments are reported.
+
+    what  the name of the template or object, for messages
+    user  the symbol table in which the arguments are resolved
+    at    where a missing argument is reported
+    """
     given = {each.name.name: each for each in bindings}
     known = [each.name.name for each in parameters]
     for binding in bindings:
@@ -412,7 +425,7 @@ def _bind_one(
 
 
 def _head(parameter: tree.HeadParameter) -> str:
-    """How an argument for the parameter begins: `inside(c)`, `done`."""
+    """Format the left side of an argument for the parameter, such as `inside(c)` or `done`."""
     if not isinstance(parameter, tree.FunctionParameter):
         return parameter.name.name
     return f"{parameter.name.name}({', '.join(p.name.name for p in parameter.parameters)})"

@@ -1,7 +1,7 @@
-"""A protocol's declarations, elaborated: state, actions, properties.
+"""Elaborates all declarations of a protocol: state, actions and properties.
 
-Used with parameters open, to find what is wrong with the file whatever a check
-sets, and with everything set, to make a check's model.
+This runs once with the parameters unset, to find the errors that do not depend on a check, and once
+for each check or proof with its settings, to build its model.
 """
 
 from __future__ import annotations
@@ -55,20 +55,21 @@ AXIOM = Site("an axiom", state=False)
 
 Refine: TypeAlias = Callable[["Protocol", tree.Refines], Property | None]
 Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
-"""A declaration, and the names that it sees."""
+"""A declaration, and the symbol table in which its names are resolved."""
 Budgets: TypeAlias = Mapping[str, int | None]
-"""Faults whose bound a check replaces; None is any number of steps."""
+"""The fault budgets that a check sets, by fault name; None means unlimited."""
 
 
 @define(eq=False)
 class Protocol:
-    """Elaborates one protocol's declarations in order.
+    """Elaborates one protocol's declarations in order, and assembles them into a model.
 
-    refine  elaborates a `refines`; None where it is to be left out (in an abstract protocol)
-    only    the properties that a proof is about: then nothing is elaborated that it does not need
-    alone   `let`s and effects as they are by themselves, whether anything uses them or not; ranks
-    computed  an equation for each initial value that is no constant
-    lines   what a rank may read of each line of a liveness property
+    budgets   the fault budgets that replace those of the file
+    refine    elaborates a `refines`; None to skip these, as in an abstract protocol
+    only      for a proof, the names of its properties; what it does not need is skipped
+    computed  an equation for each initial value that is not a constant
+    alone     `let`s, effects and ranking functions, elaborated whether or not they are used
+    lines     the scope and premise of each liveness line, for its ranking function
     """
 
     module: Module
@@ -105,11 +106,11 @@ class Protocol:
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
-        """The file's declarations."""
+        """The top-level declarations of the file."""
         return self.module.file.declarations if self.module.file else ()
 
     def _reads_result(self) -> bool:
-        """Whether a `step` property may read `result`, its own or that of a template."""
+        """Return true if a `step` property of the file or of a template mentions `result`."""
         templates = (
             e.declaration for e in self.module.upper.values() if isinstance(e, TemplateEntity)
         )
@@ -118,7 +119,7 @@ class Protocol:
         return any(isinstance(e, tree.Name) and e.name == "result" for e in tree.nodes(steps))
 
     def elaborate(self) -> None:
-        """Everything that a model needs."""
+        """Elaborate the state, actions and properties of the protocol and of its modules."""
         placed = list[Placed]()
         for each in self.declarations:
             if (part := part_of(each, self.module)) is None:
@@ -154,7 +155,7 @@ class Protocol:
         self._elaborate_properties(placed)
 
     def restrict(self, lines: Iterable[tree.Restriction]) -> None:
-        """Add what a check says to the file's `init` and `constraint`."""
+        """Conjoin a check's `init` and `constraint` lines with those of the file."""
         for line in lines:
             scope = Scope(self.module, INIT if line.word == "init" else CONSTRAINT)
             term, old = self.terms.condition(line.condition, scope).term, self.constraint
@@ -198,7 +199,7 @@ class Protocol:
         return self.only is None or name in self.only
 
     def unused(self) -> None:
-        """Elaborate what nothing may have used: types, lets, effects, templates, objects."""
+        """Type-check each type, parameter, `let`, effect, template and object, even if unused."""
         arguments = {a.name: tuple((b.name, b.type) for b in a.binders) for a in self.actions}
         properties = Properties(self.terms, self.collector, arguments, self.returns)
         for entity in [*self.module.upper.values(), *self.module.lower.values()]:
@@ -225,7 +226,7 @@ class Protocol:
                     pass
 
     def _part_alone(self, entity: TemplateEntity) -> None:
-        """As all that there is in a protocol."""
+        """Type-check a module template as if it were a whole protocol."""
         part = Part(tree.Use(entity.declaration.name, (), None, span=entity.span), entity)
         module = part.instance(Module(self.module.source), self.terms, alone=True)
         protocol = Protocol(module, self.terms, self.collector)
@@ -260,9 +261,10 @@ class Protocol:
     def _process(
         self, binders: tuple[core.Binder, ...], body: tuple[stmt.Statement, ...]
     ) -> tuple[int | None, str | None]:
-        """The first argument that indexes an `each` group, and the group.
+        """Return the position of the first argument that indexes an `each` group, and the group.
 
-        By its type; a number of no type that keys one by its use.
+        The group follows from the argument's type, or for a plain number from how the body uses it.
+        Return (None, None) if there is no such argument.
         """
         for position, binder in enumerate(binders):
             for owner in self.module.owners:
@@ -307,7 +309,11 @@ class Protocol:
     # --- the model ------------------------------------------------------------------
 
     def _init_lines(self) -> tuple[core.Term, ...]:
-        """A value is computed only for the choices that the lines before its first use let pass."""
+        """Return the `init` lines with the equations of computed initial values inserted.
+
+        The equations go before the first line that reads a computed variable, so that a value is
+        computed only for the choices that satisfy the earlier lines.
+        """
         computed = {
             next(e.variable for e in walk(t) if isinstance(e, core.Read)) for t in self.computed
         }
@@ -319,7 +325,7 @@ class Protocol:
         return core.Or((*held, *filter(None, [self.stops]))) if held else self.stops
 
     def model(self, settings: tuple[tuple[str, str], ...]) -> Model:
-        """The model, its bounded faults counted after the variables."""
+        """Assemble the `Model`; the counters of bounded faults are placed after the variables."""
         position = len(self.module.variables)
         actions: list[Action] = []
         for action in self.actions:
@@ -345,7 +351,10 @@ class Protocol:
 
 
 def _held_back(action: Action) -> core.Term | None:
-    """That only a limit keeps the action from a step; None for a fault, and without a limit."""
+    """Build the condition that a `limit` blocks the action after its earlier guards have passed.
+
+    Return None for a fault, and for an action without a limit.
+    """
     term: core.Term | None = None
     for each in reversed(action.guards):
         if isinstance(each, stmt.Guard) and each.limit:
@@ -360,7 +369,7 @@ def _held_back(action: Action) -> core.Term | None:
 
 
 def _indexed(name: str, part: object, seen: set[tuple[int, str]]) -> str | None:
-    """The first group whose member the name picks, also as the argument of a `let` or effect."""
+    """Return the first `each` group that `name` indexes, following calls of `let`s and effects."""
     for node in walk(part, called=False):
         match node:
             case core.Read(variable, core.Name(index)) | stmt.Place(variable, core.Name(index)) if (

@@ -1,4 +1,4 @@
-"""`by rank`: the rank of a proof's line, read with the names that the liveness property binds."""
+"""Elaborates the ranking function after `by rank`, in the scope of a liveness property's line."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from modelcheck.resolve.symbols.types import describe
 
 
 def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
-    """One for each line of each liveness property that the goal names; none without a rank."""
+    """Yield a ranking function for each line of each liveness property that a proof goal names.
+
+    Yield nothing if the goal has no `by rank`.
+    """
     if goal.rank is None:
         return
     terms, items = protocol.terms, _items(goal.rank)
@@ -39,7 +42,7 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
 
 
 def _items(rank: tree.Term) -> list[tree.Term]:
-    """The parts of a tuple. One inside it orders as its own parts do."""
+    """Flatten nested tuples into their components, which keeps the lexicographic order."""
     if isinstance(written := bare(rank), tree.TupleTerm):
         return [each for item in written.items for each in _items(item)]
     return [written]

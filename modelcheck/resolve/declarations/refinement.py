@@ -1,7 +1,7 @@
-"""`refines`: the abstract protocol at the concrete one's instance, and the mapping between them.
+"""Elaborates `refines`: instantiates the abstract protocol and builds the refinement mapping.
 
-The abstract file is elaborated anew with its sorts and parameters replaced by
-the concrete protocol's types and terms, so both speak of the same values.
+The abstract file is elaborated again with its sorts and parameters replaced by the concrete
+protocol's types and expressions, so that both use the same values.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ MAPPING = Site("a mapping", ghosts=True)
 
 
 def refine_open(concrete: Protocol, declared: tree.Refines) -> Property | None:
-    """The refinement with parameters open: for its diagnostics."""
+    """Elaborate a `refines` declaration with the parameters unset, to report its errors."""
     return refine(concrete, declared, lambda term: None)
 
 
@@ -48,7 +48,7 @@ def refine(
     declared: tree.Refines,
     constant_value: Callable[[core.Term], int | None],
 ) -> Property | None:
-    """The refinement as a property named after the abstract protocol; None after an error."""
+    """Build the refinement property, named after the abstract protocol; None after an error."""
     name = declared.protocol.name
     collector = concrete.collector
     entity = concrete.module.find_upper(name)
@@ -77,13 +77,14 @@ def refine(
         abstract = elaborate(collector, _first_usable(candidates, elaborate))
     mapping = _variables(concrete, declared, abstract)
     for variable, first in zip(entity.module.variables, entity.module.initial, strict=True):
-        if first.choice == any_value(variable.type):  # its values are listed: are they few enough?
+        if first.choice == any_value(variable.type):
+            # All values of the type will be enumerated: report it if they are too many.
             universe(abstract.terms, variable.type, variable.span or declared.span)
     if len(collector.errors) > before:
         return None
     return Refinement(
         name,
-        # What abstract callers do is not mapped.
+        # The abstract protocol's history of calls is not part of the mapping.
         evolve(abstract.model(()), history=None, equations=()),
         mapping,
         declared.liveness,
@@ -95,7 +96,10 @@ def refine(
 def _first_usable(
     candidates: Sequence[Sizes], elaborate: Callable[[Collector, Sizes], Protocol]
 ) -> Sizes:
-    """The first sizes that cause no error, such as a sum beyond 64 bits; else the last."""
+    """Return the first field sizes that elaborate without an error, or else the last ones.
+
+    Large sizes can cause errors such as a sum that exceeds 64 bits.
+    """
     for sizes in candidates[:-1]:
         trial = Collector()
         with suppress(SpecError):
@@ -113,9 +117,9 @@ def _abstract(
     collector: Collector,
     sizes: Sizes | None,
 ) -> Protocol:
-    """The abstract protocol, elaborated over the concrete one's sorts and parameters.
+    """Elaborate the abstract protocol over the concrete protocol's sorts and parameters.
 
-    sizes  for the fields that have no bound, see `abstract_fields`; None leaves them without
+    sizes  bounds for the fields that have none (see `field_sizes`); None leaves them unbounded
     """
     terms = concrete.terms
     given = {each.name.name: each for each in declared.mappings if each.field is None}
@@ -136,7 +140,8 @@ def _abstract(
     if sizes is not None:
         elaborator.types.capacities, elaborator.types.first_sizes = {}, sizes
     known = [n for n, e in module.upper.items() if isinstance(e, SortEntity | ParameterEntity)]
-    for name in known:  # what is not mapped stands for what is called alike
+    # A name without a mapping stands for the concrete protocol's equal name.
+    for name in known:
         place = given[name].name if name in given else concrete.module.find_upper(name)
         terms.uses.add(None if place is None else place.span, module.upper[name])
     for each in declared.mappings:
@@ -222,7 +227,7 @@ def _parameter(
 def _variables(
     concrete: Protocol, declared: tree.Refines, abstract: Protocol
 ) -> tuple[tuple[str | None, core.Term], ...]:
-    """A term over the concrete state for each abstract variable, in the abstract file's order."""
+    """Elaborate the mapping to (member name, expression) for each abstract variable, in order."""
     collector = concrete.collector
     wanted = abstract.module.variables
     found: dict[Variable, tuple[str | None, core.Term]] = {}
@@ -271,7 +276,10 @@ def _variables(
 
 
 def _mapped_variable(mapping: tree.Mapping, variables: list[Variable]) -> Variable | None:
-    """The abstract variable; of several groups that have it, the one whose name begins alike."""
+    """Find the abstract variable that a line of the mapping defines; None if there is none.
+
+    If several `each` groups have it, prefer the group whose name begins with the member's name.
+    """
     assert mapping.field is not None
     single = [v for v in variables if v.owner.kind != "each"]
     if any(v.owner.name == mapping.name.name for v in single):
@@ -284,7 +292,10 @@ def _mapped_variable(mapping: tree.Mapping, variables: list[Variable]) -> Variab
 
 
 def _as_mapped(variable: Variable, member: str | None = None) -> str:
-    """The left side of the variable's mapping; `member` is a name for the members of a sort."""
+    """Format an abstract variable as the left side of its line in a refinement mapping.
+
+    member  the name to use for the member of an `each` group
+    """
     if variable.owner.kind == "each":
         return f"{member or variable.owner.name[:1].lower()}.{variable.name}"
     return variable.full_name

@@ -1,4 +1,4 @@
-"""Rules: the lines, conditions and actions that have a name, by which a check leaves them out."""
+"""Named rules: the lines, conditions and actions that a check can remove with `without`."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from modelcheck.resolve.symbols.names import Module
 
 
 def rules_in(part: tree.Node | tuple[object, ...]) -> Iterator[tree.Identifier]:
-    """The names of the rules, in the order of the text; several places may share one."""
+    """Yield the rule names in a syntax tree in source order; a name may occur several times."""
     return (e.rule for e in tree.nodes(part) if isinstance(e, tree.MayBeRule) and e.rule)
 
 
 def rules_of(module: Module) -> list[str]:
-    """Those that a check of the file may leave out."""
+    """Return the names of the rules that a check of the file may remove, those of modules too."""
     assert module.file is not None
     own = (e for e in module.file.declarations if not (isinstance(e, tree.Template) and e.members))
     names = list(rules_in(tuple(own)))
@@ -29,7 +29,7 @@ def rules_of(module: Module) -> list[str]:
 def validate_rule_name(
     name: tree.Identifier, rules: Sequence[str], module: Module, collector: Collector
 ) -> bool:
-    """Whether it is one of the rules; if not, that is reported."""
+    """Return true if `name` is one of the named rules; otherwise report an error."""
     if name.name not in rules:
         help = hint(name.name, rules, f"give a line this name: `{name.name}: when ...`")
         for each in module.file.declarations if module.file else ():
@@ -42,7 +42,7 @@ def validate_rule_name(
 
 
 def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:
-    """Report names that no check could use."""
+    """Report rule names that are misplaced or reserved, and axes that name an unknown rule."""
     assert module.file is not None
     for each in tree.nodes(module.file):
         match each:

@@ -1,4 +1,7 @@
-"""Slips of whoever reads updates in order: two writes of a place, and sending its old value."""
+"""Detects mistakes that come from reading the simultaneous updates of a step as sequential.
+
+These are writing one place twice, and sending the old value of a counter that was just changed.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from modelcheck.resolve.symbols.intervals import is_number
 
 
 def warn_of_old_values(block: Sequence[stmt.Statement], collector: Collector) -> None:
-    """Of the updates of one block, in the order in which they are written."""
+    """Warn if a message sends the old value of a counter that the block changes further up."""
     counted = dict[core.Term, stmt.Place]()
     for update in (each for each in block if isinstance(each, stmt.Assign | stmt.Change)):
         place = update.place
@@ -37,7 +40,7 @@ def warn_of_old_values(block: Sequence[stmt.Statement], collector: Collector) ->
 
 
 def _carried(value: core.Term) -> Iterator[core.Read]:
-    """The variables that a message has as they are."""
+    """Yield the variable reads whose values a message contains unchanged."""
     match value:
         case core.Read():
             yield value
@@ -48,10 +51,10 @@ def _carried(value: core.Term) -> Iterator[core.Read]:
 
 
 def refuse_double_writes(block: Sequence[stmt.Statement], collector: Collector) -> None:
-    """Two updates of one place in one block that cannot both take effect.
+    """Report two updates of one place in one block that cannot both take effect.
 
-    What depends on values (two members that may be equal, a branch) is
-    judged when the step is taken.
+    Conflicts that depend on values (two members that may be equal, a branch) are detected when the
+    step is taken.
     """
     seen: dict[stmt.Place, stmt.Assign | stmt.Change] = {}
     for statement in block:

@@ -1,4 +1,4 @@
-"""The state block: owners, variables, initial values."""
+"""Elaborates the `state` block: groups, variables and initial values."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ from modelcheck.resolve.symbols.types import WIDEST_BIT_SET, describe
 from modelcheck.source import Span
 
 LARGEST_KEY = 1 << 17
-"""A map or `each` group has at most this many keys."""
+"""The maximum number of keys of a map or an `each` group."""
 
 INITIAL = Site("an initial value", state=False)
 CHOICE = Site("an initial choice", state=False)
@@ -54,7 +54,7 @@ CHOICE = Site("an initial choice", state=False)
 
 @define(eq=False)
 class StateBlock:
-    """Elaborates the variables of a protocol or an object into its module."""
+    """Elaborates the state variables of a protocol or object and adds them to its symbol table."""
 
     terms: Elaborator
     collector: Collector
@@ -62,7 +62,7 @@ class StateBlock:
     _waiting: list[tuple[tree.Variable, Variable, tree.Identifier | None]] = Factory(list)
 
     def groups(self, state: tree.State) -> None:
-        """All groups of a `state` block."""
+        """Declare all groups of a `state` block with their variables."""
         seen: dict[str, Span] = {
             owner.name: owner.span
             for owner in self.module.owners
@@ -102,7 +102,8 @@ class StateBlock:
             )
             key = Range(0, 0)
         called = name.name
-        if self.module.file is None:  # a part has its own name for the type
+        if self.module.file is None:
+            # A module has its own name for the key type. Use the protocol's name.
             called = getattr(key.declared if is_number(key) else key, "name", called)
         known = (each for each in self.module.owners if each.name == called)
         return next(known, None) or self._add(Owner(called, "each", key, span=name.span))
@@ -117,7 +118,7 @@ class StateBlock:
         owner: Owner,
         member: tree.Identifier | None = None,
     ) -> None:
-        """The variables of one owner, in order; `begin` gives them their initial values."""
+        """Declare the variables of one group in order; `begin` sets their initial values later."""
         seen = {v.name: v.span for v in self.module.variables if v.owner is owner and v.span}
         for each in variables:
             name = each.name
@@ -152,9 +153,10 @@ class StateBlock:
             self._waiting.append((each, variable, member))
 
     def begin(self, init: list[core.Term] | None = None) -> None:
-        """The initial values, when all variables are known.
+        """Elaborate the initial values, once all variables have been declared.
 
-        init  gets an equation for each value that reads the member or the state; None: none may
+        init  output: an equation for each value that reads the member or the state; if None,
+              such values are errors
         """
         for declared, variable, member in self._waiting:
             first = Initial(choice=any_value(variable.type))
@@ -170,7 +172,7 @@ class StateBlock:
     def _equation(
         self, declared: tree.Variable, variable: Variable, member: tree.Identifier | None
     ) -> core.Term | None:
-        """That the variable has its initial value; None if that is a constant."""
+        """Build the equation between a variable and its initial value; None for a constant."""
         written, type_ = declared.initial, variable.type
         words = (each for each in tree.nodes((written,)) if isinstance(each, tree.Name | tree.Call))
         if written is None or not any(words):
@@ -227,7 +229,7 @@ class StateBlock:
         return Initial(initial, choice)
 
     def _is_volatile(self, declared: tree.Variable) -> bool:
-        """While no check is chosen: whether it is in any."""
+        """Return true if a variable is volatile in this check, or in any if none is chosen yet."""
         if declared.rule is not None and not self.terms.closed:
             return True
         return (declared.modifier == "volatile") != self.terms.leaves_out(declared, self.module)
@@ -235,7 +237,10 @@ class StateBlock:
     def _open_start(
         self, declared: tree.Variable, variable: Variable, first: Initial
     ) -> core.Term | None:
-        """That the variable begins so, if that depends on a set or map that a proof leaves open."""
+        """Build an `init` line for an initial value that reads a set or map left open by a proof.
+
+        Return None for any other initial value.
+        """
         read = read_in(first.choice or first.value) if self.terms.general else None
         if read is None:
             return None
@@ -260,7 +265,7 @@ class StateBlock:
     def _choice(
         self, written: tree.Domain, type_: Type, declared: tree.Variable, scope: Scope
     ) -> core.Domain:
-        """Among what a variable begins, as values of its type."""
+        """Elaborate the domain from which a variable's initial value is chosen."""
         choice, of = domain_of(self.terms, written, scope)
         if isinstance(type_, Option) and agree(type_.item, of) and not isinstance(of, Nothing):
             binder = core.Binder("<choice>", choice, type=of, span=written.span)
@@ -279,7 +284,7 @@ class StateBlock:
         return choice
 
     def initial(self, term: tree.Term, type_: Type, scope: Scope, depth: int = 0) -> core.Term:
-        """An initial value; for a map, also the value at every key."""
+        """Elaborate an initial value. For a map, one entry's value may stand for all keys."""
         if isinstance(type_, Map):
             value = None if _is_no_map(term) else self.terms.term(term, scope, type_)
             if (
@@ -288,14 +293,14 @@ class StateBlock:
                 or _belongs_inside(value.type, type_)
             ):
                 inner = self.initial(term, type_.value, scope, depth + 1)
-                # No name of the language looks like this one, so it captures nothing.
-                # Its type is that of the entries, which need not fit the declared one.
+                # This name cannot be written in a file, so it captures no user's name.
+                # The map gets the type of its entries, which need not fit the declared type.
                 entries = Map(type_.key, inner.type)
                 return core.MapOf(f"<key {depth}>", inner, type=entries, span=term.span)
             return self.terms.fit(value, type_, term.span)
         return self.terms.wanted(term, scope, type_)
 
-    # --- judgements that need everything set ------------------------------------------
+    # --- validation that needs the settings --------------------------------------------
 
     def _judge_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
         if not self.terms.closed:
@@ -328,7 +333,7 @@ class StateBlock:
         )
 
     def _judge_width(self, type_: Type, span: Span, copies: int) -> None:
-        """Judge a part of a variable's type, of which each state has so many copies."""
+        """Report sets and maps in a type that are too large, given `copies` of it in a state."""
         match type_:
             case Set(element, bound):
                 count = cardinality(element) if is_finite(element) else 0
@@ -401,7 +406,7 @@ class StateBlock:
                 return
 
     def _judge_first(self, value: Value, type_: Type, declared: tree.Variable, span: Span) -> bool:
-        """Whether the variable may begin like this; if not, that is reported."""
+        """Return true if an initial value fits the variable's type; otherwise report an error."""
         outside = misfit(type_, value)
         if outside is not None:
             self.collector.error(
@@ -416,7 +421,7 @@ class StateBlock:
 
 
 def _checked(variable: Variable, value: core.Term, span: Span) -> core.Term:
-    """The value, with a runtime error if it does not fit the variable's type."""
+    """Wrap an expression so that it raises a runtime error if it does not fit the variable."""
     # The argument of a function is checked against the type of its parameter.
     type_ = variable.type
     argument = core.Name(variable.name, type=type_)
@@ -425,7 +430,7 @@ def _checked(variable: Variable, value: core.Term, span: Span) -> core.Term:
 
 
 def _all_fit(variable: Variable, choice: core.Domain, span: Span) -> core.Term:
-    """An expression that is true, or has a runtime error if a choice does not fit the variable."""
+    """Build a true expression that raises a runtime error if a choice does not fit the variable."""
 
     def fits(value: core.Term) -> core.Term:
         return core.Let("<value>", _checked(variable, value, span), core.Truth(True), type=BOOL)
@@ -440,7 +445,7 @@ def _all_fit(variable: Variable, choice: core.Domain, span: Span) -> core.Term:
 
 
 def _is_no_map(term: tree.Term) -> bool:
-    """Whether the term is seen to be no map: its parts are typed by what stands at a key."""
+    """Return true if the syntax alone shows that an expression is not a map."""
     match term:
         case tree.Parenthesized(inner):
             return _is_no_map(inner)
@@ -453,7 +458,7 @@ def _is_no_map(term: tree.Term) -> bool:
 
 
 def _belongs_inside(map_: Map, whole: Map) -> bool:
-    """Whether a map's type is that of values of the whole, rather than of the whole itself."""
+    """Return true if `map_` is the type of entries nested in `whole`, not of `whole` itself."""
     if agree(map_, whole):
         return False
     inner = whole.value
@@ -463,7 +468,7 @@ def _belongs_inside(map_: Map, whole: Map) -> bool:
 
 
 def shown_misfit(kind: str, type_: Type, value: Value) -> str:
-    """A value that does not fit its type, and why: "5, outside 0..2"."""
+    """Format a value that does not fit its type, with the reason: "5, outside 0..2"."""
     if kind == "range" and isinstance(type_, Range):
         return f"{show(type_, value)}, outside {type_.low}..{type_.high}"
     assert isinstance(type_, Set | Bag | Seq)
@@ -471,13 +476,13 @@ def shown_misfit(kind: str, type_: Type, value: Value) -> str:
 
 
 def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:
-    """The value of a closed term; None, with a diagnostic, if it has none."""
+    """Evaluate a constant expression; on a runtime error report a diagnostic and return None."""
     value: Value | None = _evaluated(Evaluators().of(term), collector, span)
     return value
 
 
 def _evaluated(meaning: Evaluator, collector: Collector, span: Span) -> Any:
-    """What a closed meaning gives; None, with a diagnostic, if that is nothing."""
+    """Run an evaluator without a state; on a runtime error report it and return None."""
     try:
         return meaning(Frame((), {}))
     except Failed as failed:

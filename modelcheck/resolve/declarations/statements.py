@@ -1,4 +1,4 @@
-"""Statements: bodies of actions, effects and operations, from trees to core statements."""
+"""Type-checks the bodies of actions, effects and operations, and builds model statements."""
 
 from __future__ import annotations
 
@@ -32,7 +32,12 @@ from modelcheck.source import Span
 
 @define
 class BodyWrites:
-    """What a body was seen to write, and to return."""
+    """A record of the writes and returned values found while elaborating a body.
+
+    real     the first write of an ordinary variable
+    ghost    the first write of a ghost variable
+    returns  the types of the returned values
+    """
 
     real: Span | None = None
     ghost: Span | None = None
@@ -41,10 +46,10 @@ class BodyWrites:
 
 @define(eq=False)
 class Statements:
-    """Elaborates bodies.
+    """Elaborates the statements of actions, effects and operations.
 
-    markers    elaborates what tells of calls and returns; None in an operation of an object
-    result     of that operation, its type
+    markers  elaborates `call`, `return` and `abandon`; None inside an operation of an object
+    result   inside an operation, its declared result type
     """
 
     terms: Elaborator
@@ -61,9 +66,10 @@ class Statements:
         written: BodyWrites,
         condition_ghost: Span | None = None,
     ) -> tuple[stmt.Statement, ...]:
-        """A block in order; names bound in it are known to the statements after.
+        """Elaborate a list of statements in order; each sees the names bound by earlier ones.
 
-        condition_ghost  where a surrounding condition read a ghost: then only ghosts may be written
+        written          output: the writes and returned values of the statements
+        condition_ghost  where an enclosing condition reads a ghost; then only ghosts may be written
         """
         done: list[stmt.Statement] = []
         for statement in statements:
@@ -72,7 +78,8 @@ class Statements:
             more, after = self.statement(statement, scope, written, condition_ghost)
             if statement.rule is None:
                 scope = after
-            else:  # nothing may rely on a rule: it binds no names
+            else:
+                # A check may remove a named rule, so it binds no names.
                 more = more[:1] if isinstance(statement, tree.When) else more
             done += more
         refuse_double_writes(done, self.collector)
@@ -87,7 +94,7 @@ class Statements:
         written: BodyWrites,
         condition_ghost: Span | None,
     ) -> tuple[list[stmt.Statement], Scope]:
-        """One statement, and the scope of what follows it."""
+        """Elaborate one statement; return its model statements and the scope that follows it."""
         terms = self.terms
         span = statement.span
         match statement:
@@ -175,14 +182,14 @@ class Statements:
         written: BodyWrites,
         condition_ghost: Span | None,
     ) -> tuple[stmt.Statement, ...]:
-        """The body of an `if` or `for`; that it has no guards is the parser's to say."""
+        """Elaborate the body of an `if` or `for`, in which the parser allows no guards."""
         assert not any(isinstance(each, tree.When) for each in statements)
         return self.body(statements, scope, written, condition_ghost)
 
     # --- places ---------------------------------------------------------------------
 
     def place(self, term: tree.Term, scope: Scope) -> stmt.Place | None:
-        """Where an update writes; None after an error."""
+        """Elaborate the target on the left side of an update; return None after an error."""
         anywhere = scope.at(_site(scope, "a place", ghosts=True))
         value = self.terms.term(term, anywhere)
         if isinstance(value.type, Nothing):
@@ -222,7 +229,7 @@ class Statements:
         if place.variable.for_proofs and terms.is_for_check:
             return []
         self._note(place.variable, update.place.span, written, condition_ghost)
-        # Under a condition that reads a ghost the whole update was reported.
+        # Under a condition that reads a ghost, the whole update has been reported already.
         ghosts = place.variable.ghost or condition_ghost is not None
         reading = scope.at(_site(scope, "an update of an ordinary variable", ghosts=ghosts))
         if not ghosts:
@@ -292,7 +299,7 @@ class Statements:
         return [stmt.Change(place, operator, value, span=span)]
 
     def _judge_ghost_index(self, place: tree.Term, scope: Scope) -> None:
-        """A real variable's place may not be found through a ghost."""
+        """Report an update of an ordinary variable whose index or key reads a ghost."""
         with_ghost = scope.at(_site(scope, "the place of an update", ghosts=True))
         with self.terms.watch() as reads:
             self.terms.term(place, with_ghost)
@@ -388,7 +395,8 @@ class Statements:
         condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
         volatile = [v for v in module.variables if v.owner in owners and v.volatile]
-        # Rules may make all of them durable, and a part does not know what its user has.
+        # This is no error if `without` may have made all variables durable, or in a module, which
+        # does not know the variables of the protocol that uses it.
         if not volatile and (self.terms.closed or (module.file is None and self.markers)):
             return []
         if not volatile:
@@ -533,7 +541,10 @@ class Statements:
         return made, written
 
     def effect_alone(self, entity: EffectEntity) -> tuple[stmt.Effect, ...]:
-        """An effect that may not be used anywhere; none after an error."""
+        """Elaborate an effect for its declared parameter types, even if nothing calls it.
+
+        Return a tuple of that one effect, or () after an error.
+        """
         types = parameter_types(self.terms, entity.declaration.parameters, entity.module)
         made = self._effect(entity, types, tuple(False for _ in types), entity.span)
         return () if made is None else made[:1]
@@ -546,7 +557,7 @@ def _operator(update: tree.Update) -> Span:
 
 
 def _as_place(value: core.Term) -> stmt.Place | None:
-    """The place whose value the term reads."""
+    """Convert an expression that reads a variable, or a part of one, to an update target."""
     match value:
         case core.Read(variable, index):
             return stmt.Place(variable, index, (), type=value.type)
@@ -561,7 +572,7 @@ def _as_place(value: core.Term) -> stmt.Place | None:
 
 
 def _of_several_types(value: core.Term) -> Span | None:
-    """The union with a field on the way that is an option in some of the possible forms only."""
+    """Return the span of an accessed union whose field only some variants make optional."""
     while isinstance(value, core.Get | core.Lookup | core.At):
         match value:
             case core.Get(inner, _) | core.Lookup(inner, _) | core.At(inner, _):

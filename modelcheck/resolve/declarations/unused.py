@@ -23,9 +23,9 @@ from modelcheck.resolve.symbols.variables import written
 
 
 def warn_of_unused(protocol: Protocol) -> None:
-    """A warning for each name that nothing uses, and each variable that nothing reads.
+    """Warn of each name that nothing uses, and each variable that nothing reads.
 
-    A file without a property or without a check is still being written: there is none for it.
+    A file without a property or without a check is still being written, so it gets no warnings.
     """
     checked = any(isinstance(each, tree.Check) for each in protocol.declarations)
     if not protocol.properties or not checked:
@@ -80,7 +80,7 @@ def _advice(variable: Variable) -> tuple[str, str]:
 def _unused_names(
     module: Module, declarations: tuple[tree.AnyDeclaration, ...]
 ) -> Iterator[tuple[str, tree.Identifier]]:
-    """What kind of thing each is, and its name where it is declared."""
+    """Yield the kind, in words, and the declaring identifier of each unused name."""
     used = set(_used(module, declarations))
     for each in declarations:
         for what, name in _declared(each):
@@ -91,7 +91,7 @@ def _unused_names(
 
 
 def _declared(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
-    """The names that a declaration gives to the file, actions and properties aside."""
+    """Yield the file-level names that a declaration introduces, except actions and properties."""
     match each:
         case tree.Import():
             yield from (("imported", name) for name in each.names)
@@ -110,7 +110,7 @@ def _declared(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]
 
 
 def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
-    """The names that are known inside a declaration only, and have no other use than to be read."""
+    """Yield the local `let`s of a declaration, and its parameters if it is a `let` or effect."""
     if isinstance(each, tree.Let | tree.Effect):
         yield from (("parameter", parameter.name) for parameter in each.parameters or ())
     for part in tree.nodes(each):
@@ -119,13 +119,13 @@ def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
 
 
 def _forms(module: Module, name: str) -> list[str]:
-    """The forms of a type: who uses one of them uses the type."""
+    """Return the variant names of a type; a use of a variant counts as a use of the type."""
     type_ = module.upper.get(name)
     return [n for n, e in module.upper.items() if isinstance(e, FormEntity) and type_ in e.types]
 
 
 def _used(module: Module, declarations: tuple[tree.AnyDeclaration, ...]) -> Iterator[str]:
-    """The names that stand anywhere but where they are declared or set."""
+    """Yield every name that occurs other than where it is declared or set."""
     for each in tree.nodes(declarations):
         match each:
             case (
@@ -150,7 +150,7 @@ def _used(module: Module, declarations: tuple[tree.AnyDeclaration, ...]) -> Iter
 
 
 def _taken_over(abstract: object, mappings: tuple[tree.Mapping, ...]) -> Iterator[str]:
-    """Sorts and parameters that stand for those of the abstract protocol that are called alike."""
+    """Yield the abstract sorts and parameters that a refinement maps implicitly, by equal name."""
     mapped = {each.name.name for each in mappings if each.field is None}
     if isinstance(abstract, ProtocolEntity):
         for name, entity in abstract.module.upper.items():
@@ -162,7 +162,7 @@ def _taken_over(abstract: object, mappings: tuple[tree.Mapping, ...]) -> Iterato
 
 
 def _read(protocol: Protocol) -> set[Variable]:
-    """The variables that something depends on, other than their own next value."""
+    """Return the variables that are read anywhere other than in their own update."""
     found: set[Variable] = set()
     seen: set[int] = set()
     everything = (
@@ -180,7 +180,8 @@ def _read(protocol: Protocol) -> set[Variable]:
             case stmt.Assign(place, value) | stmt.Change(place, _, value):
                 stack += [(place, None), (value, place.variable)]
             case Refinement():
-                stack.append((part.mapping, None))  # what it reads beside belongs to another state
+                # Only the mapping reads this protocol's state; the rest reads the abstract state.
+                stack.append((part.mapping, None))
             case core.Function() | stmt.Effect():
                 if id(part) not in seen:
                     seen.add(id(part))

@@ -1,4 +1,4 @@
-"""Binders and what goes through them: domains, quantifiers, `count`, `sum`, `the`."""
+"""Type-checks binders, their domains, and the quantifiers, including `count`, `sum` and `the`."""
 
 from __future__ import annotations
 
@@ -27,20 +27,21 @@ from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
 LARGEST_SUBSET_BASE = 16
-"""A domain of subsets has two to the power of this many members at most."""
+"""The maximum size of a set whose subsets a binder may enumerate."""
 
 
 def bind(
     e: ElaborationContext, binders: Sequence[tree.Binder], scope: Scope
 ) -> tuple[tuple[core.Binder, ...], Scope]:
-    """The binders in order, and the scope of what they bind."""
+    """Elaborate binders such as `x in S where P` in order; return them and the extended scope."""
     done: list[core.Binder] = []
     for each in binders:
         name = each.name.name
         with e.watch() as reads:
             domain, type_ = domain_of(e, each.domain, scope)
         e.refuse_shadowing(name, each.name.span, scope)
-        # Where ghosts may not be read, this one was reported: what is bound is no second mistake.
+        # Where ghosts may not be read, the read has been reported already. Do not report each use
+        # of the bound name as well.
         ghost = reads.ghost is not None and scope.site.ghosts
         scope = scope.bind(name, Bound(type_, each.name.span, ghost))
         e.uses.add(each.name.span, scope.names[name])
@@ -55,7 +56,7 @@ def bind(
 
 
 def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple[core.Domain, Type]:
-    """What a binder goes through, and the type of its values."""
+    """Elaborate the domain that a binder ranges over; return it and its element type."""
     match domain:
         case tree.InTerm(term):
             collection = e.term(term, scope)
@@ -106,7 +107,7 @@ def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span) -> 
 
 
 def subsets_of(element: Type, span: Span) -> core.Subsets:
-    """All sets over a type."""
+    """Build the domain of all sets of values of a type."""
     return core.Subsets(core.Universe(element, type=Set(element), span=span), span=span)
 
 
@@ -128,16 +129,17 @@ def _subsets(
 
 
 def _as_set(domain: core.Domain, element: Type) -> core.Term:
-    """The values that a domain goes through."""
+    """Convert a domain to an expression for the set of its values."""
     if isinstance(domain, core.Values) and isinstance(domain.term.type, Set | Nothing):
         return domain.term
-    # No name of the language looks like this one, so it captures nothing.
+    # This name cannot be written in a file, so it captures no user's name.
     binder = core.Binder("<member>", domain, type=element, span=domain.span)
     member = core.Name(binder.name, type=element, span=domain.span)
     return core.Collect(member, (binder,), type=Set(element), span=domain.span)
 
 
 def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> core.Term:
+    """Elaborate a `forall`, `exists`, `count`, `sum` or `the` expression."""
     binders, inner = bind(e, term.binders, scope)
     span = term.span
     match term.quantifier:
@@ -154,7 +156,8 @@ def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> co
             return e.within_64_bits(core.Count(binders, body, type=type_, span=span), span)
         case "sum":
             body = e.number(term.body, inner)
-            if isinstance(body.type, Nothing):  # of no value at all, unless an error was told
+            if isinstance(body.type, Nothing):
+                # The sum is empty, or an error has been reported already.
                 return core.Sum(binders, body, type=Range(0, 0), span=span)
             type_ = intervals.times(_choices(e, binders), body.type)
             return e.within_64_bits(core.Sum(binders, body, type=type_, span=span), span)
@@ -186,7 +189,7 @@ def _is_over_a_bag(binder: core.Binder) -> bool:
 
 
 def _choices(e: ElaborationContext, binders: Sequence[core.Binder]) -> int | None:
-    """At most how many choices there are; None if that is not known."""
+    """Return an upper bound on the number of bindings of the binders; None if it is unknown."""
     total = 1
     for binder in binders:
         count: int | None

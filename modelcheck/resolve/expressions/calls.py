@@ -1,4 +1,4 @@
-"""Calls of the language's functions and of the file's, each made once per kind of argument."""
+"""Type-checks calls of built-in functions and of `let`s, which are specialised by argument type."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ from modelcheck.source import Span
 
 
 def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
+    """Elaborate a call of a `let`, a template's function parameter or a built-in function."""
     name = term.function.name
     if name in scope.names:
         e.collector.error(
@@ -108,7 +109,7 @@ _METHODS = {
 
 
 def instead_of_method(name: str, arguments: Sequence[tree.Term], module: Module) -> str | None:
-    """What to write for `s.add(x)`; None if the name has no dot."""
+    """Return a hint on what to write for a method call such as `s.add(x)`; None without a dot."""
     subject, _, method = name.rpartition(".")
     if offered := [each for each in module.lower_names() if each.startswith(f"{subject}.")]:
         return hint(name, offered)
@@ -170,6 +171,7 @@ def _apply_builtin(e: ElaborationContext, name: str, term: tree.Call, scope: Sco
 def wrong_count(
     e: ElaborationContext, name: str, span: Span, declared: Span, given: int, wanted: int | None
 ) -> None:
+    """Report a call with the wrong number of arguments; `wanted` None omits the right number."""
     takes = "arguments" if wanted is None else number_of(wanted, "argument")
     e.collector.error(
         "function-arguments",
@@ -201,6 +203,7 @@ def apply_let(
     span: Span,
     scope: Scope,
 ) -> core.Term:
+    """Type-check the arguments of a `let` and build the call of its specialised function."""
     if len(arguments) != len(entity.parameters):
         wrong_count(e, entity.name, span, entity.span, len(arguments), len(entity.parameters))
         for argument in arguments:
@@ -269,7 +272,7 @@ def _judge_reads(e: ElaborationContext, name: str, reads: Reads, span: Span, sco
 def parameter_types(
     e: ElaborationContext, parameters: Sequence[tree.HeadParameter], module: Module
 ) -> tuple[Type, ...]:
-    """The types of a `let`'s or effect's parameters, which are all values."""
+    """Resolve the parameter types of a `let`, effect or operation; report non-value parameters."""
     types: list[Type] = []
     for each in parameters:
         if isinstance(each, tree.ValueParameter):
@@ -289,7 +292,10 @@ def parameter_types(
 def function(
     e: ElaborationContext, entity: LetEntity, types: tuple[Type, ...], span: Span
 ) -> tuple[core.Function, Reads] | None:
-    """The `let` for arguments of these types; made once for each. None after an error."""
+    """Specialise a `let` for the given argument types, with memoisation.
+
+    Return the function and what its body reads, or None after an error.
+    """
     key = (entity, types)
     if key in e._functions:
         return e._functions[key]
@@ -304,7 +310,8 @@ def function(
         )
         return None
     if not all(isinstance(each, tree.ValueParameter) for each in entity.parameters):
-        return None  # reported where the parameters' types are found
+        # `parameter_types` has reported this.
+        return None
     written = entity.renamed or tuple(p.name for p in entity.parameters)
     names = tuple(each.name for each in written)
     scope = Scope(entity.module, Site("a `let`", ghosts=True))

@@ -1,4 +1,4 @@
-"""Upper-case words: constructors and their arguments, parameters, types as sets of their values."""
+"""Type-checks upper-case names in expressions: constructors, parameters and types used as sets."""
 
 from __future__ import annotations
 
@@ -38,12 +38,13 @@ from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
 LARGEST_DOMAIN = 1 << 20
-"""More values than this are not gone through."""
+"""The maximum number of values in a domain that is enumerated."""
 
 
 def upper_word(
     e: ElaborationContext, term: tree.Upper, scope: Scope, hint: Type | None
 ) -> core.Term:
+    """Elaborate an upper-case name: a parameter, a constructor, or a type as a set of values."""
     name, span = term.name, term.span
     entity = scope.module.find_upper(name)
     e.uses.add(span, entity)
@@ -82,6 +83,7 @@ def upper_word(
 
 
 def unknown_upper(e: ElaborationContext, name: str, span: Span, scope: Scope) -> None:
+    """Report an undeclared upper-case name, and suggest similar names."""
     help_ = (
         did_you_mean(name, scope.module.upper_names())
         or "declare it: a `param`, a form of a `type`, or a `sort`"
@@ -95,7 +97,7 @@ def unknown_upper(e: ElaborationContext, name: str, span: Span, scope: Scope) ->
 
 
 def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
-    """A type as the set of its values."""
+    """Build the set of all values of a type; report an error if it is infinite or too large."""
     if isinstance(type_, Nothing):
         return e.wrong(span)
     if e.closed:
@@ -115,6 +117,7 @@ def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
 
 
 def too_wide(e: ElaborationContext, span: Span, headline: str) -> None:
+    """Report a domain that has too many values to enumerate."""
     e.collector.error(
         "domain-too-wide",
         headline,
@@ -125,6 +128,7 @@ def too_wide(e: ElaborationContext, span: Span, headline: str) -> None:
 
 
 def make(e: ElaborationContext, term: tree.Make, scope: Scope, hint: Type | None) -> core.Term:
+    """Elaborate a constructor applied to arguments, such as `Vote(n, t)`."""
     name = term.form.name
     entity = scope.module.find_upper(name)
     e.uses.add(term.form.span, entity)
@@ -157,7 +161,7 @@ def make(e: ElaborationContext, term: tree.Make, scope: Scope, hint: Type | None
 def _union_meant(
     e: ElaborationContext, form: FormEntity, hint: Type | None, span: Span
 ) -> TypeEntity:
-    """Of several unions with this form, the one that is wanted here."""
+    """Choose, by the expected type, among the unions that have a variant of this name."""
     if not form.others:
         return form.type
     while isinstance(hint, Option | Set | Bag | Seq):
@@ -215,6 +219,7 @@ def wrong_arguments(
 
 
 def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Term:
+    """Elaborate a `with` expression, which copies a record and replaces some of its fields."""
     subject = e.term(term.subject, scope)
     type_ = subject.type
     if not isinstance(type_, Union):
@@ -227,7 +232,7 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
             )
         return e.wrong(term.span)
     every = frozenset(range(len(type_.forms)))
-    # Where no form is possible nothing is ever evaluated: any field will do.
+    # If no variant is possible, the expression is never evaluated, so allow any field.
     possible = scope.facts.get(subject, every) or every
     fields: list[tuple[str, core.Term]] = []
     seen: set[str] = set()
@@ -272,11 +277,13 @@ def _declared_at(entity: TypeEntity, form: str) -> Span:
 
 
 def number_of(count: int, noun: str) -> str:
+    """Format a count with a noun: "no arguments", "one argument", "2 arguments"."""
     words = {0: f"no {noun}s", 1: f"one {noun}"}
     return words.get(count, f"{count} {noun}s")
 
 
 def big(count: int) -> str:
+    """Format a count with thousands separators, or as a power of two if it is huge."""
     if count < 10**15:
         return f"{count:,}"
     return f"about 2^{count.bit_length() - 1}"

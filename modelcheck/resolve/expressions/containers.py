@@ -1,4 +1,4 @@
-"""Terms that make, join and ask sets, bags, sequences and maps."""
+"""Type-checks the expressions that build, combine and query sets, bags, sequences and maps."""
 
 from __future__ import annotations
 
@@ -30,6 +30,7 @@ from modelcheck.source import Span
 def set_literal(
     e: ElaborationContext, term: tree.SetLiteral, scope: Scope, hint: Type | None
 ) -> core.Term:
+    """Elaborate `{a, b}` as a set, or as a bag if the expected type `hint` is a bag."""
     element = hint.element if isinstance(hint, Set | Bag) else None
     items, type_ = _items(e, term.items, scope, element)
     if isinstance(hint, Bag):
@@ -40,6 +41,7 @@ def set_literal(
 def seq_literal(
     e: ElaborationContext, term: tree.SeqLiteral, scope: Scope, hint: Type | None
 ) -> core.Term:
+    """Elaborate a sequence literal, `[a, b]`."""
     element = hint.element if isinstance(hint, Seq) else None
     items, type_ = _items(e, term.items, scope, element)
     return core.SeqOf(items, type=Seq(type_, len(items)), span=term.span)
@@ -72,6 +74,7 @@ def _items(
 
 
 def map_term(e: ElaborationContext, term: tree.Each, scope: Scope, hint: Type | None) -> core.Term:
+    """Elaborate a map comprehension, `each k in K: value`."""
     (binder,), inner = bind(e, (term.binder,), scope)
     domain = binder.domain
     if (
@@ -96,7 +99,7 @@ def map_term(e: ElaborationContext, term: tree.Each, scope: Scope, hint: Type | 
 
 
 def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -> bool:
-    """Whether the term is a sequence; if not, that is reported."""
+    """Return true if an expression has a sequence type; otherwise report an error."""
     if isinstance(term.type, Seq):
         return True
     if not isinstance(term.type, Nothing):
@@ -110,6 +113,7 @@ def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -
 
 
 def slice_of(e: ElaborationContext, term: tree.Slice, scope: Scope) -> core.Term:
+    """Elaborate a slice of a sequence between two positions, of which the last is optional."""
     subject = e.term(term.subject, scope)
     sliced = is_sequence(e, subject, term.subject.span, "has no positions")
     low = e.number(term.low, scope)
@@ -120,6 +124,7 @@ def slice_of(e: ElaborationContext, term: tree.Slice, scope: Scope) -> core.Term
 
 
 def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term:
+    """Elaborate `x[i]`: a map lookup, a sequence element, or the multiplicity in a bag."""
     subject = e.term(term.subject, scope)
     type_ = subject.type
     match type_:
@@ -149,6 +154,7 @@ def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term
 
 
 def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
+    """Elaborate a membership test, `x in S`, or its negation."""
     items = getattr(bare(term.collection), "items", ())
     shared = any(is_shared_form(each, scope.module) for each in items)
     hint = Set(e.term(term.element, scope).type) if shared else None
@@ -171,6 +177,7 @@ def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
 
 
 def subset(e: ElaborationContext, term: tree.Subset, scope: Scope) -> core.Term:
+    """Elaborate a subset test, `a subset b`."""
     left, right = e.operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
@@ -192,6 +199,7 @@ def combine(
     term: tree.Binary,
     scope: Scope,
 ) -> core.Term:
+    """Elaborate the `union`, `minus` or `intersect` of two sets."""
     left, right = e.operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
@@ -208,7 +216,8 @@ def combine(
     if joined is None:
         return mixed(e, left.type, right.type, term, operator)
     type_ = joined if operator == "union" else left.type
-    # What two named ranges have in common belongs to neither: the order must not decide.
+    # The intersection of two named ranges belongs to neither, so that its type does not depend on
+    # the order of the operands.
     elements = element_type(left.type), element_type(right.type)
     ranges = {each.declared for each in elements if is_number(each) and each.declared}
     if isinstance(element_type(type_), Nothing) or (operator == "intersect" and len(ranges) > 1):
@@ -219,7 +228,7 @@ def combine(
 def mixed(
     e: ElaborationContext, left: Type, right: Type, term: tree.Binary | tree.Subset, operator: str
 ) -> core.Term:
-    """Two collections whose elements differ."""
+    """Report an operator on collections of different element types; return an error placeholder."""
     e.collector.error(
         "operands-differ",
         f"{describe(left)} and {describe(right)} under `{operator}`",

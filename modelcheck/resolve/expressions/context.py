@@ -1,14 +1,13 @@
 """The context of type checking: diagnostics, coercions, and the variables read.
 
-`ElaborationContext` is the part of the elaborator that the kinds of terms share; the
-kinds themselves are functions in the modules beside this one, and `terms`
-joins them. One walk does names, types and intervals. It runs twice: once for
-the file with parameters open, where it finds what is wrong whatever a check
-sets, and once for each check with everything set, where types are finite and
-intervals exact.
+`ElaborationContext` is the part of the elaborator that all kinds of expressions share. Each kind is
+a function in a neighbouring module, and `modelcheck/resolve/expressions/terms.py` dispatches to
+them. One traversal resolves names, types and intervals. It runs once for the file with its
+parameters unset ("open"), to find the errors that do not depend on a check, and once for each check
+with everything set ("closed"), when types are finite and intervals exact.
 
-A term that has an error becomes `core.Truth(False)` of type `Nothing`, which
-agrees with everything: one mistake, one diagnostic.
+An expression with an error becomes a placeholder of type `Nothing`, which agrees with every type,
+so that one mistake gives one diagnostic.
 """
 
 from __future__ import annotations
@@ -51,7 +50,7 @@ CLOSED = Site("a constant term", state=False)
 
 @define
 class Reads:
-    """What a term was seen to read: the first place of each kind."""
+    """The first source position at which an expression reads the state, a ghost or `result`."""
 
     state: Span | None = None
     ghost: Span | None = None
@@ -60,12 +59,14 @@ class Reads:
 
 @define(eq=False)
 class ElaborationContext(ABC):
-    """Elaborates the terms of one file, open or with one check's settings.
+    """The shared state and helpers for type-checking the expressions of one file.
 
-    closed          whether every parameter has a value and every sort a size
-    general         whether it is a proof's: what that generalises has none all the same
-    for_proof       whether it makes the model of a proof, or of a finite instance of one
-    parameter_term  what a parameter stands for
+    closed          whether the settings of a check or proof are applied
+    sort            returns the type that a sort stands for
+    parameter_term  returns the expression that a parameter stands for
+    constant_value  evaluates a constant number; returns None if it has no value yet
+    general         whether a proof leaves some sorts or parameters open despite `closed`
+    for_proof       whether the model is that of a proof, or of a finite instance of one
     """
 
     collector: Collector
@@ -80,11 +81,11 @@ class ElaborationContext(ABC):
     _open_lets: list[LetEntity] = Factory(list)
     _watchers: list[Reads] = Factory(list)
     bound: dict[str, Span] = Factory(dict)
-    """Where each name was last bound, whether it is still known or not."""
+    """The position at which each name was last bound, even if it is now out of scope."""
     without: dict[Module, tuple[str, ...]] = Factory(dict)
-    """The rules that are left out, by where they stand."""
+    """The names of the rules that the check removes, by the symbol table they belong to."""
     is_for_check: bool = False
-    """Whether it makes the model that a check searches, which never updates `proof` variables."""
+    """True when building the model of a check, which never updates `proof` variables."""
 
     def __attrs_post_init__(self) -> None:
         self.types = TypeTable(
@@ -93,19 +94,23 @@ class ElaborationContext(ABC):
 
     @abstractmethod
     def term(self, term: tree.Term, scope: Scope, hint: Type | None = None) -> core.Term:
-        """The term with its type. `hint` types literals (`{}`, `none`); it is not enforced."""
+        """Type-check an expression and build its typed form.
+
+        `hint` is the expected type. It gives literals such as `{}` and `none` a type, and is not
+        enforced.
+        """
 
     @abstractmethod
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
-        """The term, where a condition is wanted, with what it binds and establishes."""
+        """Type-check a Boolean expression, with the names and variant facts its patterns give."""
 
     @property
     def uses(self) -> Uses:
-        """Where the meaning of each name is noted."""
+        """The record of which declaration each name refers to, for the language server."""
         return self.types.uses
 
     def leaves_out(self, part: tree.Node, module: Module | None) -> bool:
-        """Whether it is a rule that the check does without."""
+        """Return true if a syntax node is a named rule that the check removes with `without`."""
         if not isinstance(part, tree.MayBeRule) or part.rule is None:
             return False
         while module is not None and module not in self.without:
@@ -113,7 +118,7 @@ class ElaborationContext(ABC):
         return module is not None and part.rule.name in self.without[module]
 
     def constant(self, term: tree.Term, module: Module) -> int | None:
-        """The number a closed term comes to; None while a parameter is open, or after an error."""
+        """Evaluate a constant number expression; None if a parameter is unset or after an error."""
         elaborated = self.bound_term(term, module)
         if isinstance(elaborated.type, Nothing):
             return None
@@ -133,19 +138,19 @@ class ElaborationContext(ABC):
         return self.constant_value(elaborated) if self.closed else None
 
     def bound_term(self, term: tree.Term, module: Module) -> core.Term:
-        """A bound of a type as a term."""
+        """Elaborate a bound of a range or collection type as a constant number expression."""
         return self.number(term, Scope(module, CLOSED))
 
     def settled(self, part: core.Term | core.Domain) -> bool:
-        """Whether a term or domain without state can be evaluated: all that it names is set."""
+        """Return true if all parameters of a constant expression or domain have values."""
         return self.closed and not (self.general and dependence(part) is not None)
 
     def wanted(self, term: tree.Term, scope: Scope, type_: Type) -> core.Term:
-        """The term, where a value of `type_` is wanted."""
+        """Elaborate an expression and coerce it to `type_`, reporting a type mismatch."""
         return self.fit(self.term(term, scope, type_), type_, term.span)
 
     def number(self, term: tree.Term, scope: Scope) -> core.Term:
-        """The term, where a number is wanted."""
+        """Elaborate an expression that must be a number, and report an error if it is not."""
         elaborated = self.term(term, scope)
         if is_number(elaborated.type) or isinstance(elaborated.type, Nothing):
             return elaborated
@@ -160,7 +165,10 @@ class ElaborationContext(ABC):
     def conjunction(
         self, lines: Sequence[tree.Term], scope: Scope
     ) -> tuple[tuple[core.Term, ...], Scope]:
-        """Lines of a body, one after the other: a name bound in one is known in those below."""
+        """Elaborate lines of conditions in order; return the expressions and the final scope.
+
+        A name that a pattern binds in one line is in scope in the lines below.
+        """
         parts: list[core.Term] = []
         lets: Lets = ()
         for line in lines:
@@ -171,7 +179,7 @@ class ElaborationContext(ABC):
         return tuple(parts), scope
 
     def after(self, condition: Condition, scope: Scope, span: Span) -> Scope:
-        """The scope in which a condition is known to be true."""
+        """Extend a scope with the names and variant facts that hold when a condition is true."""
         scope = scope.know(condition.when_true)
         for name, value in condition.lets:
             ghost = self._is_ghost(value)
@@ -181,7 +189,7 @@ class ElaborationContext(ABC):
         return scope
 
     def _is_ghost(self, term: core.Term) -> bool:
-        """Whether a matched part comes from a ghost: parts are fields of what was read."""
+        """Return true if a value bound by a pattern is a part of a ghost variable."""
         match term:
             case core.Get(subject, _):
                 return self._is_ghost(subject)
@@ -200,7 +208,10 @@ class ElaborationContext(ABC):
 
     @contextmanager
     def watch(self, *, aside: bool = False) -> Iterator[Reads]:
-        """Notes what is read inside; it counts as read outside, too, unless it stands `aside`."""
+        """Record in a `Reads` what the expressions elaborated inside the `with` block read.
+
+        The reads also count for the enclosing `watch`, unless `aside` is true.
+        """
         reads = Reads()
         self._watchers.append(reads)
         try:
@@ -211,7 +222,7 @@ class ElaborationContext(ABC):
                 self.note(reads)
 
     def note(self, reads: Reads) -> None:
-        """Count something as read here."""
+        """Add reads to the record of the innermost active `watch` block, if there is one."""
         if self._watchers:
             outer = self._watchers[-1]
             outer.state = outer.state or reads.state
@@ -219,11 +230,14 @@ class ElaborationContext(ABC):
             outer.result = outer.result or reads.result
 
     def wrong(self, span: Span) -> core.Term:
-        """Stands for a term with an error, or of which there is never a value: it has none."""
+        """Build the placeholder, of type `Nothing`, for an erroneous or unreachable expression."""
         return core.Item(core.Absent(type=Option(NOTHING)), type=NOTHING, span=span)
 
     def fit(self, term: core.Term, wanted: Type, span: Span) -> core.Term:
-        """The term as one of the wanted type: a value becomes an option where one is wanted."""
+        """Coerce an expression to the type `wanted`, or report a type mismatch.
+
+        A value is wrapped in an option, and a set is converted to a bag, where that is wanted.
+        """
         if fits(term.type, wanted):
             if isinstance(term.type, Nothing):
                 return term
@@ -250,7 +264,7 @@ class ElaborationContext(ABC):
     def operands(
         self, left: tree.Term, right: tree.Term, scope: Scope
     ) -> tuple[core.Term, core.Term]:
-        """Both sides of an operator; the one tells what a literal on the other holds."""
+        """Elaborate both operands of an operator, using one's type as the hint for the other."""
         if (is_literal(left) or is_shared_form(left, scope.module)) and not is_literal(right):
             second = self.term(right, scope)
             return self.term(left, scope, second.type), second
@@ -260,7 +274,7 @@ class ElaborationContext(ABC):
     def alike(
         self, left: tree.Term, right: tree.Term, scope: Scope
     ) -> tuple[core.Term, core.Term] | None:
-        """Both sides of a comparison in one representation; None if they cannot be compared."""
+        """Elaborate both sides of an equality and coerce them to one type; None after an error."""
         first, second = self.operands(left, right, scope)
         if isinstance(first.type, Nothing) or isinstance(second.type, Nothing):
             return None
@@ -286,16 +300,19 @@ class ElaborationContext(ABC):
         return first, second
 
     def as_option(self, term: core.Term, type_: Option) -> core.Term:
+        """Wrap an expression in an option, unless it already has an option type."""
         if isinstance(term, core.Absent):
             return evolve(term, type=intervals.narrowed(type_, Option(NOTHING)))
         if isinstance(term.type, Option):
             return term
-        own = Option(term.type)  # engines trust that a term's type has its value
+        # Engines rely on an expression's value lying in its type.
+        own = Option(term.type)
         wanted = intervals.narrowed(type_, own)
         fitting = agree(wanted, own) and covers(wanted, own)
         return core.Present(term, type=wanted if fitting else own, span=term.span)
 
     def as_bag(self, term: core.Term) -> core.Term:
+        """Convert a set expression to a bag; return any other expression unchanged."""
         if not isinstance(term.type, Set):
             return term
         size = size_interval(term)
@@ -303,7 +320,7 @@ class ElaborationContext(ABC):
         return core.AsBag(term, type=Bag(term.type.element, most), span=term.span)
 
     def within_64_bits(self, term: core.Term, span: Span) -> core.Term:
-        """A number, refused if it might leave 64 bits."""
+        """Return a number expression if its range fits 64 bits; otherwise report an error."""
         if intervals.fits_64_bits(term.type):
             return term
         self.collector.error(
@@ -324,9 +341,10 @@ class ElaborationContext(ABC):
         matched: bool = False,
         also: Span | None = None,
     ) -> None:
-        """Refuse to bind a name that is known; `matched` says that a pattern binds it.
+        """Report an error if a newly bound name shadows one that is already in scope.
 
-        also  where it is bound besides, if the scope does not show that
+        matched  whether a pattern binds the name
+        also     the position of another binding of the name that the scope does not show
         """
         self.bound[name] = span
         known = scope.names.get(name) or scope.module.find_lower(name)
@@ -350,14 +368,19 @@ class ElaborationContext(ABC):
     def counted(
         self, what: str, type_: Type, span: Span, domain: core.Domain | None = None
     ) -> bool:
-        """Whether values can be added up, or counted in a bag: not if a proof leaves them open.
+        """Return true if a sum or bag count over a type is supported; otherwise report an error.
 
-        domain  where the values come from, if they are gone through
+        It is not supported if a proof leaves the number of values open.
+
+        what    the name of the operation, for the message
+        domain  the domain that the values come from, if they are enumerated
         """
         if not self.general or is_finite(type_):
             return True
         name = dependence(type_) or dependence(domain)
-        if name is None:  # an `int` or a collection without a bound; the solver says if it cannot
+        if name is None:
+            # This is an `int` or an unbounded collection. The solver reports it if it is
+            # unsupported.
             return True
         self.collector.error(
             "open-count",
@@ -374,7 +397,10 @@ class ElaborationContext(ABC):
         return False
 
     def ghost_read(self, span: Span, scope: Scope, what: str, labels: Sequence[Label] = ()) -> None:
-        """A ghost is read: "the ghost `g.total` is read", if that is not permitted here."""
+        """Record a read of a ghost variable, and report an error if the scope forbids it.
+
+        what  the start of the message, such as "the ghost `g.total` is read"
+        """
         self.note(Reads(ghost=span))
         if not scope.site.ghosts:
             self.collector.error(
@@ -388,7 +414,7 @@ class ElaborationContext(ABC):
 
 
 def is_literal(term: tree.Term) -> bool:
-    """Whether the term's type may depend on what it is compared with."""
+    """Return true for a collection literal, set comprehension or `none`: context types these."""
     match bare(term):
         case tree.SetLiteral() | tree.SeqLiteral() | tree.NoneLiteral() | tree.Comprehension():
             return True
@@ -397,7 +423,7 @@ def is_literal(term: tree.Term) -> bool:
 
 
 def is_shared_form(term: tree.Term, module: Module) -> bool:
-    """Whether it is a constructor that several unions have."""
+    """Return true if an expression is a constructor whose name several unions declare."""
     match bare(term):
         case tree.Upper(name) | tree.Make(tree.Identifier(name)):
             return bool(getattr(module.find_upper(name), "others", ()))
@@ -405,6 +431,7 @@ def is_shared_form(term: tree.Term, module: Module) -> bool:
 
 
 def bare(term: tree.Term) -> tree.Term:
+    """Strip the parentheses around an expression, except those that carry a rule name."""
     while isinstance(term, tree.Parenthesized) and term.rule is None:
         term = term.inner
     return term
@@ -422,7 +449,7 @@ def _bound(number: int) -> str:
 
 
 def _enclosing(type_: Type, wanted: Type) -> tuple[str, ...]:
-    """What to do if one element stands where a collection of such is wanted, or `none`."""
+    """Return help for a mismatch: a misplaced `none`, or an element in place of a collection."""
     if type_ == Option(NOTHING):
         return ("write a `?` behind the declared type if the value may be absent",)
     match wanted:
@@ -435,7 +462,7 @@ def _enclosing(type_: Type, wanted: Type) -> tuple[str, ...]:
 
 
 def between(left: Span, right: Span) -> Span:
-    """The operator between two operands; both and what is between them, if it is not alone."""
+    """Return the span of the operator between two operands, or else of the whole expression."""
     gap = Span(left.source, left.end, right.start)
     operator = gap.text.strip()
     if gap.start > gap.end or not operator or " " in operator or "\n" in operator:
@@ -445,6 +472,6 @@ def between(left: Span, right: Span) -> Span:
 
 
 def shortened(span: Span) -> str:
-    """The user's own term, to be repeated in a help; `...` if it is long."""
+    """Return the source text of a span on one line for a message, or `...` if it is long."""
     text = " ".join(span.text.split())
     return text if len(text) <= 30 else "..."

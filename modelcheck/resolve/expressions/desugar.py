@@ -1,4 +1,4 @@
-"""Terms that are written out in simpler ones, so that no engine has to know them."""
+"""Desugaring: rewrites some expressions into simpler ones, so that no engine has to know them."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from modelcheck.resolve.symbols.builtins import literal, size_interval
 from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
 
 _LONGEST = 256
-"""A comprehension that makes a sequence is written out for each position."""
+"""The maximum length of a sequence comprehension, which is unrolled for each position."""
 
 
 def _apart(part: Any, names: Collection[str]) -> Any:
-    """A copy with other names for these, which it binds: engines keep all names in one table."""
+    """Copy an expression, renaming the bound `names`: engines keep all names in one table."""
 
     def other(name: str) -> str:
         return f"{name}'" if name.rstrip("'") in names else name
@@ -41,7 +41,10 @@ def _apart(part: Any, names: Collection[str]) -> Any:
 
 
 def bound_by_both(left: Condition, right: Condition) -> Lets:
-    """The names that both sides of an `or` bind, with one type. The left counts if it holds."""
+    """Return the bindings of the names that both sides of an `or` bind with the same type.
+
+    A name takes its value from the left side if that is true, and otherwise from the right.
+    """
     ours, theirs = dict(left.lets), dict(right.lets)
     common = [n for n in ours if n in theirs and agree(ours[n].type, theirs[n].type)]
 
@@ -54,7 +57,7 @@ def bound_by_both(left: Condition, right: Condition) -> Lets:
 
 
 def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Term:
-    """`max v in S by key`: `the v` whose key no other exceeds."""
+    """Desugar `max v in S by key` (or `min`) to `the v` whose key no other value beats."""
     (binder,), inner = bind(e, (term.binder,), scope)
     written, keys = bare(term.key), list[core.Term]()
     for each in written.items if isinstance(written, tree.TupleTerm) else (written,):
@@ -70,7 +73,7 @@ def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Ter
 def seq_comprehension(
     e: ElaborationContext, term: tree.SeqComprehension, scope: Scope
 ) -> core.Term:
-    """`[head | x in D where P]`: the sequences of one element or none, joined."""
+    """Desugar `[head | x in D where P]` to a concatenation of sequences of length 0 or 1."""
     (binder,), inner = bind(e, (term.binder,), scope)
     head, places = e.term(term.head, inner), _places(binder, e.closed)
     if isinstance(binder.type, Nothing) or isinstance(head.type, Nothing):
@@ -100,7 +103,7 @@ def seq_comprehension(
 
 
 def _places(binder: core.Binder, closed: bool) -> list[tuple[core.Term, core.Term]] | None:
-    """For each value that the domain may have, whether it does, and the value."""
+    """Return (is present, value) for each position of a binder's domain; None if unsupported."""
     match binder.domain:
         case core.Interval(low, high):
             value: Callable[[core.Term], core.Term] = lambda number: number  # noqa: E731

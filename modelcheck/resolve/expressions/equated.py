@@ -1,4 +1,4 @@
-"""`v == Form(t)` where `v is Form(t)` is meant: the one compares, the other matches and binds."""
+"""Diagnoses a comparison `v == Variant(t)` where the pattern match `v is Variant(t)` was meant."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from modelcheck.resolve.symbols.scope import Scope
 
 
 def match_meant(e: ElaborationContext, term: tree.Compare, scope: Scope) -> bool:
-    """Whether a form is compared that has no value, so that only a match makes sense; reported."""
+    """Report a comparison that only makes sense as a pattern match; return true if it is one."""
     for subject, other in ((term.left, term.right), (term.right, term.left)):
         match bare(other):
             case tree.Upper(name) as form:
@@ -39,7 +39,7 @@ def _with_unknown(
     operator: str,
     scope: Scope,
 ) -> bool:
-    """Whether an argument is a name without a meaning; the first one is reported."""
+    """Report the first constructor argument that is an unknown name; return true if one is."""
     unknown = [each for each in arguments if _is_unknown(each, scope)]
     for each in arguments:
         if unknown and each not in unknown:
@@ -59,7 +59,7 @@ def _bare_form(
     operator: str,
     scope: Scope,
 ) -> bool:
-    """Whether a form with fields is compared without them."""
+    """Report a variant that is compared without its fields; return true if it is one."""
     entity = scope.module.find_upper(name)
     if not isinstance(entity, FormEntity):
         return False
@@ -86,7 +86,7 @@ def _is_unknown(term: tree.Term, scope: Scope) -> bool:
 def _match(
     subject: tree.Term, name: str, arguments: Sequence[tree.Term], operator: str, scope: Scope
 ) -> str:
-    """The comparison as a match; what is no pattern is compared after it."""
+    """Rewrite a comparison as the source text of a pattern match, for a help message."""
     word = "is" if operator == "==" else "is not"
     taken = {each.name for each in arguments if isinstance(each, tree.Name)} | set(scope.names)
     fresh = iter([each for each in "xyzuvw" if each not in taken])

@@ -1,4 +1,4 @@
-"""Arithmetic and comparison."""
+"""Type-checks arithmetic, comparisons and the other binary operators."""
 
 from __future__ import annotations
 
@@ -35,8 +35,10 @@ from modelcheck.source import Span
 def negative(
     e: ElaborationContext, term: tree.Negative, operand: tree.Term, scope: Scope
 ) -> core.Term:
+    """Elaborate a unary minus, folding it if the operand is a literal number."""
     literal = bare(operand)
-    if isinstance(literal, tree.IntLiteral):  # the least number's magnitude alone is too large
+    if isinstance(literal, tree.IntLiteral):
+        # Negate the literal directly: -2^63 fits into 64 bits, but 2^63 does not.
         value = -literal.value
         return core.Number(value, type=Range(value, value), span=term.span)
     inner = e.number(operand, scope)
@@ -52,6 +54,7 @@ def negative(
 
 
 def binary(e: ElaborationContext, term: tree.Binary, scope: Scope) -> core.Term:
+    """Elaborate a binary operator: arithmetic, sequence concatenation or a set operation."""
     operator = term.operator
     match operator:
         case "+" | "-" | "*" | "div" | "mod":
@@ -83,7 +86,7 @@ def _arithmetic(
     term: tree.Binary,
     scope: Scope,
 ) -> core.Term:
-    # Both sides first: where both are of a wrong type, that is one mistake.
+    # Elaborate both sides first, then report only the first operand of a wrong type.
     left = e.term(term.left, scope)
     divides = operator in ("div", "mod")
     right = _constant(e, term.right, scope) if divides else e.term(term.right, scope)
@@ -106,7 +109,7 @@ def _arithmetic(
 def _is_operand(
     e: ElaborationContext, term: core.Term, span: Span, operator: str, scope: Scope
 ) -> bool:
-    """Whether arithmetic applies; if not, that is reported."""
+    """Return true if an expression is a valid arithmetic operand; otherwise report an error."""
     type_ = term.type
     if is_number(type_) or isinstance(type_, Nothing):
         return True
@@ -145,7 +148,7 @@ def _is_operand(
 
 
 def _constant(e: ElaborationContext, term: tree.Term, scope: Scope) -> core.Term:
-    """What stands after `div` or `mod`: neither the state nor a bound name may be read there."""
+    """Elaborate the divisor of `div` or `mod`, which may read no state and no bound name."""
     names = (each for each in tree.nodes(term) if isinstance(each, tree.Name))
     for name in names:
         if name.name in scope.names:
@@ -190,6 +193,7 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
 
 
 def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Term:
+    """Elaborate an equality or an order comparison of two values or two tuples."""
     left, right = _bare_tuple(term.left), _bare_tuple(term.right)
     if isinstance(left, tree.TupleTerm) or isinstance(right, tree.TupleTerm):
         return _compare_tuples(e, left, right, term, scope)
@@ -215,7 +219,10 @@ def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Ter
 
 
 def numbers_of(term: core.Term) -> tuple[core.Term, ...]:
-    """What a value is ordered by: a number, or the fields of a record of such. Else nothing."""
+    """Return the numbers by which a value is ordered lexicographically; () if it has no order.
+
+    These are the value itself for a number, and the fields, recursively, for a record.
+    """
     match term.type:
         case Union(_, (form,)):
             fields = (core.Get(term, f.name, type=f.type, span=term.span) for f in form.fields)
@@ -225,7 +232,7 @@ def numbers_of(term: core.Term) -> tuple[core.Term, ...]:
 
 
 def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str) -> bool:
-    """Whether `<` and its like apply; if not, that is reported."""
+    """Return true if an expression is a number, so that `<` applies; otherwise report an error."""
     type_ = term.type
     if is_number(type_) or isinstance(type_, Nothing):
         return True

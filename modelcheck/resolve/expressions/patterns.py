@@ -1,7 +1,7 @@
-"""Matching: from `v is Leading(t, _)` to tests on `v` and the parts that names stand for.
+"""Compiles patterns such as `v is Leading(t, _)` into tests and name bindings.
 
-Core has no patterns. A pattern becomes a conjunction of tests, and each name
-it binds becomes a `Let` of the part it stands for, around whatever may use it.
+A model has no patterns. A pattern becomes a conjunction of tests, and each name that it binds
+becomes a `Let` of the matched part, around the expressions that may use it.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from modelcheck.source import Span
 
 @define
 class Matched:
-    """What a pattern has come to so far: tests, names, forms known, and names that may not bind."""
+    """The tests, name bindings and known variants collected while compiling a pattern."""
 
     tests: list[core.Term] = Factory(list)
     lets: list[tuple[str, core.Term, Span]] = Factory(list)
     facts: dict[core.Term, frozenset[int]] = Factory(dict)
     refutable: int = 0
-    """Tests beyond the first: without any, a failed match excludes the form."""
+    """The number of tests after the first. If it is 0, a failed match excludes the variant."""
 
 
 def match_pattern(
@@ -44,9 +44,9 @@ def match_pattern(
     parameter: Callable[[str, Span], core.Term | None],
     uses: Uses,
 ) -> tuple[Condition, list[tuple[str, core.Term, Span]]]:
-    """The condition that `subject` has the pattern's form, and the names that are bound.
+    """Compile a pattern into the condition that `subject` matches, and the names it binds.
 
-    parameter  what a parameter's name stands for; None if it is not one
+    parameter  returns the expression for a parameter's name, or None for any other name
     """
     matched = Matched()
     matcher = _Matcher(matched, collector, parameter, uses)
@@ -71,12 +71,15 @@ def match_pattern(
 
 @define
 class _Matcher:
+    """Compiles one pattern recursively, collecting the result in `matched`."""
+
     matched: Matched
     collector: Collector
     parameter: Callable[[str, Span], core.Term | None]
     uses: Uses
 
     def match(self, pattern: tree.Pattern, subject: core.Term) -> None:
+        """Add the tests and bindings for matching `subject` against any kind of pattern."""
         match pattern:
             case tree.BindPattern(name):
                 if name != "_":
@@ -105,11 +108,13 @@ class _Matcher:
                 assert_never(pattern)
 
     def test(self, term: core.Term) -> None:
+        """Add a condition that must be true for the pattern to match."""
         if self.matched.tests:
             self.matched.refutable += 1
         self.matched.tests.append(term)
 
     def bind(self, name: str, subject: core.Term, span: Span) -> None:
+        """Bind a pattern variable to the matched value; report a name that is bound twice."""
         for other, _, first in self.matched.lets:
             if other == name:
                 self.collector.error(
@@ -124,7 +129,7 @@ class _Matcher:
         self.matched.lets.append((name, subject, span))
 
     def lost(self, pattern: tree.Pattern) -> None:
-        """Bind the names of a pattern that cannot match, so that their uses are no errors too."""
+        """Bind the names of an erroneous pattern to placeholders, to avoid follow-up errors."""
         match pattern:
             case tree.BindPattern(name):
                 if name != "_":
@@ -144,6 +149,7 @@ class _Matcher:
                 assert_never(pattern)
 
     def sequence(self, pattern: tree.SeqPattern, subject: core.Term) -> None:
+        """Compile a sequence pattern: a test of the length, then a match of each element."""
         if not isinstance(subject.type, Seq):
             if not isinstance(subject.type, Nothing):
                 self.mismatch(subject.type, Seq(subject.type), pattern.span)
@@ -159,6 +165,7 @@ class _Matcher:
             self.match(item, element)
 
     def option(self, subject: core.Term, span: Span) -> Option | None:
+        """Return the subject's option type; for any other type report an error and return None."""
         type_ = subject.type
         if isinstance(type_, Option):
             return type_
@@ -173,6 +180,7 @@ class _Matcher:
         return None
 
     def literal(self, subject: core.Term, literal: core.Term, span: Span) -> None:
+        """Compile a number or Boolean pattern into an equality test, unwrapping an option."""
         type_: Type = subject.type
         wanted = isinstance(type_, Bool) if literal.type == BOOL else is_number(type_)
         if isinstance(type_, Option) and agree(type_.item, literal.type):
@@ -186,6 +194,7 @@ class _Matcher:
         self.test(core.Equal(subject, literal, span=span))
 
     def mismatch(self, type_: Type, other: Type, span: Span) -> None:
+        """Report a pattern of type `other` that can never match a value of type `type_`."""
         self.collector.error(
             "pattern-mismatch",
             f"{describe(type_)} never has the form of {describe(other)}",
@@ -194,6 +203,7 @@ class _Matcher:
         )
 
     def form(self, pattern: tree.FormPattern, subject: core.Term) -> None:
+        """Compile a variant pattern: a test of the variant, then a match of each field."""
         type_ = subject.type
         name = pattern.name.name
         if isinstance(type_, Option) and isinstance(type_.item, Union):
@@ -209,7 +219,7 @@ class _Matcher:
         assert isinstance(type_, Union)
         form = type_.forms[index]
         self.uses.add(pattern.name.span, form)
-        # A union with one form needs no test, but the first test is what reports show.
+        # A union with one variant needs no test, but reports show the first test.
         if len(type_.forms) > 1 or not self.matched.tests:
             self.test(core.IsForm(subject, index, span=pattern.span))
         known = self.matched.facts.get(subject, frozenset(range(len(type_.forms))))
@@ -233,6 +243,7 @@ class _Matcher:
             self.match(argument, part)
 
     def not_a_form(self, pattern: tree.FormPattern, subject: core.Term, type_: Type) -> None:
+        """Compile a pattern name that is no variant: compare with a parameter, or report it."""
         name = pattern.name.name
         if pattern.arguments is None:
             value = self.parameter(name, pattern.name.span)

@@ -45,13 +45,14 @@ _CONSTANTS = {
     "a setting": "a setting is a literal, a constructor or a parameter",
     "the size of a sort": "a sort is set to its number of members: `Node = 2`",
 }
-"""For some of the places where the state has no value: what does have one."""
+"""Help on what may be written, for some of the places where the state cannot be read."""
 
 PRIMED = "a term that has a `'` already"
-"""The word for a place inside `(...)'`."""
+"""The `Site.word` of an expression inside `(...)'`."""
 
 
 def lower_word(e: ElaborationContext, term: tree.Name, scope: Scope) -> core.Term:
+    """Elaborate a lower-case name: a bound name, `result`, an object's variable or a `let`."""
     name = term.name
     bound = scope.names.get(name)
     if bound is not None:
@@ -92,7 +93,10 @@ def lower_word(e: ElaborationContext, term: tree.Name, scope: Scope) -> core.Ter
 def unknown_name(
     e: ElaborationContext, name: str, span: Span, scope: Scope, matching: str | None = None
 ) -> None:
-    """Report a name without a meaning; `matching` is a term by which `is` would bind it."""
+    """Report an unknown lower-case name, with the most specific help available.
+
+    matching  the text of an `is` match that would bind the name
+    """
     e.uses.miss(name, scope)
     if name == "result":
         e.collector.error(
@@ -154,7 +158,7 @@ def unknown_name(
 
 
 def _same_declaration(earlier: Span, later: Span) -> bool:
-    """Whether no line between the two begins in the first column."""
+    """Return true if two spans lie in one declaration: no unindented line is between them."""
     if earlier.source is not later.source or earlier.start >= later.start:
         return False
     between = earlier.source.text[earlier.end : later.start]
@@ -164,6 +168,7 @@ def _same_declaration(earlier: Span, later: Span) -> bool:
 def read(
     e: ElaborationContext, variable: Variable, index: core.Term | None, span: Span, scope: Scope
 ) -> core.Term:
+    """Build the read of a state variable, and report an error if the scope forbids the read."""
     e.note(Reads(state=span))
     e.uses.add(span, variable)
     if not scope.site.state:
@@ -175,7 +180,7 @@ def read(
 
 
 def state_in_constant(e: ElaborationContext, what: str, span: Span, scope: Scope) -> None:
-    """Report that a variable has no value here."""
+    """Report a state variable that is read where a constant is required."""
     e.collector.error(
         "state-in-constant",
         f"`{what}` is read in {scope.site.word}",
@@ -186,6 +191,7 @@ def state_in_constant(e: ElaborationContext, what: str, span: Span, scope: Scope
 
 
 def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
+    """Elaborate `a.b`: a variable of a group or member, a name in a module, or a record field."""
     name = term.field.name
     subject_tree = bare(term.subject)
     if isinstance(subject_tree, tree.Name) and subject_tree.name not in scope.names:
@@ -262,7 +268,8 @@ def _field(
         )
         return e.wrong(term.span)
     if not possible and len({f.type for form in having for f in form.fields if f.name == name}) > 1:
-        return e.wrong(term.span)  # behind matches that contradict each other: never read
+        # The enclosing matches contradict each other, so this is never evaluated.
+        return e.wrong(term.span)
     result: Type = NOTHING
     forms = [type_.forms[i] for i in sorted(possible)] or having
     for form in forms:
@@ -283,7 +290,7 @@ def _field(
         place = type_.forms[index].position(name)
         part = type_.forms[index].fields[place].type if place is not None else result
         if isinstance(result, Option) and not isinstance(part, Option):
-            # A form has a `T` where another one has a `T?`.
+            # This variant has a `T` where another has a `T?`, so wrap its value.
             item = core.Get(subject, name, type=part, span=term.span)
             here = core.IsForm(subject, index, span=term.span)
             read = core.If(here, e.as_option(item, result), read, type=result, span=term.span)
@@ -324,7 +331,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
 
 
 def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Span) -> None:
-    """Report a variable that members of another named range have."""
+    """Report the read of a variable that belongs to the members of a different named range."""
     owner = variable.owner.name
     e.collector.error(
         "unknown-field",
@@ -336,6 +343,7 @@ def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Spa
 
 
 def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Term:
+    """Elaborate a primed expression `x'`, the value after the step in a `step` property."""
     if scope.site.word == PRIMED:
         e.collector.error(
             "second-prime",
@@ -367,6 +375,6 @@ def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Ter
         )
         return e.wrong(term.span)
     site = evolve(scope.site, next=False, word=PRIMED)
-    # What is known of forms is known of the state before the step.
+    # Facts about variants hold only in the state before the step.
     inner = e.term(term.subject, evolve(scope, site=site, facts={}))
     return core.Next(inner, type=inner.type, span=term.span)

@@ -1,4 +1,4 @@
-"""Terms: from trees to typed core terms; the kinds are functions of the modules beside this one."""
+"""The expression type checker: dispatches each kind of syntax node to a neighbouring module."""
 
 from __future__ import annotations
 
@@ -48,16 +48,17 @@ from modelcheck.source import Span
 
 @define(eq=False)
 class Elaborator(ElaborationContext):
-    """Elaborates the terms of one file, open or with one check's settings."""
+    """Type-checks the expressions of one file, with parameters unset or set by a check or proof."""
 
     def condition(self, term: tree.Term, scope: Scope) -> Condition:
-        """The term, where a condition is wanted, with what it binds and establishes."""
+        """Type-check a Boolean expression, with the names and variant facts its patterns give."""
         match term:
             case tree.Parenthesized(inner, rule=None):
                 return self.condition(inner, scope)
             case tree.Parenthesized() if self.leaves_out(term, scope.module):
                 return Condition(core.Truth(True, span=term.span))
-            case tree.Parenthesized(inner):  # nothing may rely on a rule: it binds no names
+            case tree.Parenthesized(inner):
+                # A check may remove a named rule, so it binds no names.
                 return Condition(self.condition(inner, scope).term)
             case tree.And():
                 return self._and(term, scope)
@@ -87,7 +88,11 @@ class Elaborator(ElaborationContext):
                 return Condition(elaborated)
 
     def term(self, term: tree.Term, scope: Scope, hint: Type | None = None) -> core.Term:
-        """The term with its type. `hint` types literals (`{}`, `none`); it is not enforced."""
+        """Type-check an expression and build its typed form.
+
+        `hint` is the expected type. It gives literals such as `{}` and `none` a type, and is not
+        enforced.
+        """
         match term:
             case tree.Parenthesized(inner):
                 return (
@@ -200,7 +205,8 @@ class Elaborator(ElaborationContext):
             lambda name, span: self._parameter_named(name, span, scope),
             self.uses,
         )
-        # Each name evaluates the subject again, which would overwrite one that it binds itself.
+        # Each pattern variable evaluates the subject again. If the subject itself binds the name of
+        # an earlier pattern variable, that would overwrite it.
         parts = walk(subject, called=False) if len(bound) > 1 else ()
         binding = (e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf))
         inner = {each.name: each.span or term.span for each in binding}

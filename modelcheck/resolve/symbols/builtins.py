@@ -1,7 +1,8 @@
 """The built-in functions of the language, in one table: `BUILTINS`.
 
-Reserved names, messages and tests come from it, and a test holds the pages against it. Build a
-new function from existing terms, as `prefix` is, and no engine has to know it.
+Reserved names, messages and tests are derived from the table, and a test compares the documentation
+with it. If a new function is built from existing expressions, as `prefix` is, no engine has to know
+it.
 """
 
 from __future__ import annotations
@@ -32,7 +33,12 @@ from modelcheck.source import Span
 
 @frozen
 class Unfit:
-    """An argument of the wrong type: its position, what was wanted in words, and a way out."""
+    """A type error in an argument of a built-in function.
+
+    position  the index of the argument
+    wanted    the expected kind of value, in words
+    help      advice on how to fix the error, or ""
+    """
 
     position: int
     wanted: str
@@ -40,9 +46,10 @@ class Unfit:
 
 
 def counted_against(element: Type) -> Type | None:
-    """The whole type of which a set has more than half, or not; None if it has no name.
+    """Return the type whose size `majority` compares a set with, given the set's element type.
 
-    Numbers that a term can have say nothing of it: equal sets would differ.
+    Return None unless the elements belong to a sort, an enum or a named range. An inferred interval
+    cannot be used, because equal sets could then give different results.
     """
     if is_number(element):
         return None if element.declared is None else element.declared.numbers
@@ -52,22 +59,22 @@ def counted_against(element: Type) -> Type | None:
 
 
 def literal(number: int) -> core.Number:
-    """A number that stands in no file."""
+    """Build a number literal that has no source position."""
     return core.Number(number, type=Range(number, number))
 
 
 def element_type(type_: Type) -> Type:
-    """What a set, bag or sequence holds."""
+    """Return the element type of a set, bag or sequence type; `NOTHING` for other types."""
     return type_.element if isinstance(type_, Set | Bag | Seq) else NOTHING
 
 
 def number_of_values(type_: Type) -> int | None:
-    """How many values the type has; None while that is not known."""
+    """Return the number of values of a type; None if it is infinite or not yet known."""
     return cardinality(type_) if is_finite(type_) else None
 
 
 def size_interval(collection: core.Term) -> Type:
-    """The interval of a collection's size."""
+    """Return the range of possible sizes of a collection expression; `INT` if unbounded."""
     if isinstance(collection, core.Universe):
         count = number_of_values(collection.of)
         return INT if count is None else Range(min(count, HIGHEST), min(count, HIGHEST))
@@ -89,10 +96,11 @@ def size_interval(collection: core.Term) -> Type:
 
 @frozen
 class Builtin:
-    """
-    example  a call, for messages
+    """A built-in function of the language: its signatures and how to build a call.
+
+    example  an example call, for messages
     takes    the kind of each argument, as a key of `_KINDS`; one tuple for each number of arguments
-    build    from the span of the call and its arguments to the term
+    build    builds the expression from the span of the call and the arguments
     """
 
     example: str
@@ -100,7 +108,10 @@ class Builtin:
     build: Callable[..., core.Term]
 
     def apply(self, arguments: tuple[core.Term, ...], span: Span) -> core.Term | Unfit:
-        """The call. The number of arguments is right, and none has an error."""
+        """Build a call of the built-in function, or describe the first ill-typed argument.
+
+        The number of arguments must be right, and none of them may have an error.
+        """
         (kinds,) = (each for each in self.takes if len(each) == len(arguments))
         for position, (kind, each) in enumerate(zip(kinds, arguments, strict=True)):
             if not _KINDS[kind](each.type):
@@ -166,4 +177,4 @@ BUILTINS = {
     "len": Builtin("len(n.log)", [(_SEQUENCE,)], _size),
     "majority": Builtin("majority(votes)", [(_VOTERS,)], _majority),
 }
-"""By name. Fields and variables may be called so, a `let` may not."""
+"""The built-in functions by name. Fields and variables may have these names, a `let` may not."""

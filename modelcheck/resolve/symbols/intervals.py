@@ -1,8 +1,8 @@
-"""Intervals of numbers: what values a term may take, from what its parts may take.
+"""Interval arithmetic: the range of a number expression, from the ranges of its operands.
 
-The type of every number term is a `Range`, exact arithmetic on its bounds
-included, or `Int` where a parameter has no value. So a constant term's
-range is one number, and nothing of the language needs a declared width.
+The type of every number expression is a `Range` with exactly computed bounds, or `Int` while a
+parameter has no value. So the range of a constant is one number, and no expression needs a declared
+width.
 """
 
 from __future__ import annotations
@@ -27,21 +27,24 @@ from modelcheck.model.types import (
 )
 
 LOWEST, HIGHEST = -(2**63), 2**63 - 1
-"""What a number of the language can be. A term that might leave it is refused: nothing wraps."""
+"""The limits of a number. An expression that might exceed them is rejected, so nothing wraps."""
 
 
 def is_number(type_: Type) -> TypeGuard[Int | Range]:
-    """Whether the type is one of numbers."""
+    """Return true if a type is an integer type, bounded or not."""
     return isinstance(type_, Int | Range)
 
 
 def fits_64_bits(type_: Type) -> bool:
-    """Whether all values of the number type can be held in 64 bits; `Int` is judged later."""
+    """Return false if a type is a range that exceeds 64 signed bits; `Int` is checked later."""
     return not isinstance(type_, Range) or (type_.low >= LOWEST and type_.high <= HIGHEST)
 
 
 def arithmetic(operator: str, left: Type, right: Type) -> Int | Range:
-    """The interval of `left operator right`; for `div` and `mod` the divisor is positive."""
+    """Return the range of `left operator right`, given the ranges of the operands.
+
+    For `div` and `mod` the divisor must be positive.
+    """
     if not isinstance(left, Range) or not isinstance(right, Range):
         return INT
     if left.low > left.high or right.low > right.high:
@@ -68,9 +71,9 @@ def arithmetic(operator: str, left: Type, right: Type) -> Int | Range:
 
 
 def changed(place: Type, amount: Type) -> Int | Range:
-    """Where a number may get on the way while a step changes it by the amount, again and again.
+    """Return the interval a number can reach while one step repeatedly applies `+=` or `-=`.
 
-    Changes to one place add up. A step is taken to repeat one at most 2^32 times.
+    Changes to one place add up. A step is assumed to repeat a change at most 2^32 times.
     """
     most = arithmetic("*", amount, Range(-(2**32), 2**32))
     return arithmetic("+", place, hull(most, Range(0, 0)))
@@ -82,30 +85,30 @@ def _corners(operation: Callable[[int, int], int], left: Range, right: Range) ->
 
 
 def smaller(left: Type, right: Type) -> Int | Range:
-    """The interval of `min(a, b)`."""
+    """Return the range of `min(a, b)`, given the ranges of `a` and `b`."""
     if isinstance(left, Range) and isinstance(right, Range):
         return Range(min(left.low, right.low), min(left.high, right.high))
     return INT
 
 
 def larger(left: Type, right: Type) -> Int | Range:
-    """The interval of `max(a, b)`."""
+    """Return the range of `max(a, b)`, given the ranges of `a` and `b`."""
     if isinstance(left, Range) and isinstance(right, Range):
         return Range(max(left.low, right.low), max(left.high, right.high))
     return INT
 
 
 def times(count: int | None, item: Type) -> Int | Range:
-    """The interval of a sum of 0 to `count` items; None is an unknown number of them."""
+    """Return the range of a sum of up to `count` numbers of type `item`; None is any count."""
     if count is None or not isinstance(item, Range):
         return INT
     return Range(min(0, count * item.low), max(0, count * item.high))
 
 
 def narrowed(declared: Type, given: Type) -> Type:
-    """A declared type in one use: each `int` in it has the interval of what is given for it.
+    """Return a declared type with each `int` narrowed to the interval of the value given for it.
 
-    Without that nobody would know whether what is computed from it fits into 64 bits.
+    Without this it would be unknown whether numbers computed from the value fit into 64 bits.
     """
     match declared, given:
         case Int(None, None), Int() | Range():
@@ -126,7 +129,7 @@ def narrowed(declared: Type, given: Type) -> Type:
 
 
 def _narrowed_part(declared: Type, given: Type) -> Type:
-    """The same inside a value. In `{}` and `none` there is no number, so any interval will do."""
+    """Narrow the type of a component. `{}` and `none` hold no number, so any interval will do."""
     if not isinstance(given, Nothing):
         return narrowed(declared, given)
     match declared:
@@ -143,10 +146,10 @@ def _narrowed_part(declared: Type, given: Type) -> Type:
 
 
 def exactly(value: int, of: Type) -> Range:
-    """The interval of one value of a type."""
+    """Return the range that contains only `value`, keeping the declared range name of `of`."""
     return Range(value, value, declared=of.declared if is_number(of) else None)
 
 
 def constant(type_: Type) -> int | None:
-    """The only value of the interval, if there is one."""
+    """Return the only value of a one-element range type; None for any other type."""
     return type_.low if isinstance(type_, Range) and type_.low == type_.high else None

@@ -1,12 +1,10 @@
-"""Who declares what: the names of a file, of a template's instance, and of an object.
+"""Symbol tables: the declared names of a file, of a template's instance, and of an object.
 
-A `Module` is a table of names with the place they come from. Imported names
-stand in the importing module's table but keep the module in which their
-declaration is read, so an imported `let` sees its own file.
+A `Module` maps names to their declarations. An imported name is entered in the importing table, but
+keeps the table in which its declaration is resolved, so an imported `let` sees its own file.
 
-Upper-case names (types, constructors, parameters, sorts, templates, objects,
-protocols), lower-case ones (groups, `let`s, effects), actions, and properties
-are four name spaces.
+There are four namespaces: upper-case names (types, constructors, parameters, sorts, templates,
+objects, protocols), lower-case names (groups, `let`s, effects), actions, and properties.
 """
 
 from __future__ import annotations
@@ -29,7 +27,7 @@ from modelcheck.source import Source, Span
 
 @frozen(eq=False)
 class ParameterEntity:
-    """`param N: int`, `axis DET: bool`"""
+    """The symbol table entry of a parameter, such as `param N: int` or `axis DET: bool`."""
 
     name: str
     module: Module = field(repr=False)
@@ -41,13 +39,15 @@ class ParameterEntity:
 
 @frozen(eq=False)
 class SortEntity:
+    """The symbol table entry of a `sort`, a finite set of interchangeable members."""
+
     name: str
     span: Span = field(repr=False)
 
 
 @frozen(eq=False)
 class TypeEntity:
-    """A declared type"""
+    """The symbol table entry of a `type` declaration: an alias, a record or a union."""
 
     name: str
     module: Module = field(repr=False)
@@ -57,23 +57,24 @@ class TypeEntity:
 
 @frozen(eq=False)
 class FormEntity:
-    """A constructor, and the type it belongs to"""
+    """The symbol table entry of a variant's constructor, with the union type it belongs to."""
 
     name: str
     type: TypeEntity
     form: tree.Form | None
     span: Span = field(repr=False)
     others: tuple[TypeEntity, ...] = ()
-    """Further unions of the file that have a form of this name."""
+    """The other unions of the file that have a variant of this name."""
 
     @property
     def types(self) -> tuple[TypeEntity, ...]:
+        """All union types that declare a variant of this name."""
         return self.type, *self.others
 
 
 @frozen(eq=False)
 class BoundType:
-    """A type parameter's argument, or the opaque type that stands for it"""
+    """The symbol table entry of a type parameter: its argument, or an opaque placeholder."""
 
     name: str
     type: Type
@@ -82,7 +83,7 @@ class BoundType:
 
 @frozen(eq=False)
 class BoundValue:
-    """A value parameter's argument"""
+    """The symbol table entry of a template's or object's value parameter, with its argument."""
 
     name: str
     term: Term
@@ -91,6 +92,8 @@ class BoundValue:
 
 @frozen(eq=False)
 class TemplateEntity:
+    """The symbol table entry of a `template` declaration."""
+
     name: str
     module: Module = field(repr=False)
     declaration: tree.Template
@@ -99,6 +102,8 @@ class TemplateEntity:
 
 @frozen(eq=False)
 class ObjectEntity:
+    """The symbol table entry of an `object`, the sequential specification of operations."""
+
     name: str
     module: Module = field(repr=False)
     declaration: tree.Object
@@ -107,7 +112,7 @@ class ObjectEntity:
 
 @frozen(eq=False)
 class ProtocolEntity:
-    """An imported protocol, to be refined"""
+    """The symbol table entry of an imported protocol, which `refines` can name."""
 
     name: str
     module: Module = field(repr=False)
@@ -129,6 +134,8 @@ UpperEntity: TypeAlias = (
 
 @frozen(eq=False)
 class GroupEntity:
+    """The symbol table entry of a named group of state variables, or of a module instance."""
+
     name: str
     declaration: tree.Group
     span: Span = field(repr=False)
@@ -136,10 +143,12 @@ class GroupEntity:
 
 @frozen(eq=False)
 class LetEntity:
-    """A `let`, or a template's function or value argument.
+    """The symbol table entry of a `let`, or of a function or value passed to a template.
 
-    parameters   names with their types; None for the argument of a template that gives names
-                 only: then `types` has them
+    module     the symbol table in which `value` is resolved
+    result     the declared result type, if there is one
+    renamed    for a function argument, the names that it gives to the parameters
+    signature  for an argument, the symbol table in which parameter and result types are resolved
     """
 
     name: str
@@ -154,7 +163,7 @@ class LetEntity:
 
 @frozen(eq=False)
 class OpaqueFunction:
-    """A template's function parameter, while the template is checked on its own"""
+    """The placeholder for a function parameter while a template is checked without arguments."""
 
     name: str
     module: Module = field(repr=False)
@@ -164,6 +173,8 @@ class OpaqueFunction:
 
 @frozen(eq=False)
 class EffectEntity:
+    """The symbol table entry of an `effect`, a named block of updates that actions can call."""
+
     name: str
     module: Module = field(repr=False)
     declaration: tree.Effect
@@ -175,9 +186,12 @@ LowerEntity: TypeAlias = GroupEntity | LetEntity | OpaqueFunction | EffectEntity
 
 @define(eq=False)
 class Module:
-    """The names one place can see. `parent` is asked where the own table is silent.
+    """The symbol table of a file, a template instance or an object.
 
-    owners, variables, initial  filled when the state is elaborated; of a protocol or an object
+    parent                      the table that is searched for names that this one lacks
+    upper, lower                the declarations with upper-case and with lower-case names
+    owners, variables, initial  the groups, variables and initial values, once they are elaborated
+    object_variables            the variables of an object, which are read without a group name
     """
 
     source: Source
@@ -192,7 +206,7 @@ class Module:
     object_variables: dict[str, CoreVariable] = Factory(dict)
 
     def find_upper(self, name: str) -> UpperEntity | None:
-        """What the upper-case `name` means here."""
+        """Look up an upper-case name in this table and its parents; None if it is undeclared."""
         module: Module | None = self
         while module is not None:
             if name in module.upper:
@@ -201,7 +215,7 @@ class Module:
         return None
 
     def find_lower(self, name: str) -> LowerEntity | None:
-        """What the lower-case `name` means here, bound names aside."""
+        """Look up a declared lower-case name in this table and its parents; None if undeclared."""
         module: Module | None = self
         while module is not None:
             if name in module.lower:
@@ -210,12 +224,12 @@ class Module:
         return None
 
     def upper_names(self) -> list[str]:
-        """All upper-case names that can be seen, own ones first."""
+        """Return the upper-case names of this symbol table, then those of its parents."""
         own = list(self.upper)
         return own + ([] if self.parent is None else self.parent.upper_names())
 
     def lower_names(self) -> list[str]:
-        """All lower-case names that can be seen, own ones first."""
+        """Return the lower-case names of this symbol table, then those of its parents."""
         own = list(self.lower)
         return own + ([] if self.parent is None else self.parent.lower_names())
 
@@ -226,7 +240,7 @@ class Module:
 
 
 def declare(file: tree.File, source: Source, collector: Collector) -> Module:
-    """The module of a file: all its own declarations, each name once; imports come later."""
+    """Build the symbol table of a file's own declarations; imports are added later."""
     module = Module(source, file)
     declarer = Declarer(module, collector)
     for declaration in file.declarations:
@@ -236,12 +250,13 @@ def declare(file: tree.File, source: Source, collector: Collector) -> Module:
 
 @frozen
 class Declarer:
-    """Puts names into a module, each once."""
+    """Enters declarations into a symbol table, and reports duplicate names."""
 
     module: Module
     collector: Collector
 
     def declare(self, d: tree.AnyDeclaration) -> None:
+        """Enter the names that one declaration introduces into the symbol table."""
         module = self.module
         match d:
             case tree.Parameter():
@@ -275,25 +290,30 @@ class Declarer:
                 pass
 
     def alias(self, d: tree.Alias) -> None:
+        """Enter a type alias, `type T = ...`, into the symbol table."""
         entity = TypeEntity(d.name.name, self.module, d, d.name.span)
         self.upper(entity)
         # `type T = A` declares the form A unless A is a type, which is known when all names are:
         # see `declare_single_forms`.
 
     def union(self, d: tree.Union) -> None:
+        """Enter a union or record type and its constructors into the symbol table."""
         entity = TypeEntity(d.name.name, self.module, d, d.name.span)
         self.upper(entity)
         for form in d.forms:
             if form.name.name == d.name.name and len(d.forms) == 1:
-                continue  # a record: its one name is the type's and the constructor's
+                # A record's type and constructor share one name.
+                continue
             self.upper(FormEntity(form.name.name, entity, form, form.name.span))
 
     def group(self, group: tree.Group) -> None:
+        """Enter a state group into the symbol table, unless it is an `each` group."""
         if group.kind == "each":
             return
         self.lower(GroupEntity(group.name.name, group, group.name.span))
 
     def action(self, d: tree.Action) -> None:
+        """Enter an action or fault into the symbol table, and report a duplicate name."""
         old = self.module.actions.get(d.name.name)
         if old is not None:
             self.twice("duplicate-action", "action", d.name.name, d.name.span, old.name.span)
@@ -301,6 +321,7 @@ class Declarer:
         self.module.actions[d.name.name] = d
 
     def upper(self, entity: UpperEntity) -> None:
+        """Enter an upper-case name and report a duplicate; unions may share a variant name."""
         old = self.module.upper.get(entity.name)
         match old, entity:
             case FormEntity() as first, FormEntity(_, union) if union not in first.types:
@@ -312,6 +333,7 @@ class Declarer:
         self.module.upper[entity.name] = entity
 
     def lower(self, entity: LowerEntity) -> None:
+        """Enter a lower-case name; report a duplicate or a clash with a built-in function."""
         if entity.name in BUILTINS and not isinstance(entity, GroupEntity):
             self.collector.error(
                 "builtin-name",
@@ -327,6 +349,7 @@ class Declarer:
         self.module.lower[entity.name] = entity
 
     def twice(self, id: str, what: str, name: str, span: Span, first: Span) -> None:
+        """Report a name that is declared twice, under the diagnostic `id`."""
         help_ = {
             "duplicate-action": "rename one; a choice between them belongs in one action's header",
             "duplicate-name": "rename one of the two: types, constructors, parameters and sorts "
@@ -343,7 +366,10 @@ class Declarer:
 
 
 def declare_single_forms(module: Module) -> None:
-    """Give `type T = A` its form `A`, where `A` is not a type. Imports must be in place."""
+    """Declare `A` as the only variant of each `type T = A` in which `A` is not a known name.
+
+    Imports must have been resolved.
+    """
     for entity in list(module.upper.values()):
         if isinstance(entity, TypeEntity) and isinstance(entity.declaration, tree.Alias):
             ref = entity.declaration.type

@@ -1,4 +1,4 @@
-"""What a term may see: bound names, what matching has established, and what the place permits."""
+"""Scopes for type checking: bound names, facts from pattern matches, and what may be read."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from modelcheck.resolve.symbols.names import Module
 from modelcheck.source import Span
 
 Facts: TypeAlias = Mapping[Term, frozenset[int]]
-"""For a term of a union type, the forms that its value may have here."""
+"""For each expression of a union type, the indices of the variants that it may have here."""
 
 Lets: TypeAlias = tuple[tuple[str, Term], ...]
 """Names bound by matching, with the matched parts, in order; later ones may use earlier ones."""
@@ -22,9 +22,10 @@ Lets: TypeAlias = tuple[tuple[str, Term], ...]
 
 @frozen
 class Bound:
-    """A bound name. `ghost` says that its value comes from a ghost variable.
+    """A local name, bound by a binder, pattern, parameter or `let`, with its type.
 
-    places  where the name itself is bound, if `span` does not begin with it
+    ghost   whether its value comes from a ghost variable
+    places  the positions of the name itself, if `span` does not begin with it
     """
 
     type: Type
@@ -35,13 +36,14 @@ class Bound:
 
 @frozen
 class Site:
-    """What may be read here. `word` names the place in diagnostics: "an initial value".
+    """The kind of place where an expression occurs, which determines what it may read.
 
-    state   variables may be read
-    ghosts  ghost variables too
-    next    `x'` may be written
-    result  the type of `result`; None where it means nothing
-    object  only an object's own variables may be read, and not the protocol's by way of a `let`
+    word    the name of the place in diagnostics, such as "an initial value"
+    state   whether state variables may be read
+    ghosts  whether ghost variables may be read too
+    next    whether `x'` may be used
+    result  the type of `result`; None where it is not available
+    object  whether only an object's own variables may be read, even through a `let`
     """
 
     word: str
@@ -54,7 +56,7 @@ class Site:
 
 @frozen
 class Scope:
-    """Where a term stands."""
+    """The environment of an expression: symbol table, site, local names and known variants."""
 
     module: Module = field(repr=False)
     site: Site
@@ -62,20 +64,20 @@ class Scope:
     facts: Facts = field(factory=dict)
 
     def bind(self, name: str, bound: Bound) -> Scope:
-        """With one more name."""
+        """Return a copy of the scope with one more local name."""
         return evolve(self, names={**self.names, name: bound})
 
     def know(self, facts: Facts) -> Scope:
-        """With what a condition has established."""
+        """Return a copy of the scope with added facts about which variants expressions have."""
         return evolve(self, facts=both(self.facts, facts)) if facts else self
 
     def at(self, site: Site) -> Scope:
-        """At another kind of place."""
+        """Return a copy of the scope with another `Site`, which changes what may be read."""
         return evolve(self, site=site)
 
 
 def both(left: Facts, right: Facts) -> Facts:
-    """What is known if both are."""
+    """Combine two sets of variant facts that both hold, by intersecting the possible variants."""
     merged = dict(left)
     for term, forms in right.items():
         merged[term] = merged[term] & forms if term in merged else forms
@@ -83,17 +85,17 @@ def both(left: Facts, right: Facts) -> Facts:
 
 
 def either(left: Facts, right: Facts) -> Facts:
-    """What is known if one of them is, but not which."""
+    """Combine two sets of variant facts of which at least one holds, by uniting the variants."""
     return {term: left[term] | right[term] for term in left if term in right}
 
 
 @frozen
 class Condition:
-    """An elaborated condition.
+    """A type-checked Boolean expression, with the names and facts that its patterns establish.
 
-    lets                   the names it binds
-    when_true, when_false  what is known of forms in either case
-    places                 where the names are bound
+    lets                   the names that it binds, with their values
+    when_true, when_false  the variants that expressions may have in either case
+    places                 the source positions at which the names are bound
     """
 
     term: Term
@@ -104,7 +106,7 @@ class Condition:
 
 
 def wrap(lets: Lets, body: Term) -> Term:
-    """`body`, in which the names stand for their values."""
+    """Wrap `body` in nested `Let` expressions that bind the names in `lets`."""
     for name, value in reversed(lets):
         body = Let(name, value, body, type=body.type, span=body.span)
     return body

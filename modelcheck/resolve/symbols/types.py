@@ -1,8 +1,8 @@
-"""Types: from what was written to what it denotes; which types agree; how to name one.
+"""Resolves type syntax to model types, tests assignability, and describes types in messages.
 
-Agreement goes by form. Numbers agree whatever their bounds, which are judged
-when a value is written; `Nothing` agrees with everything, so an empty literal
-fits anywhere and a term with an error causes no second one.
+Compatibility is structural. Number types agree whatever their bounds, which are checked when a
+value is written. `Nothing` agrees with every type, so an empty literal fits anywhere and an
+expression with an error causes no second error.
 """
 
 from __future__ import annotations
@@ -60,23 +60,23 @@ ConstantBound: TypeAlias = Callable[[tree.Term, Module], int | None]
 """Evaluates a bound: None while a parameter in it has no value, or after an error."""
 
 BoundTerm: TypeAlias = Callable[[tree.Term, Module], Term]
-"""Elaborates a bound."""
+"""A callback that elaborates the bound of a type as an expression."""
 
 SortOf: TypeAlias = Callable[[SortEntity], Type]
 
 WIDEST_BIT_SET = 256
-"""A set takes a bit for each value of its element's type up to here; above, it is a list."""
+"""The largest element type, in values, for which a set is a bit set rather than a list."""
 
 MOST_PARTS = 20_000
-"""Types share their parts, so a few lines can make one that nobody could look through."""
+"""The limit on the variants and fields of a type, which nesting can multiply exponentially."""
 
 
 @define(eq=False)
 class TypeTable:
-    """The meaning of written types, each declared type elaborated once.
+    """Resolves type syntax to model types, and caches each declared type.
 
-    closed   whether every bound has a value, unless it has an error
-    general  whether it is a proof's: a bound without a value is a term then
+    closed   whether the settings of a check or proof are applied, so that bounds have values
+    general  whether a proof leaves parameters open; a bound without a value stays an expression
     """
 
     collector: Collector
@@ -89,15 +89,15 @@ class TypeTable:
     _open: list[TypeEntity] = field(factory=list)
     _sizes: dict[int, int] = Factory(dict)
     _without_up_to: dict[int, Type] = Factory(dict)
-    """By identity: one whose bound a proof leaves open is equal to it."""
+    """The bags and sequences without `up to`, by `id`: they equal those with an open bound."""
     capacities: dict[Inferred, int] | None = None
-    """The sizes of what the file leaves to the run; the missing are added. None: no run."""
+    """The sizes of inferred bounds, to which missing ones are added. None: infer no bounds."""
     first_sizes: Mapping[str, int] = AMPLE
-    """By kind, the size with which a missing one is added."""
+    """The size with which a new inferred bound starts, by kind."""
     uses: Uses = UNWANTED
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
-        """The type that `ref` denotes; after an error `NOTHING`."""
+        """Resolve type syntax to a model type; return `NOTHING` after an error."""
         match ref:
             case tree.BasicType(name, optional):
                 basic: Type = BOOL if name == "bool" else INT
@@ -127,7 +127,7 @@ class TypeTable:
         return made
 
     def sized(self, type_: Type, owner: str, name: str) -> Type:
-        """The type of a variable or field, with bounds for what has none."""
+        """Return the type of a variable or field with inferred bounds added where it has none."""
         if (capacities := self.capacities) is None:
             return type_
 
@@ -151,7 +151,7 @@ class TypeTable:
         return type_
 
     def is_endless(self, type_: Type) -> bool:
-        """Of a closed type: whether the file sets no end to its values."""
+        """Return true if a type, as written in the file, has infinitely many values."""
         sized = {(each.owner, each.name) for each in self.capacities or ()}
         parts = list(types_in(type_))
         forms = (form for each in parts if isinstance(each, Union) for form in each.forms)
@@ -162,7 +162,7 @@ class TypeTable:
         )
 
     def option(self, item: Type, span: Span) -> Type:
-        """`T?`, which `T` itself may not be."""
+        """Build the option type `T?`; report an error if `T` is already an option."""
         if isinstance(item, Option):
             self.collector.error(
                 "nested-option",
@@ -175,7 +175,7 @@ class TypeTable:
         return Option(item)
 
     def range(self, low: tree.Term, high: tree.Term, module: Module) -> Type:
-        """`low..high`; without known bounds as long as a parameter has no value."""
+        """Resolve the range type `low..high`; its bounds are unknown while a parameter is unset."""
         lowest = self.constant(low, module)
         highest = self.constant(high, module)
         if lowest is not None and highest is not None:
@@ -190,7 +190,7 @@ class TypeTable:
         return Int(low, high)
 
     def bound(self, term: tree.Term | None, module: Module) -> int | None:
-        """What stands after `up to`."""
+        """Evaluate the capacity after `up to`; None if it is absent, not yet known or invalid."""
         if term is None:
             return None
         value = self.constant(term, module)
@@ -206,7 +206,7 @@ class TypeTable:
         return value
 
     def key(self, ref: tree.ElementType, module: Module) -> Type:
-        """The type of a map's keys, which hold no collections."""
+        """Resolve the key type of a map, which must be finite and contain no collections."""
         found = self.of(ref, module)
         inner = next((e for e in types_in(found) if isinstance(e, Set | Bag | Seq | Map)), None)
         if inner is not None:
@@ -229,7 +229,7 @@ class TypeTable:
         return found
 
     def named(self, name: str, span: Span, module: Module) -> Type:
-        """The type that an upper-case name denotes."""
+        """Resolve an upper-case name to a type; report an error if it does not name one."""
         entity = module.find_upper(name)
         self.uses.add(span, entity)
         help_ = "write a type here: `bool`, a range, a `sort` or a declared `type`"
@@ -271,7 +271,7 @@ class TypeTable:
         return NOTHING
 
     def declared(self, entity: TypeEntity, span: Span) -> Type:
-        """A declared type, elaborated where it is first met."""
+        """Resolve a `type` declaration once, and report recursive or oversized types."""
         if entity in self._done:
             return self._done[entity]
         if entity in self._open:
@@ -303,8 +303,9 @@ class TypeTable:
         return result
 
     def _parts(self, type_: Type) -> int:
-        """How many forms and fields a value of the type may be looked through for."""
-        if id(type_) in self._sizes:  # of a declared type, which `_done` keeps alive
+        """Count the variants and leaf fields of a type with all nested types expanded."""
+        # The id is that of a declared type, which `_done` keeps alive.
+        if id(type_) in self._sizes:
             return self._sizes[id(type_)]
         match type_:
             case Union(_, forms):
@@ -378,9 +379,9 @@ def _near_types(name: str, module: Module) -> tuple[str, ...]:
 
 
 def fits(type_: Type, wanted: Type) -> bool:
-    """Whether a value of the type may stand where `wanted` is wanted, bounds aside.
+    """Return true if a value of `type_` is assignable to the type `wanted`, ignoring bounds.
 
-    A value is an option of itself, a set is a bag in which each element counts once.
+    A value converts to an option, and a set to a bag in which each element occurs once.
     """
     if agree(type_, wanted):
         return True
@@ -392,7 +393,7 @@ def fits(type_: Type, wanted: Type) -> bool:
 
 
 def describe(type_: Type) -> str:
-    """The type in words, with its article: "a number", "a set of `Node`"."""
+    """Describe a type in English for a message: "a number", "a set of `Node`"."""
     match type_:
         case Bool():
             return "a truth value"

@@ -1,4 +1,4 @@
-"""What each name was found to mean. An editor asks for this; a check does not."""
+"""Records the declaration that each name refers to, for the language server."""
 
 from __future__ import annotations
 
@@ -14,17 +14,20 @@ from modelcheck.resolve.symbols.scope import Bound, Scope
 from modelcheck.source import Span
 
 Referent: TypeAlias = UpperEntity | LowerEntity | Bound | Variable | Form | Field | Span
-"""What a name stands for, or where that is declared."""
+"""The thing that a name refers to, or the position of its declaration."""
 
 
 @define(eq=False)
 class Uses:
-    """Filled while terms and types are elaborated. What is elaborated twice is in it twice.
+    """A cross-reference from occurrences of names to their declarations, for the language server.
 
-    found    where a name is written, where it is declared, and its type if that is at hand
-    unknown  for a name without a meaning: where it stands, and what stands before its dot
-    modules  the file's and those of its imports, by path
-    checks   the same record for each check that was closed, with the types that it has there
+    It is filled during elaboration, so code that is elaborated twice is recorded twice.
+
+    wanted   whether anything is recorded
+    found    (position of the occurrence, position of the declaration, type if known)
+    unknown  for each unresolved name, its scope and the type or group before its dot
+    modules  the symbol tables of the file and its imports, by path
+    checks   a separate record for each instantiated check, with the types under its settings
     """
 
     wanted: bool = True
@@ -33,10 +36,10 @@ class Uses:
     modules: dict[str, Module] = Factory(dict)
     checks: dict[str, Uses] = Factory(dict)
     _declared: dict[int, tuple[Form | Field, Span]] = Factory(dict)
-    """By identity, since types are equal wherever they were declared."""
+    """The positions of variants and fields, by `id`, since equality ignores positions."""
 
     def add(self, at: Span | None, meaning: Referent | None, type_: Type | None = None) -> None:
-        """The last name in `at` has this meaning."""
+        """Record the declaration that the last name in the span `at` refers to."""
         if not self.wanted or at is None:
             return
         places: tuple[Span | None, ...]
@@ -54,29 +57,29 @@ class Uses:
         self.found += ((at, place, type_) for place in places if place is not None)
 
     def add_field(self, at: Span, union: Union) -> None:
-        """The name is that of a field. In a union all fields of one name are one."""
+        """Record a use of a field, which refers to the fields of that name in all variants."""
         for form in union.forms if self.wanted else ():
             if (position := form.position(at.text)) is not None:
                 self.add(at, form.fields[position])
 
     def declare(self, part: Form | Field, at: Span) -> None:
-        """This part of a type is declared here."""
+        """Record the position at which a variant or a field is declared."""
         if self.wanted:
             self._declared[id(part)] = part, at
             self.add(at, part)
 
     def miss(self, name: str, scope: Scope, before: Type | GroupEntity | None = None) -> None:
-        """The name has no meaning here."""
+        """Record a name that could not be resolved, with its scope and what precedes its dot."""
         if self.wanted:
             self.unknown[name] = scope, before
 
     def enter(self, module: Module) -> None:
-        """The file of this module is read."""
+        """Record the symbol table of a loaded file under the file's path."""
         if self.wanted:
             self.modules[module.source.path] = module
 
     def of_check(self, name: str) -> Uses:
-        """An empty record for the check."""
+        """Create and return an empty cross-reference for the check `name`, if recording is on."""
         if not self.wanted:
             return self
         self.checks[name] = Uses()
@@ -84,4 +87,4 @@ class Uses:
 
 
 UNWANTED: Final = Uses(wanted=False)
-"""Stays empty."""
+"""The shared `Uses` that records nothing."""

@@ -1,4 +1,4 @@
-"""The variables that a place can see, and which of them a member has."""
+"""Looks up the state variables that are visible in a scope, or that a member of a group has."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from modelcheck.source import Span
 
 
 def member_variables(module: Module, type_: Type, name: str | None) -> list[Variable]:
-    """Variables called `name` (or all) of the `each` groups whose members have the type.
+    """Return the variables called `name` (all if None) of the `each` groups keyed by a type.
 
-    A number without such a group may be a member of any that is over a range.
+    A number whose type keys no group may be a member of any group over a range.
     """
     keyed = [(v, v.owner.key) for v in all_variables(module) if v.owner.key is not None]
     own = [variable for variable, key in keyed if is_member(type_, key)]
@@ -29,13 +29,13 @@ def member_variables(module: Module, type_: Type, name: str | None) -> list[Vari
 
 
 def all_of_one_type(owners: Sequence[Owner]) -> bool:
-    """Whether a member of one of these `each` groups is a member of all."""
+    """Return true if all the given `each` groups are keyed by the same type."""
     keys = [owner.key for owner in owners if owner.key is not None]
     return all(is_member(keys[0], key) for key in keys)
 
 
 def ambiguous_member(collector: Collector, what: str, owners: Sequence[Owner], span: Span) -> None:
-    """Refuse a number that may be a member of several groups; `what` is asked of it."""
+    """Report a number that could index several `each` groups; `what` names the operation on it."""
     collector.error(
         "ambiguous-member",
         f"{what} of a number that may be a member of {listing([o.name for o in owners], 'or')}",
@@ -47,27 +47,30 @@ def ambiguous_member(collector: Collector, what: str, owners: Sequence[Owner], s
 
 
 def is_member(type_: Type, key: Type) -> bool:
-    """Whether the type says that its values are members of the groups under this key."""
+    """Return true if values of `type_` are members of the `each` groups keyed by `key`."""
     if is_number(type_) and is_number(key):
         return type_.declared is not None and type_.declared == key.declared
     return not isinstance(key, Nothing) and keys_agree(type_, key)
 
 
 def all_variables(module: Module) -> list[Variable]:
+    """Return the state variables of a symbol table and its parents, each once."""
     found: list[Variable] = []
     each: Module | None = module
     while each is not None:
         found += each.variables
         each = each.parent
-    return list({id(variable): variable for variable in found}.values())  # a part shares its user's
+    # A module instance shares the variable list of its protocol, so remove duplicates.
+    return list({id(variable): variable for variable in found}.values())
 
 
 def written(variable: Variable) -> str:
-    """What stands before the dot when the variable is read."""
+    """Return the qualifier for a variable in messages: its group's name, or `n` for `each Node`."""
     if variable.owner.kind == "each":
         return variable.owner.name[:1].lower()
     return variable.owner.name
 
 
 def first_variable(entity: GroupEntity) -> str:
+    """Return the name of a group's first variable, or "x", as an example for a help message."""
     return entity.declaration.variables[0].name.name if entity.declaration.variables else "x"
