@@ -1,4 +1,4 @@
-"""Finds lemmas. The rest of the package uses only these two functions."""
+"""Automatic lemma discovery: proofs `by pdr`, and suggestions after a failed induction."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from modelcheck.solver.steps import NoAnswer
 __all__ = ["prove_by_pdr", "suggest_lemma"]
 
 SUGGESTION_SECONDS = 30.0
-"""For lemmas that mend a proof, and half as much again for one that only rules a state out."""
+"""The time to find lemmas that complete a proof. The fallback search gets half as much again."""
 
 
 def prove_by_pdr(
@@ -38,10 +38,10 @@ def prove_by_pdr(
     certificate: Certificate | None,
     on_progress: Callable[[str], None],
 ) -> InductionResult:
-    """What comes of an argument `by pdr`: of induction, with a lemma that was found.
+    """Prove an argument `by pdr`: search for a strengthening lemma, then use it in an induction.
 
-    known        invariants that arguments before have proved
-    on_progress  called with what is being done, in a few words
+    known        invariants that earlier arguments have proved
+    on_progress  called with a short description of the current activity
     """
     limited = settings.within(settings.pdr_seconds)
     try:
@@ -82,7 +82,7 @@ def suggest_lemma(
     settings: Settings,
     on_progress: Callable[[str], None],
 ) -> Suggestion | None:
-    """A lemma with which the argument goes through; else one that rules out the example's state.
+    """Find a lemma that completes a failed induction, or at least excludes its counterexample.
 
     Either is proved for any size, so no larger instance contradicts it. None if neither is found
     in time.
@@ -97,7 +97,7 @@ def suggest_lemma(
     with suppress(Violated, NoAnswer, OutOfTime, Unsupported):
         with suppress(NoAnswer, OutOfTime, Unsupported), limited.stopping():
             if lines := whole.lemmas():
-                return suggestion(lines, not argument.rankings)  # a rank is judged after its lemmas
+                return suggestion(lines, not argument.rankings)  # a rank is checked only later
         limited = settings.within(SUGGESTION_SECONDS / 2)
 
         def search(*lemmas: Invariant) -> Search:

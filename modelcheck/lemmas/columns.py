@@ -1,8 +1,9 @@
-"""Terms in thousands of states at once.
+"""Bit-parallel evaluation of expressions in thousands of states at once.
 
-The value of a term is a table from each value to the states in which the term has it, and a set
-of states is the bits of one integer. So a connective is one machine instruction for dozens of
-states, and an operator is applied once for each combination of values, not for each state.
+The result of an expression is a *column*: a table from each value to the states in which the
+expression has it. A set of states is a bit mask in one integer. So a connective takes one machine
+instruction for dozens of states, and an operator is applied once for each combination of values,
+not once for each state.
 """
 
 from __future__ import annotations
@@ -44,18 +45,18 @@ from modelcheck.model.values import State, key_positions, make_set, values_of
 from modelcheck.model.visit import children, rebuilt
 
 Column: TypeAlias = dict[Any, int]
-"""For each value the states in which a term has it; where it has none, a state is nowhere."""
+"""Maps each value of an expression to a bit mask of states. Undefined states are in no mask."""
 
 Names: TypeAlias = Mapping[str, Column]
 
 
 class Columns:
-    """Some states of a closed model, and the values of terms in them.
+    """Evaluates expressions in many states of a finite model at once, using bit masks of states.
 
-    all  every state; the first is the lowest bit
+    all  the bit mask of all states; the first state is the lowest bit
 
     Under `forall` and `exists` a condition without a value counts as false, and `count` and `sum`
-    pass over it: what is found here is a candidate, and never a verdict.
+    skip it. That is acceptable because the results only select candidates and are never verdicts.
     """
 
     def __init__(self, states: Sequence[State], evaluators: Evaluators) -> None:
@@ -64,21 +65,21 @@ class Columns:
         self._known: dict[tuple[Any, ...], Any] = {}
         self._free: dict[int, tuple[object, tuple[str, ...]]] = {}
         self._operators: dict[int, tuple[list[Term], Callable[..., Any]]] = {}
-        self._kept: list[object] = []  # what is known by its `id` stays alive
+        self._kept: list[object] = []  # keeps alive the objects whose `id` is a cache key
 
     def true(self, term: Term, names: Names) -> int:
-        """The states in which a condition holds."""
+        """Return the bit mask of the states in which a condition holds."""
         return self.of(term, names).get(True, 0)
 
     def of(self, term: Term, names: Names) -> Column:
-        """The values of a term."""
+        """Evaluate an expression in all states, giving a map from value to bit mask of states."""
         if isinstance(term, Name):
             return names[term.name]
         column: Column = self._once(term, names, self._column)
         return column
 
     def choices(self, binders: Sequence[Binder], names: Names) -> Iterator[tuple[int, Names]]:
-        """The choices of the binders, each with the states that have it.
+        """Yield each choice of the binders as a bit mask of the states that have it, and its names.
 
         The first choice of a set's element is its least one in each state, and so on.
         """
@@ -104,7 +105,7 @@ class Columns:
         return found
 
     def _names(self, part: Any) -> tuple[str, ...]:
-        """The names that stand in it."""
+        """Return the names that occur in a node."""
         known = self._free.get(id(part))
         if known is None:
             inner = (name for each in children(part, called=False) for name in self._names(each))
@@ -164,7 +165,7 @@ class Columns:
         return column
 
     def _holding(self, collection: Column) -> Column:
-        """For each element the states in which the collection has it."""
+        """Map each element to the states in which the collection contains it."""
         key = ("holding", id(collection))
         if key not in self._known:
             pairs = ((each, where) for value, where in collection.items() for each in value)
@@ -182,7 +183,7 @@ class Columns:
     # --- operators ---
 
     def _operator(self, term: Term) -> tuple[list[Term], Callable[..., Any]]:
-        """The operands of a term that needs them all, and what the interpreter makes of them."""
+        """Split an expression into its operands and a function that interprets its operator."""
         if id(term) not in self._operators:
             operands: list[Term] = []
 
@@ -199,7 +200,7 @@ class Columns:
         return self._operators[id(term)]
 
     def _applied(self, operator: Callable[[Any], Any], operands: Sequence[Column]) -> Column:
-        """The operator, applied to each combination of values that some state has."""
+        """Apply the operator to each combination of operand values that some state has."""
         combinations: Iterable[tuple[tuple[Any, ...], int]] = [((), self.all)]
         if prod(map(len, operands)) > 4 * len(self.states):
             rows = zip(*(_spread(each, len(self.states)) for each in operands), strict=True)
@@ -224,7 +225,7 @@ class Columns:
     # --- quantifiers ---
 
     def _slots(self, domain: Domain, names: Names) -> list[tuple[int, Column]]:
-        """The first value of the domain, the second, and so on, with the states that have one."""
+        """List the domain's first value, second value and so on, with the states that have one."""
         match domain:
             case Interval(low, high):
                 ends = [self.of(low, names), self.of(high, names)]
@@ -285,7 +286,7 @@ class Columns:
 
 
 def value_in(column: Column, state: int) -> Any:
-    """The value in the state with this number, which has one."""
+    """Return a column's value in the state with this index, where it must be defined."""
     return next(value for value, where in column.items() if where >> state & 1)
 
 
@@ -302,7 +303,7 @@ def _merged(pairs: Iterable[tuple[Any, int]]) -> Column:
 
 
 def _spread(column: Column, states: int) -> list[Any]:
-    """For each state the value, or None."""
+    """Convert a column to a list with one value per state; None where it is undefined."""
     values: list[Any] = [None] * states
     for value, where in column.items():
         while where:

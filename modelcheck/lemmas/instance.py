@@ -1,4 +1,4 @@
-"""A finite instance of an open proof: what open terms mean in it, and states that it reaches."""
+"""Finite instances for the lemma search: instantiates expressions, samples reachable states."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _SEARCHED_SIZE, _MOST_SEARCHED = 2, 100_000
 
 
 class Violated(Exception):
-    """A run breaks what was to be proved, in the instance with these sizes."""
+    """Raised when a run of the finite instance with these sizes violates a goal of the proof."""
 
     def __init__(self, sizes: Mapping[str, int]) -> None:
         super().__init__()
@@ -44,9 +44,10 @@ class Violated(Exception):
 
 
 class Instance:
-    """
-    sizes  of what the open proof generalises
-    proof  the instance
+    """A finite instance of a proof, in which candidate lemmas are evaluated.
+
+    sizes  the sizes and values of the generalised sorts and parameters
+    proof  the proof with these sizes set
     """
 
     def __init__(self, sizes: Mapping[str, int], proof: Proof) -> None:
@@ -56,7 +57,7 @@ class Instance:
         self._evaluators: dict[int, list[Evaluator]] = {}
 
     def closed(self, part: Any) -> Any:
-        """A term, binder or property of the open model, as the instance has it."""
+        """Substitute this instance's sizes into an expression, binder or property of the proof."""
         known = self._closed.get(id(part))
         if known is None:
             known = self._closed[id(part)] = part, self._close(part)
@@ -81,17 +82,20 @@ class Instance:
                 return rebuilt(part, self.closed)
 
     def evaluators_of(self, atoms: list[Atom]) -> list[Evaluator]:
-        """For the interpreter; the list is one that a vocabulary keeps."""
+        """Return the interpreter's evaluator for each atom in this instance.
+
+        The result is cached by the identity of the list, so pass a list that the vocabulary keeps.
+        """
         if id(atoms) not in self._evaluators:
             self._evaluators[id(atoms)] = [self.evaluators.of(self.closed(e.term)) for e in atoms]
         return self._evaluators[id(atoms)]
 
     def reachable(self, claims: Collection[str], settings: Settings) -> list[State]:
-        """Some thousands of different reachable states, always the same; of few, all.
+        """Return a deterministic sample of some thousands of reachable states, or all if few.
 
         claims  the names of properties. Raises Violated if one of them is seen to fail
 
-        None are found if the model has no machine code, or hardly any initial state.
+        The result is empty if the model has no machine code, or hardly any initial state.
         Cost: to compile the model, and a fraction of a second.
         """
         proof = searchable(self.proof)
@@ -112,7 +116,7 @@ class Instance:
 def _searched(
     model: Model, sizes: Mapping[str, int], symmetry: bool, settings: Settings
 ) -> tuple[list[State], bool]:
-    """The nearest states up to renaming, and whether the search has seen all."""
+    """Return states near the initial ones, after symmetry reduction, and if the search finished."""
     limits = Limits(states=_MOST_SEARCHED, seconds=settings.deadline.remaining())
     options = SearchOptions(limits=limits, symmetry=symmetry, keep_going=True)
     with closing(Run(Check("lemmas", model, ()), options)) as run:
@@ -126,7 +130,7 @@ def _searched(
 
 
 def _walked(model: Model, sizes: Mapping[str, int], settings: Settings) -> list[State]:
-    """States of random runs."""
+    """Return a sample of the states that random runs visit."""
     walks = compile_walks(model, 0)
     if walks.tables is None:
         return []

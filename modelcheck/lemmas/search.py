@@ -34,29 +34,31 @@ from modelcheck.solver.queries import Query, Settings, ask, ask_all
 from modelcheck.solver.steps import NoAnswer, Steps
 
 MOST_COST = 7
-"""Of a clause: three elements and four literals, for one."""
+"""The maximum cost of a clause: for example three quantified elements and four literals."""
 
 SAMPLED = ((1,), (2,), (3,), (4, 3), (3, 4))
 """The sizes of the instances whose reachable states are looked at first. See `Search._sized`."""
 
 _COMPARED, _TAKEN = 40, 3
-"""Of the cheapest clauses against a state so many are compared, and so many become candidates."""
+"""How many of the cheapest clauses against a state are compared, and how many are kept."""
 
 _REMEMBERED = 30
-"""Counterexamples to induction by which clauses are compared."""
+"""The number of recent counterexamples to induction by which clauses are compared."""
 
 _QUICK = 3.0
-"""Seconds for a question about any size, before small instances are looked at."""
+"""Seconds for a query about any size before small instances are tried."""
 
 Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
 
 
 class Search:
-    """The search for the lemmas of one argument. Raises NoAnswer at the settings' deadline.
+    """The search for lemmas that make the goals of one proof argument inductive.
+
+    Raises NoAnswer at the deadline of the settings.
 
     known        invariants that were proved before
-    on_progress  called with what is being done, in a few words
+    on_progress  called with a short description of the current activity
     earlier      a search in the same proof, whose atoms and reachable states are used again
     """
 
@@ -86,7 +88,7 @@ class Search:
         self._unwanted: deque[Rows] = deque(maxlen=_REMEMBERED)
 
     def lemmas(self) -> list[Term] | None:
-        """Lines with which the argument is proved for any size; None if no clauses do that.
+        """Find lemma lines that prove the argument for any size; None if no clauses do.
 
         Raises Unsupported and Violated.
         """
@@ -108,14 +110,17 @@ class Search:
             self._check_time()
             if not chosen:
                 break
-            # The solver is lost, or all instances are too small: do without the likeliest cause.
+            # The solver cannot decide, or all instances are too small: drop the likeliest cause.
             suspect = chosen[int(asked.name[1:]) if asked.name.startswith("#") else -1]
             self._dropped.add(suspect)
             self._keep([each for each in self._alive if each != suspect])
         return None
 
     def against(self, wrong: Example) -> list[Term]:
-        """The best few clauses that are false in the example's first state. Raises Violated."""
+        """Return a few candidate lemmas that exclude a counterexample's first state.
+
+        Raises Violated.
+        """
         instance = self._sample(dict(wrong.sizes))
         if instance is None or wrong.initial:
             return []
@@ -129,13 +134,16 @@ class Search:
     # --- instances ---
 
     def _sized(self, *sizes: int) -> Mapping[str, int]:
-        """What is open has these sizes in turn, as far as the axioms allow; even is true."""
+        """Assign the sizes cyclically to the open sorts and parameters, as the axioms allow.
+
+        A Boolean parameter is true for an even size.
+        """
         pairs = zip(sizable(self._proof), cycle(sizes))
         wanted = {name: 1 - n % 2 if name in self._proof.truths else n for name, n in pairs}
         return wanted if self._instances(wanted) else sizes_for_axioms(self._proof, wanted)
 
     def _sample(self, sizes: Mapping[str, int]) -> Instance | None:
-        """The instance, whose reachable states are allowed from now on; None if there is none."""
+        """Build an instance whose reachable states candidates must allow; None if rejected."""
         for each in self._samples:
             if each.instance.sizes == sizes:
                 return each.instance
@@ -152,7 +160,7 @@ class Search:
         return instance
 
     def _solve_in(self, sizes: Mapping[str, int]) -> bool:
-        """Ask about the steps of this instance too; whether that is new, and can be done."""
+        """Add a solver for this instance's steps. Return false if it exists or is impossible."""
         instance = self._sample(sizes)
         if instance is None or any(instance is each for each, _ in self._solvers):
             return False
@@ -169,9 +177,9 @@ class Search:
     # --- for any size ---
 
     def _unproved(self, argument: Argument) -> Query | None:
-        """The first question that is not answered as a proof needs it.
+        """Return the first induction query for any size that is not proved, or None.
 
-        An instance that is likely to have a counterexample to it is asked about from now on.
+        An instance that is likely to have a counterexample to it is added to the solvers.
         """
         self._told("looking for lemmas: trying them for any size")
         questions = Induction(self._proof, argument, self._known).questions()
@@ -182,11 +190,11 @@ class Search:
                     return asked
                 if false or ask(asked, self._settings).status != "unsat":
                     return asked
-        self._check_time()  # past the deadline, questions are left out
+        self._check_time()  # past the deadline, queries are left out
         return None
 
     def _has_example(self, argument: Argument, asked: Query) -> bool:
-        """Whether a new instance has a counterexample to the question; it is added then."""
+        """Add a new instance that has a counterexample to the query; false if none is found."""
 
         def with_lemmas(sizes: Mapping[str, int]) -> Proof | None:
             proof = self._instances(sizes)
@@ -203,7 +211,7 @@ class Search:
     # --- in the instances ---
 
     def _inductive(self) -> list[Clause] | None:
-        """Candidates that are inductive with the goals, none of them spare; None if none are."""
+        """Find a minimal set of candidates that is inductive with the goals; None on failure."""
         while True:
             wanted: list[Claim] = list(range(len(self._goals)))
             for each in wanted:
@@ -217,7 +225,7 @@ class Search:
                 return None
 
     def _support(self, claim: Claim, chosen: list[Clause]) -> bool:
-        """Find what the claim needs, or drop it; False if it is a goal, and nothing helps."""
+        """Find the candidates that the claim needs, or drop it. Return false if a goal has none."""
         core = self._prevented(claim, chosen)
         while core is None and (core := self._prevented(claim, self._alive)) is None:
             instance, steps = self._last
@@ -240,7 +248,7 @@ class Search:
         return True
 
     def _prevented(self, claim: Claim, assumed: Sequence[Clause]) -> list[Clause] | None:
-        """Those of the assumed that keep steps from breaking the claim; None if a step does."""
+        """Return the assumed clauses that keep steps from violating the claim; None if one does."""
         self._check_time()
         goal = self._lemmas[claim] if isinstance(claim, Clause) else self._goals[claim]
         used: set[int] = set()
@@ -254,7 +262,7 @@ class Search:
         return [assumed[number] for number in sorted(used)]
 
     def _learn(self, unwanted: Rows) -> bool:
-        """Whether new candidates exclude the state."""
+        """Add candidates that exclude the state. Return true if there are any."""
         found = self._excluding(unwanted)[:_TAKEN]
         self._unwanted.append(unwanted)
         self._alive = sorted([*self._alive, *found], key=lambda each: each.cost)
@@ -276,12 +284,12 @@ class Search:
         return []
 
     def _keep(self, clauses: list[Clause]) -> None:
-        """Give up all other candidates, and what was concluded from them."""
+        """Drop all candidates but these, and the conclusions that relied on dropped ones."""
         self._alive, left = clauses, set(clauses)
         self._needs = {each: some for each, some in self._needs.items() if left.issuperset(some)}
 
     def _without_spare(self, chosen: list[Clause]) -> list[Clause]:
-        """A part that is inductive still; the most costly go first."""
+        """Remove the candidates that induction does not need, the most costly first."""
         for spare in chosen[::-1]:
             rest = [each for each in chosen if each != spare]
             claims: list[Claim] = [*range(len(self._goals)), *rest]

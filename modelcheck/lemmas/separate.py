@@ -1,4 +1,4 @@
-"""The shortest clauses that are false in one state and true in all that must be allowed.
+"""Finds the shortest clauses that exclude one state and hold in all allowed states.
 
 A clause speaks of up to three elements. Their kinds are its *shape*, and the truth values of
 the shape's atoms for one choice of elements are a *row*. The clause is the negation of a part of a
@@ -28,16 +28,16 @@ from modelcheck.model.terms import Exists
 from modelcheck.model.values import State
 
 MOST_LITERALS = 4
-"""What the literals of a clause may cost, beyond the weight of its shape."""
+"""The maximum cost of a clause's literals, beyond the weight of its shape."""
 
 _NEAREST = 30
-"""Of the allowed rows that are known, so many are hit first."""
+"""The number of nearest known allowed rows with which the hitting-set search starts."""
 
 _MOST_WORK = 5000
-"""Atoms that are tried for one row and one length; then it is taken to have no clause."""
+"""The number of atoms tried for one row and length before the search gives up."""
 
 _ALTERNATIVES = 4
-"""Clauses of one length for one row."""
+"""The maximum number of clauses of one length to find for one row."""
 
 Choice: TypeAlias = Sequence[Any]
 """An element: a value, or a column, for each of its binders."""
@@ -45,10 +45,10 @@ Choice: TypeAlias = Sequence[Any]
 
 @frozen(eq=False)
 class Block:
-    """Atoms of one weight about exactly some elements of a shape.
+    """A group of atomic conditions with equal weight that mention the same quantified elements.
 
-    positions  of these elements in the shape; in the atoms they are 0, 1, ...
-    names      that the atoms have for the binders of these elements
+    positions  the positions of these elements in the shape; the atoms number them 0, 1, ...
+    names      the names by which the atoms refer to the binders of these elements
     """
 
     atoms: list[Atom]
@@ -56,19 +56,19 @@ class Block:
     names: tuple[str, ...]
 
     def bound(self, chosen: Sequence[Choice]) -> dict[str, Any]:
-        """The names, for a choice of the shape's elements."""
+        """Map the variable names in the atoms to their values, given a choice of the elements."""
         values = (value for position in self.positions for value in chosen[position])
         return dict(zip(self.names, values, strict=True))
 
 
 class Shape:
-    """All atoms about some kinds of elements, up to a weight.
+    """A template for clauses: the kinds of quantified elements, and all atoms up to a weight.
 
-    kinds    of its elements, ascending
-    atoms    in the order of the bits of a row, each with its block
+    kinds    the kinds of its elements, ascending
+    atoms    the atoms in the order of the bits of a row, each with its block
     within   for each weight the atoms that are no heavier, as bits
     exists   the atoms that are an `exists`, as bits
-    allowed  rows that reachable states have, as far as they were met
+    allowed  the rows of reachable states that have been seen so far
     """
 
     def __init__(self, vocabulary: Vocabulary, kinds: tuple[int, ...], weight: int) -> None:
@@ -88,10 +88,10 @@ class Shape:
 
 @frozen
 class Clause:
-    """That no choice of the shape's elements has all of these atoms as the row has them.
+    """A candidate lemma: a universally quantified clause that forbids a combination of atoms.
 
-    part  the atoms, as bits
-    row   those of them that are true
+    part  the bit mask of the shape's atoms that occur in the clause
+    row   the bit mask of those that are true in the forbidden combination
     """
 
     shape: Shape
@@ -100,17 +100,17 @@ class Clause:
 
     @property
     def cost(self) -> int:
-        """Its elements, its literals, and their weights."""
+        """The complexity of the clause: its elements, plus its literals and their weights."""
         return len(self.shape.kinds) + sum(1 + atom.weight for atom, _, _ in self.literals)
 
     @property
     def literals(self) -> list[tuple[Atom, Block, bool]]:
-        """Each atom with its block, and whether the row has it true."""
+        """The forbidden combination, as (atom, block, truth value) for each atom in the clause."""
         return [(*self.shape.atoms[i], bool(self.row >> i & 1)) for i in _numbers(self.part)]
 
 
 class Rows:
-    """The rows of one state, by the interpreter."""
+    """Evaluates atoms in one state, giving a bit vector (row) per choice of quantified elements."""
 
     def __init__(self, vocabulary: Vocabulary, instance: Instance, state: State) -> None:
         self.instance, self.state = instance, state
@@ -120,7 +120,7 @@ class Rows:
 
     @cached_property
     def elements(self) -> list[list[Choice]]:
-        """Those of each kind."""
+        """For each kind of quantified element, the values that it can take in this state."""
         return [list(self._of_kind(kind)) for kind in self._vocabulary.kinds]
 
     def _of_kind(self, kind: int) -> Iterator[Choice]:
@@ -131,14 +131,14 @@ class Rows:
                 yield tuple(frame.names[each.name] for each in binders)
 
     def all(self, shape: Shape) -> list[int]:
-        """Of every choice of the shape's elements."""
+        """Return the distinct bit vectors of atom values over all choices of a shape's elements."""
         if shape not in self._rows:
             chosen = product(*(self.elements[kind] for kind in shape.kinds))
             self._rows[shape] = list({self.row(shape, each): None for each in chosen})
         return self._rows[shape]
 
     def row(self, shape: Shape, chosen: Sequence[Choice]) -> int:
-        """Of one choice."""
+        """Return the truth values of a shape's atoms, as bits, for one choice of its elements."""
         row = 0
         for block in reversed(shape.blocks):
             key = (id(block.atoms), *[chosen[position] for position in block.positions])
@@ -160,12 +160,12 @@ class Rows:
         return bits
 
     def excluded_by(self, clause: Clause) -> bool:
-        """Whether the clause is false in the state."""
+        """Return true if the clause is false in this state."""
         return any(row & clause.part == clause.row for row in self.all(clause.shape))
 
 
 class Sample:
-    """Reachable states of one instance, all looked at together."""
+    """A sample of an instance's reachable states, against which candidate clauses are tested."""
 
     def __init__(self, vocabulary: Vocabulary, instance: Instance, states: Sequence[State]) -> None:
         self.instance, self.columns = instance, Columns(states, instance.evaluators)
@@ -175,11 +175,11 @@ class Sample:
         self._rows: dict[int, Rows] = {}
 
     def allows(self, clause: Clause) -> bool:
-        """Whether the clause holds in all the states."""
+        """Return true if the clause holds in all sampled states."""
         return self._against(clause) is None
 
     def _against(self, clause: Clause) -> tuple[int, tuple[Choice, ...]] | None:
-        """States in which the clause is false, all for one choice of its elements."""
+        """Find a choice of elements that falsifies the clause, and the states in which it does."""
         by_last: list[list[tuple[Atom, Block, bool]]] = [[] for _ in range(INNER + 1)]
         for each in clause.literals:
             by_last[1 + max(each[1].positions, default=-1)].append(each)
@@ -187,7 +187,10 @@ class Sample:
         return self._first(clause.shape, by_last, (), every) if every else None
 
     def nearest(self, shape: Shape, row: int, part: int) -> int | None:
-        """A row that has the part, and much else of the row; None if none has the part."""
+        """Find a sampled row (bit vector of atom values) that equals `row` on the bits in `part`.
+
+        Prefer one that also agrees on many other bits. Return None if there is none.
+        """
         found = self._against(Clause(shape, part, row & part))
         if found is None:
             return None
@@ -209,7 +212,7 @@ class Sample:
         chosen: tuple[Choice, ...],
         there: int,
     ) -> tuple[int, tuple[Choice, ...]] | None:
-        """A choice of all elements that begins with these, and the states in which it fits."""
+        """Extend `chosen` to a choice that matches all literals; return it with its states."""
         for atom, block, truth in by_last[len(chosen)]:
             true = self.columns.true(self.instance.closed(atom.term), block.bound(chosen))
             there = there & true if truth else there ^ there & true
@@ -243,7 +246,8 @@ class Sample:
 
 
 class Separator:
-    """
+    """Searches for clauses that exclude an unwanted state but hold in all allowed states.
+
     samples  reachable states
     assumed  states that must be allowed too, whether or not they are reachable
     """
@@ -258,9 +262,9 @@ class Separator:
         self._too_few: dict[tuple[Shape, int], int] = {}
 
     def clauses(self, unwanted: Rows, cost: int, weight: int) -> Iterator[Clause]:
-        """Those of this cost and weight that exclude the state.
+        """Yield the clauses of this cost and weight that exclude the unwanted state.
 
-        Those that cost less are taken to be none.
+        The search assumes that no cheaper clause does.
         """
         elements = [(kind, each) for kind, some in enumerate(unwanted.elements) for each in some]
         for size in range(INNER + 1):
@@ -290,7 +294,7 @@ class Separator:
         return rows
 
     def _parts(self, shape: Shape, row: int, literals: int) -> list[int]:
-        """Parts of the row, of so many atoms at most, that no allowed row has."""
+        """Find subsets of the row, costing at most `literals`, that no allowed row contains."""
         assumed = self._assumed_rows(shape)
         if row in shape.allowed or row in assumed:
             return []
@@ -302,7 +306,7 @@ class Separator:
         work = iter(range(_MOST_WORK))
 
         def hitting(left: list[int], budget: int, barred: int) -> Iterator[int]:
-            """Parts that meet each of the differences, the smallest of which is the first."""
+            """Yield the hitting sets of the differences in `left`, whose first is the smallest."""
             if not left:
                 yield 0
                 return

@@ -1,4 +1,4 @@
-"""A clause as a term, and that term in the words of the file."""
+"""Converts a discovered clause to an expression, and prints lemmas as source text."""
 
 from __future__ import annotations
 
@@ -57,14 +57,14 @@ from modelcheck.model.types import Int, Option, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt, walk
 
-# How tightly a term holds together: one that does less than its place asks for stands in brackets.
+# Precedence levels, loosest first. An expression looser than its context gets parentheses.
 _OPEN, _IMPLIES, _OR, _AND, _NOT, _RELATION, _SUM, _PRODUCT, _ATOM = range(9)
 
 _WIDTH = 96
 
 
 def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Term:
-    """An implication under a `forall`, whose names are none of those that are taken."""
+    """Convert a clause to a universally quantified implication, avoiding the names in `taken`."""
     used: set[str] = set()
 
     def named(binders: Sequence[Binder]) -> dict[str, str]:
@@ -101,7 +101,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
 
 
 def _names(type_: Type) -> Iterator[str]:
-    """`n`, `n2`, ... for a `Node`."""
+    """Yield variable names for a type: `n`, `n2`, ... for a `Node`."""
     stem = (_type_name(type_) or "i").rpartition(".")[2][0].lower()
     yield stem
     yield from (f"{stem}{number}" for number in count(2))
@@ -124,7 +124,7 @@ def _type_name(type_: Type) -> str | None:
 
 
 def declaration(lemma: Invariant, proof: Proof) -> str:
-    """A lemma whose lines come from `term_of`, as the proof's file would have it."""
+    """Format a lemma whose lines come from `term_of` as source text for the proof's file."""
     lines, words = [f"lemma {lemma.name}"], _Words(proof)
     for part in lemma.parts:
         lines.append("  ")
@@ -138,9 +138,10 @@ def declaration(lemma: Invariant, proof: Proof) -> str:
 
 
 class _Words:
-    """
-    items     the names that `is some(...)` has given, for the options that are looked into
-    declared  the names of types and forms that were written
+    """Prints the expressions of a lemma as source text.
+
+    items     the names that `is some(...)` has bound, for the options that are unwrapped
+    declared  the names of the types and variants that were printed
     """
 
     def __init__(self, proof: Proof) -> None:
@@ -149,6 +150,7 @@ class _Words:
         self.declared: set[str] = set()
 
     def line(self, term: Term, lemma: Invariant) -> str:
+        """Format one line of the lemma."""
         lasts = isinstance(term, And)  # what it binds is known in the lines after it
         near = walk(lemma.parts if lasts else term, called=False)
         self._taken = {*self._names, *(each.name for each in near if isinstance(each, Binder))}
@@ -159,6 +161,7 @@ class _Words:
         return words
 
     def at_least(self, strength: int, term: Term) -> str:
+        """Format an expression, in parentheses if its precedence is below `strength`."""
         outer = dict(self.items)
         words, has = self._worded(term)
         if not isinstance(term, And | IsPresent):

@@ -1,4 +1,4 @@
-"""What lemmas can say of a model: its elements, and atoms about up to three of them.
+"""The building blocks of candidate lemmas: quantified elements, and atoms about them.
 
 An *element* is what a `forall` binds: a member of a sort or a range, a record in a set, a position
 in a sequence. An *operand* is a value that can be read from elements and from the state. An *atom*
@@ -78,13 +78,13 @@ INNER = 3
 """The position of the element that an `exists` or a `majority` binds."""
 
 _MOST_ARGUMENTS = 40
-"""Ways to fill in one record or one `let`, for each choice of elements."""
+"""The most argument lists tried for one record or `let`, per choice of elements."""
 
 _MOST_BODIES = 200
-"""Bodies of one weight, for each choice of elements and each kind that is bound."""
+"""The most quantifier bodies of one weight, per choice of elements and kind that is bound."""
 
 _MOST_MEMBERS = 4096
-"""Of a range that a `forall` goes through."""
+"""The size of the largest range that a `forall` may range over."""
 
 Place: TypeAlias = tuple[int, int]
 """An element of a clause: its position there, and the number of its kind."""
@@ -92,8 +92,9 @@ Place: TypeAlias = tuple[int, int]
 
 @frozen(eq=False)
 class Operand:
-    """
-    guards  what must hold for it to have a value
+    """An expression that the atoms of a candidate lemma can compare or test.
+
+    guards  the conditions under which the expression is defined
     uses    the positions of the elements that it is read from, as bits
     far     whether it is more than an element or a field of one
     """
@@ -106,15 +107,16 @@ class Operand:
 
     @property
     def type(self) -> Type:
+        """The type of the operand's expression."""
         return self.term.type
 
 
 @frozen(eq=False)
 class Atom:
-    """A condition that always has a value.
+    """An atomic condition of a candidate lemma, guarded so that it is always defined.
 
     parts  a conjunction: guards, and last the condition itself
-    link   whether it says that things belong together, and so holds of few
+    link   whether it relates its operands, as an equality or membership does, and so seldom holds
     """
 
     parts: tuple[Term, ...]
@@ -124,7 +126,7 @@ class Atom:
 
 
 def negation(term: Term) -> Term:
-    """The opposite, without a `not` where an operator says it."""
+    """Negate an expression, flipping a `<` or `<=` comparison instead of adding `not`."""
     match term:
         case Not(operand):
             return operand
@@ -135,12 +137,12 @@ def negation(term: Term) -> Term:
 
 
 def conjunction(parts: Sequence[Term]) -> Term:
-    """All of them; there is one at least."""
+    """Build the conjunction of one or more expressions."""
     return parts[0] if len(parts) == 1 else And(tuple(parts))
 
 
 class Vocabulary:
-    """The atoms of a proof's model, made when they are first asked for.
+    """Generates, on demand, the atomic conditions from which candidate lemmas are built.
 
     kinds       the numbers of the kinds of elements
     check_time  called during all long work with these atoms; it may raise
@@ -164,7 +166,10 @@ class Vocabulary:
     # --- elements ---
 
     def binders(self, place: Place) -> tuple[Binder, ...]:
-        """What binds an element: one binder, or a member's and one for what the member holds."""
+        """Return the binders that quantify over one element of a clause.
+
+        There is one binder, or one for a member and a second for an item that the member holds.
+        """
         return self._elements[place[0]][place[1]]
 
     def _elements_at(self, position: int) -> list[tuple[Binder, ...]]:
@@ -191,7 +196,7 @@ class Vocabulary:
     # --- operands ---
 
     def operands(self, places: tuple[Place, ...]) -> list[Operand]:
-        """Those that are read from exactly these elements."""
+        """Return the operand expressions that depend on exactly these quantified elements."""
         if places not in self._operands:
             found = [part for root in self._roots(places) for part in _parts(root)]
             below = [each for some in _proper(places) for each in self.operands(some)]
@@ -230,7 +235,7 @@ class Vocabulary:
     def _lookups(
         self, key: Operand, holders: Iterable[Operand], own: bool = True
     ) -> Iterator[Operand]:
-        """What the holders that are maps have at the key; if `own`, its variables and `let`s."""
+        """Yield the maps' entries at the key; if `own`, also the key's variables and `let`s."""
         if _is_collection(key.type):
             return
         far = evolve(key, weight=key.weight + key.far, far=True)
@@ -247,7 +252,10 @@ class Vocabulary:
                 yield Operand(entry, guards, each.uses | key.uses, each.weight + far.weight)
 
     def _is_member(self, type_: Type, variable: Variable) -> bool:
-        """Whether `x.name` is the variable. A plain number is a member of each group of numbers."""
+        """Return true if `x.name` reads the variable for an `x` of this type.
+
+        A plain number is a member of every group of numbers, so the name must then be unambiguous.
+        """
         group = variable.owner.key
         if group is None or not _is_key(type_, group):
             return False
@@ -257,7 +265,7 @@ class Vocabulary:
     # --- atoms ---
 
     def atoms(self, places: tuple[Place, ...], weight: int) -> list[Atom]:
-        """Those of one weight that speak of exactly these elements."""
+        """Return the atoms of one weight that mention exactly these quantified elements."""
         if (places, weight) not in self._atoms:
             found = [each for each in self._unquantified(places) if each.weight == weight]
             if weight and len(places) < INNER:
@@ -304,7 +312,7 @@ class Vocabulary:
                     yield from _both_ways(Majority(term, element), of)
 
     def _has_majority(self, type_: Type) -> bool:
-        """Whether the file speaks of one; a range without a name has none."""
+        """Return true if the file uses `majority` over the type. An unnamed range never counts."""
         return type_ in self._majorities and bool(
             _name(type_) or not isinstance(type_, Int | Range)
         )
@@ -342,7 +350,7 @@ class Vocabulary:
                     yield from _both_ways(Equal(low, more), of, 1 + weight)
 
     def _relations(self, pool: list[Operand], uses: int) -> Iterator[Atom]:
-        """Records that are put together and looked for in a set, and the file's conditions."""
+        """Yield membership tests of constructed records, and calls of the file's predicates."""
         light = sorted((each for each in pool if not each.weight), key=lambda each: each.far)
         for holder in light:
             if isinstance(holder.type, Set | Bag | Seq) and isinstance(holder.type.element, Union):
@@ -359,7 +367,7 @@ class Vocabulary:
                     yield from _both_ways(call, chosen, link=True)
 
     def _quantified(self, places: tuple[Place, ...], inner: Place, weight: int) -> Iterator[Atom]:
-        """That some element has to do with these, or that a majority has."""
+        """Yield the `exists` and `majority` atoms that relate an inner element to `places`."""
         binders = self.binders(inner)
         first, type_ = binders[0], binders[0].type
         bodies = self._bodies(places, inner, weight)
@@ -375,7 +383,7 @@ class Vocabulary:
     def _bodies(
         self, places: tuple[Place, ...], inner: Place, length: int
     ) -> list[tuple[Term, bool]]:
-        """Conjunctions of so many literals, and whether one is a link: those with most first."""
+        """List conjunctions of `length` literals, each with whether it has a link; linked first."""
         bound = Name(self.binders(inner)[0].name)
         atoms = [
             (each, _bits(some))
@@ -396,7 +404,7 @@ class Vocabulary:
 
 
 def _parts(operand: Operand) -> Iterator[Operand]:
-    """The operand, and what it is made of."""
+    """Yield the operand and its components: option items, fields and lengths."""
     yield operand
     term, guards = operand.term, operand.guards
     match operand.type:
@@ -419,7 +427,7 @@ def _parts(operand: Operand) -> Iterator[Operand]:
 def _both_ways(
     term: Term, of: Sequence[Operand], weight: int = 0, link: bool = False
 ) -> Iterator[Atom]:
-    """The atom; under guards also its opposite, which its negation then is not."""
+    """Yield the atom and, if it has guards, its guarded opposite, which is not its negation."""
     guards = _guards(of)
     weight += sum(each.weight for each in of)
     yield Atom((*guards, term), conjunction((*guards, term)), weight, link)
@@ -433,7 +441,7 @@ def _whole(term: Term, weight: int) -> Atom:
 
 
 def _equal(left: Operand, right: Operand, weight: int = 0, link: bool = False) -> Iterator[Atom]:
-    """An option is compared as it is, and not taken apart."""
+    """Yield the atoms for an equality. An option is compared whole instead of unwrapped."""
     if isinstance(right.term, Item):
         left, right = right, left
     if isinstance(left.term, Item) and not isinstance(right.term, Item):
@@ -455,7 +463,7 @@ def _guards(operands: Iterable[Operand]) -> tuple[Term, ...]:
 def _arguments(
     types: Sequence[Type], pool: Sequence[Operand], uses: int, used: int = 0
 ) -> Iterator[tuple[Operand, ...]]:
-    """Operands of these types that use the elements, with those that are `used` already."""
+    """Yield argument lists of these types that, with `used`, mention exactly `uses`."""
 
     def complete(chosen: tuple[Operand, ...]) -> bool:
         bits = used
@@ -485,7 +493,7 @@ def _bits(places: Iterable[Place]) -> int:
 
 
 def _member_types(proof: Proof) -> list[Type]:
-    """Sorts, and the ranges and enums that are keys, in sets, or arguments of a `let`."""
+    """List the sorts, and the ranges and enums used as keys, set elements or `let` arguments."""
     found: list[Type] = []
 
     def visit(type_: Type | None, key: bool) -> None:
@@ -534,7 +542,7 @@ def _domain(type_: Type) -> Domain:
 
 
 def _is_key(type_: Type, key: Type) -> bool:
-    """Whether values of the type belong where the key is asked for."""
+    """Return true if values of the type can be used where the type `key` is expected."""
     if isinstance(key, Int) and key == INT:
         return isinstance(type_, Int | Range)
     names = {_name(type_), _name(key)} - {None}
@@ -542,7 +550,7 @@ def _is_key(type_: Type, key: Type) -> bool:
 
 
 def _apart(one: Type, other: Type) -> int:
-    """1 for numbers that seem to count different things."""
+    """Return the extra weight for a comparison: 1 if the numbers seem to count different things."""
     if not isinstance(one, Int | Range) or not isinstance(other, Int | Range):
         return 0
     return int(INT not in (one, other) and _end(one) != _end(other))
@@ -555,7 +563,7 @@ def _end(type_: Int | Range) -> object:
 
 
 def _constants(type_: Int | Range) -> range:
-    """All values of a small range; else the least."""
+    """Return the constants to compare with: all values of a small range, otherwise the least."""
     if isinstance(type_, Range):
         return range(type_.low, type_.high + 1 if type_.high - type_.low < 4 else type_.low + 1)
     low = type_.low.value if isinstance(type_.low, Number) else 0
@@ -575,7 +583,7 @@ def _number(value: int) -> Number:
 
 
 def _offsets(terms: Iterable[object]) -> list[Term]:
-    """What the file adds to numbers: 1 and parameters."""
+    """List the offsets that the file adds to numbers: 1 and parameters."""
     found: dict[Term, None] = {}
     for each in terms:
         if isinstance(each, Arithmetic) and isinstance(each.right, Parameter):

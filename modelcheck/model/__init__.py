@@ -1,1 +1,1 @@
-"""The data that all engines share: types, terms, models, traces and outcomes."""
+"""The input that all engines share: types, expressions, statements, values and models."""

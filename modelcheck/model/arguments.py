@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from modelcheck.model.values import Value
 
 Wanted = Sequence["Value | None"]
-"""Values for the arguments of an action, None for any."""
+"""A pattern for the arguments of an action: one value each, where None matches anything."""
 
 
 def fits(arguments: Sequence[Value], wanted: Wanted) -> bool:
-    """Whether the arguments, or those that were chosen, are the wanted ones."""
+    """Return true if the arguments chosen so far match the pattern `wanted`."""
     pairs = zip(arguments, wanted, strict=False)
     return all(asked is None or asked == value for value, asked in pairs)

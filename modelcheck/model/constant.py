@@ -1,4 +1,4 @@
-"""A term for a value: `Write(n1, 1, 2)`. Members of sorts, which no text can name, included."""
+"""Converts a value into a constant expression, even a sort member that has no syntax."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from modelcheck.model.values import Value, values_of
 
 
 def constant(type_: Type, value: Value) -> Term:
-    """The term that has this value in every state."""
+    """Build the expression that evaluates to `value` in every state."""
     parts: Any = value
     match type_:
         case Bool():

@@ -1,6 +1,6 @@
 """`Deadline`: the time limit of a piece of work, and the ways to end that work earlier.
 
-A deadline only answers questions. `modelcheck/model/stopping.py` has the polling that makes long
+A deadline stops nothing itself. `modelcheck/model/stopping.py` has the polling that makes long
 loops obey one.
 """
 

@@ -1,6 +1,6 @@
-"""The wording of evaluation errors, the same for every engine.
+"""The messages of runtime errors.
 
-One wording for every engine: an engine finds the place and the values.
+All engines share this wording. An engine supplies only the place and the values.
 """
 
 from __future__ import annotations
@@ -14,12 +14,14 @@ from modelcheck.source import Span
 def overflow_failure(
     place: str, verb: str, whole: Type, part: Type, number: int, span: Span | None = None
 ) -> Failure:
-    """The error of a value that leaves a type: "`store.value` would become 3, outside 0..2".
+    """Build the runtime error for a value that exceeds a range or a capacity.
+
+    An example of its message: "`store.value` would become 3, outside 0..2".
 
     place, verb  how the message begins: "`token` of `Write`", "would be"
     whole        the type of the place
-    part         the type of what does not fit: `whole` itself, or one inside it
-    number       the value that is outside a range; how many elements a collection would have
+    part         the type whose bound is exceeded: `whole` itself, or a type inside it
+    number       the value that is out of range, or the number of elements of the collection
     """
     assert isinstance(part, Range | Set | Bag | Seq)
     overflow = Overflow(place, whole, part, number)
@@ -33,7 +35,7 @@ def overflow_failure(
 
 
 def no_key_message(keys: Type, index: Value, index_type: Type) -> str:
-    """Of an index that is none of a map's or group's keys."""
+    """Return the error message for an index that is not a key of a map or group."""
     shown = show(index_type, index)
     if isinstance(keys, Range):
         return f"key {shown} is outside {keys.low}..{keys.high}"
@@ -41,7 +43,7 @@ def no_key_message(keys: Type, index: Value, index_type: Type) -> str:
 
 
 def index_failure(position: int, length: int, span: Span | None = None) -> Failure:
-    """The error of a position (from 1) that a sequence of this length does not have."""
+    """Build the runtime error for a sequence index (from 1) that is out of bounds."""
     message = f"index {position} is outside 1..{length}"
     if not length:
         message = f"index {position} of an empty sequence"
@@ -52,17 +54,20 @@ def index_failure(position: int, length: int, span: Span | None = None) -> Failu
 
 
 def no_field_message(name: str, form: str) -> str:
-    """Of a field that the value's form does not have."""
+    """Return the error message for reading a field that the value's variant lacks."""
     return f"field `{name}` of `{form}`"
 
 
 def division_message(operator: str, divisor: int) -> str:
-    """Of a division by a number that is not positive."""
+    """Return the error message for a division by a number that is not positive."""
     return f"`{operator}` by {divisor}"
 
 
 def not_unique_message(count: int, shown: tuple[str, ...]) -> str:
-    """Of `the` where not exactly one value fits; `shown` are the first two that do."""
+    """Return the error message for a `the` expression that matches no value or several.
+
+    shown  the first two matching values, as text
+    """
     if not count:
         return "`the` has no value that fits"
     more = ", …" if count > len(shown) else ""
@@ -70,12 +75,16 @@ def not_unique_message(count: int, shown: tuple[str, ...]) -> str:
 
 
 def empty_message(word: str, noun: str) -> str:
-    """Of `first`, `min` and the like of something empty: "a sequence", "a collection"."""
+    """Return the error message for `first`, `min` or the like of an empty collection.
+
+    word  the name of the function
+    noun  the kind of collection, such as "sequence"
+    """
     return f"`{word}` of an empty {noun}"
 
 
 def twice_message(name: str, other: str) -> str:
-    """Of two writes to overlapping places."""
+    """Return the error message for two conflicting writes to overlapping places."""
     if name == other:
         return f"`{name}` is written twice"
     return f"`{name}` and, in the same step, `{other}` are written"

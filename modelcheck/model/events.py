@@ -1,4 +1,4 @@
-"""What happens to an object's operations: they are called, they return, they are abandoned."""
+"""The events of a history of operations: calls, returns and abandoned calls."""
 
 from __future__ import annotations
 
@@ -7,18 +7,22 @@ from typing import NamedTuple, TypeAlias
 from modelcheck.model.values import Value
 
 Answer: TypeAlias = "tuple[Value, ...]"
-"""What an operation returns: (value,), or () for nothing."""
+"""The return value of an operation: `(value,)`, or `()` if there is none."""
 
 
 class Caller(NamedTuple):
-    """Who calls: a value, and the number that a tracker has for its type."""
+    """The client that calls an operation: a value, and the history tracker's id of its type."""
 
     kind: int
     value: Value
 
 
 class Called(NamedTuple):
-    """`call reg.write(v) by c`: positions of the claim and of the operation."""
+    """The history event for the start of an operation: `call reg.write(v) by c`.
+
+    claim      the index of the consistency property that names the object
+    operation  the index of the operation in that object
+    """
 
     claim: int
     operation: int
@@ -27,7 +31,10 @@ class Called(NamedTuple):
 
 
 class Returned(NamedTuple):
-    """`return v by c`; `kind` is the number of the answer's type, -1 without a value."""
+    """The history event for the completion of an operation: `return v by c`.
+
+    kind  the id of the answer's type; -1 if no value is returned
+    """
 
     answer: Answer
     kind: int
@@ -35,7 +42,7 @@ class Returned(NamedTuple):
 
 
 class Abandoned(NamedTuple):
-    """`abandon c`"""
+    """The history event for a caller that gives up its open operation: `abandon c`."""
 
     caller: Caller
 

@@ -53,5 +53,5 @@ class Failure:
 
     @property
     def exceeds_inferred_bound(self) -> bool:
-        """Whether the bound that was exceeded is one that the file does not write."""
+        """True if the exceeded bound was inferred by the tool, not written in the file."""
         return self.overflow is not None and self.overflow.inferred is not None

@@ -1,4 +1,4 @@
-"""How far a search may go, and what stopped it."""
+"""The resource limits of a search, and the reasons for which a search stops early."""
 
 from __future__ import annotations
 
@@ -43,14 +43,14 @@ INTERRUPTION = Stop(StopReason.INTERRUPTED)
 
 @frozen
 class Limits:
-    """How far a search may go; None is as far as there are states.
+    """The limits on states, depth, time and memory of a search. None means no limit.
 
-    states   it ends after the level in which so many have been found, or while it still
-             looks for initial states
-    depth    steps from an initial state
-    seconds  it ends wherever it is
-    memory   bytes for states and the table of those seen, at any moment; None leaves it to the
-             engine (the native one takes most of what is free). The referee knows no such limit
+    states   the search ends after the level in which this number is reached, or while it still
+             enumerates initial states
+    depth    the maximum number of steps from an initial state
+    seconds  the time limit, which can end the search in the middle of a level
+    memory   the maximum bytes for states and the hash table. With None the native engine takes most
+             of the free memory. The reference engine ignores this limit
     """
 
     states: int | None = None

@@ -1,6 +1,7 @@
-"""A closed, finite instance: what a file and one check's settings come to.
+"""The `Model` that engines explore, with its actions and properties, and the `Check` on it.
 
-Data only; its meaning is in `semantics`.
+A model is the finite instance that results from a file and the settings of one check. This module
+has only data; `reference/semantics.py` defines its semantics.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from modelcheck.source import Documented, Spanned
 
 @frozen
 class Initial:
-    """How a variable begins: with one value, or, where there is a choice, with any of a domain."""
+    """The initial value of a variable: one expression, or any value of the domain `choice`."""
 
     value: Term | None = None
     choice: Domain | None = None
@@ -30,7 +31,10 @@ class Initial:
 
 @frozen
 class Equation:
-    """What `init` says a variable is; in an `each` group `member` is bound in the value."""
+    """An equation `variable == value` from `init`, used to compute an initial value.
+
+    member  for a variable of an `each` group, the name by which `value` refers to the member
+    """
 
     variable: Variable
     member: str | None
@@ -39,9 +43,11 @@ class Equation:
 
 @frozen
 class Fairness:
-    """Weak, or strong; asked for each choice of the arguments at the positions `per`.
+    """The weak or strong fairness assumption of an action.
 
-    among  the actions that share it, in the order of the file: a step of any of them will do
+    per    the positions of the arguments for whose every choice fairness holds separately
+    among  the actions that share the assumption (`fair one of`), in file order; a step of any of
+           them satisfies it
     """
 
     strong: bool
@@ -57,22 +63,24 @@ class _Guarded:
 
     @property
     def guards(self) -> tuple[Statement, ...]:
+        """The leading statements of the body, up to and including the last guard."""
         ends = (i + 1 for i, each in enumerate(self.body) if isinstance(each, Guard))
         return self.body[: max(ends, default=0)]
 
     @property
     def updates(self) -> tuple[Statement, ...]:
+        """The statements of the body after the last guard."""
         return self.body[len(self.guards) :]
 
 
 @frozen
 class Action(Documented, _Guarded):
-    """A named choice, guards and updates.
+    """An action or fault of a model: a named transition with parameters, guards and updates.
 
-    binders   all its nondeterminism, in order
+    binders   the parameters, in order; they are the only source of nondeterminism
     fairness  None for a fault, and for an action without `fair`
-    at_most   for a fault how many steps it may take in a run, None for any number
-    counter   the position in a State of the steps taken so far, None without bound
+    at_most   the maximum number of steps of a fault in one run; None for no limit
+    counter   the index in a State of the step counter of a bounded fault; None for other actions
     process   the position of the argument that is the acting process, None if no
               argument indexes an `each` group
     group     the name of that group
@@ -90,17 +98,20 @@ class Action(Documented, _Guarded):
 
     @property
     def fair_with(self) -> tuple[str, ...]:
-        """The actions that share its fairness, itself included. The first stands for all."""
+        """The names of the actions that share this action's fairness, including its own.
+
+        The first one represents the group.
+        """
         return (self.fairness and self.fairness.among) or (self.name,)
 
     def call(self, arguments: Sequence[Value]) -> str:
-        """With those of its arguments that are chosen: `accept(Write(n1, 1, 1))`."""
+        """Format the action with the arguments chosen so far: `accept(Write(n1, 1, 1))`."""
         shown = ", ".join(map(show, (binder.type for binder in self.binders), arguments))
         return f"{self.name}({shown})" if shown else self.name
 
 
 def fair_number(actions: Sequence[Action], action: Action) -> int:
-    """The position of the action that stands for this one in a fairness instance."""
+    """Return the index of the action that represents the fairness group of `action`."""
     return [each.name for each in actions].index(action.fair_with[0])
 
 
@@ -109,7 +120,7 @@ def fair_number(actions: Sequence[Action], action: Action) -> int:
 
 @frozen
 class Invariant(Documented):
-    """Holds in every reachable state. `parts` are its lines; a lemma is one too."""
+    """A property or lemma that must hold in every reachable state. `parts` are its lines."""
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
@@ -118,7 +129,10 @@ class Invariant(Documented):
 
 @frozen
 class Event:
-    """Steps of an action, and for each argument the name it binds, or None."""
+    """A pattern that selects the steps of one action for a step property.
+
+    names  for each argument the name that the pattern binds to it, or None
+    """
 
     action: str
     names: tuple[str | None, ...]
@@ -126,9 +140,9 @@ class Event:
 
 @frozen
 class StepProperty(Documented):
-    """Holds of every step, or with `events` of every step of these actions.
+    """A property that must hold for every step, or for every step that matches `events`.
 
-    reads_result  then only steps that return a value are judged
+    reads_result  if true, only steps that return a value are checked
     """
 
     name: str
@@ -139,7 +153,7 @@ class StepProperty(Documented):
 
 @frozen
 class Reachable(Documented):
-    """Holds in some reachable state."""
+    """A reachability property: some reachable state must satisfy all lines in `parts`."""
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
@@ -147,7 +161,10 @@ class Reachable(Documented):
 
 @frozen
 class AlwaysPossible(Documented):
-    """From every reachable state some path of actions, no faults, reaches one where it holds."""
+    """An `always possible` property: a goal must stay reachable from every reachable state.
+
+    The path to a state that satisfies `parts` must not use faults.
+    """
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
@@ -155,12 +172,14 @@ class AlwaysPossible(Documented):
 
 @frozen
 class Obligation(Spanned):
-    """One temporal line, for every choice of `binders` (whose domains read no state).
+    """One line of a liveness property, required for every choice of `binders`.
+
+    The domains of the binders do not read the state. The kinds are:
 
     leads to           premise ~> goal
-    always eventually  goal again and again
-    eventually         goal once
-    eventually always  goal for ever from some point on
+    always eventually  the goal holds infinitely often
+    eventually         the goal holds at least once
+    eventually always  the goal holds forever from some point on
 
     premise  only for "leads to", else None
     """
@@ -173,7 +192,7 @@ class Obligation(Spanned):
 
 @frozen
 class Liveness(Documented):
-    """Every obligation is met by every fair behaviour."""
+    """A liveness property: every fair behaviour must meet all of its obligations."""
 
     name: str
     obligations: tuple[Obligation, ...] = field(repr=False)
@@ -181,10 +200,12 @@ class Liveness(Documented):
 
 @frozen
 class Refinement(Documented):
-    """Every step, seen through `mapping`, is a step of `abstract` or changes nothing there.
+    """A property that states that this model implements the model `abstract`.
 
-    mapping   for each variable of `abstract`, in their order: a term over this model; for a
-              variable of an `each` group (member name, term), the name being bound in the term
+    Every step, seen through `mapping`, must be a step of `abstract` or leave its state unchanged.
+
+    mapping   for each variable of `abstract`, in order, a pair of a member name and an expression
+              over this model. The name is bound in the expression; it is None outside `each` groups
     liveness  whether the abstract protocol's liveness properties are claimed too
     """
 
@@ -196,7 +217,7 @@ class Refinement(Documented):
 
 @frozen
 class Operation(Documented, _Guarded):
-    """What an object does for a caller, all at once.
+    """An atomic operation of a sequential specification, such as a register's `write`.
 
     body  guards, then updates; a ReturnOperation in it, without a caller, is the answer
     """
@@ -209,7 +230,10 @@ class Operation(Documented, _Guarded):
 
 @frozen
 class SequentialObject(Documented):
-    """What operations do if they happen one at a time; its variables are its whole state."""
+    """The sequential specification against which histories of calls are checked.
+
+    Its operations happen one at a time, and its variables are its whole state.
+    """
 
     name: str
     variables: tuple[Variable, ...] = field(repr=False)
@@ -219,9 +243,10 @@ class SequentialObject(Documented):
 
 @frozen
 class Linearizable(Documented):
-    """Operations called through `name` appear to happen one at a time, as `object` says.
+    """The property that the operations called through `name` are linearizable.
 
-    Each takes effect between its call and its return.
+    Each operation must appear to take effect atomically, as `object` specifies, between its call
+    and its return.
     """
 
     name: str
@@ -230,14 +255,18 @@ class Linearizable(Documented):
 
 @frozen
 class SequentiallyConsistent(Documented):
-    """The same, but each takes effect at any time, as long as its caller's order is kept."""
+    """The property that the operations called through `name` are sequentially consistent.
+
+    Unlike with `Linearizable`, an operation may take effect at any time, as long as the order of
+    each caller's operations is kept.
+    """
 
     name: str
     object: SequentialObject
 
 
 Claim: TypeAlias = Linearizable | SequentiallyConsistent
-"""Of calls and returns."""
+"""A consistency property of the history of calls and returns."""
 
 Property: TypeAlias = (
     Invariant | StepProperty | Reachable | AlwaysPossible | Liveness | Refinement | Claim
@@ -246,7 +275,7 @@ Property: TypeAlias = (
 
 @frozen(eq=False)
 class History:
-    """The claims about calls and returns that a state's history is kept for.
+    """The consistency properties for which a model's states track calls and returns.
 
     Compared by identity: the numbers that states have for histories belong to this object.
     """
@@ -256,18 +285,19 @@ class History:
 
 @frozen
 class Model:
-    """A protocol with everything set.
+    """A protocol with all sizes and parameters set: the input of every engine.
 
-    settings    what the check set, as shown beside a verdict: ("Node", "2"), ("MAX", "3")
+    settings    the settings of the check, as shown beside a verdict: ("Node", "2"), ("MAX", "3")
     owners      groups in the order of the file: the lanes of a trace
     variables   in the order of the file; a State has one entry for each, then one for each
                 bounded fault, then one for the history, if there is one
-    initial     for each variable how it begins; a variable of an `each` group for every member
+    initial     the initial value of each variable; in an `each` group it applies to every member
     init        predicates that filter the initial combinations
-    stops       where it may stop: not a deadlock; also where a limit holds an action back
-    constraint  states where it is false are judged, not counted and not expanded
-    history     what its calls and returns are compared with; None if it claims nothing of them
-    shown       terms of the user's that traces show beside the state, each with its text
+    stops       the condition under which a state without steps is no deadlock. Neither is a state
+                in which a `limit` holds an action back
+    constraint  states in which this is false are checked, but neither counted nor expanded
+    history     the consistency properties of its calls and returns; None if it has none
+    shown       the user's expressions that traces show beside the state, each with its text
     equations   follow from `init`: these variables are computed, in this order, and not chosen. One
                 whose value is undefined or does not fit has the least value of its type
     inferred    the capacities that are only a guess: a search ends when one may be too small
@@ -303,7 +333,7 @@ class Model:
 
     @property
     def history_position(self) -> int:
-        """Where a State has the number of its history, if there is one: behind everything else."""
+        """The index in a State of the history's number, after all variables and counters."""
         return len(self.variables) + len(self.counters)
 
     @property
@@ -313,7 +343,7 @@ class Model:
 
     @property
     def limits(self) -> tuple[str, ...]:
-        """The texts of the `limit` lines, each once."""
+        """The distinct texts of the `limit` guards in the model's actions."""
         guards = (
             each for action in self.actions for each in action.body if isinstance(each, Guard)
         )
@@ -321,11 +351,14 @@ class Model:
 
     @property
     def limit_counts(self) -> int:
-        """The length of `Stats.at_limits`."""
+        """The length of `Stats.at_limits`: one per `limit`, and one more if there is any."""
         return len(self.limits) + bool(self.limits)
 
     def lane(self, action: Action) -> str:
-        """The group that the acting process belongs to, or where a step without one is shown."""
+        """Return the name of the trace column in which steps of `action` are shown.
+
+        This is the group of the acting process, or the first group if the action has no process.
+        """
         return action.group or (self.owners[0].name if self.owners else "")
 
     def property(self, name: str) -> Property:
@@ -343,16 +376,21 @@ Probed: TypeAlias = tuple[tuple[Inferred, int], ...]
 ErrorKind: TypeAlias = Literal["range", "capacity", "undefined", "two-writes"]
 
 ERROR_KINDS: tuple[ErrorKind, ...] = ("range", "capacity", "undefined", "two-writes")
-"""What a step, or a term, can come to instead of a value."""
+"""The four kinds of runtime error that a step or an expression can have."""
 
 
 @frozen
 class ExpectHolds:
-    """Every property, no deadlock, none of the four errors"""
+    """The expectation that all properties hold, with no deadlock and no runtime error."""
 
 
 @frozen
 class ExpectProperty:
+    """The expectation that the named property has a given verdict.
+
+    steps  the expected length of its trace; None for any length
+    """
+
     name: str
     verdict: Literal["holds", "fails", "blocks", "livelocks"]
     steps: int | None = None
@@ -360,11 +398,15 @@ class ExpectProperty:
 
 @frozen
 class ExpectError:
+    """The expectation that a check finds a deadlock or a given kind of runtime error."""
+
     kind: Literal["deadlock", "range", "capacity", "undefined", "two-writes"]
 
 
 @frozen
 class ExpectCount:
+    """The expectation that a search has an exact number of states or an exact depth."""
+
     kind: Literal["distinct", "generated", "depth"]
     count: int
 
@@ -374,7 +416,7 @@ Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCoun
 
 @frozen
 class Growth:
-    """How the instance of a check can be enlarged.
+    """The sizes and parameters that can be raised to enlarge the instance of a check.
 
     sizes       the sorts, parameters and fault budgets to raise, with their values in the check
     left_alone  the number parameters that are not known to be upper bounds
@@ -386,12 +428,12 @@ class Growth:
 
 @frozen
 class Check(Documented):
-    """A model and what is expected of it.
+    """A `check` block: one finite model and the results that are expected of its search.
 
-    resized  the model with other sizes for what it has `inferred`. Raises SpecError
+    resized  builds the model with other sizes for its inferred bounds. Raises SpecError
     sizes    gives the sorts, parameters and budgets to lower for a smaller instance, with their
              values; with `ranges=True` also the parameters at which a type of numbers ends
-    growth   gives those to raise for a larger instance
+    growth   gives the sizes to raise for a larger instance
     """
 
     name: str

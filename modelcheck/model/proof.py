@@ -2,7 +2,7 @@
 
 A proof is about every size at once, so its model is *open*: a sort that it
 generalises has no size, a number that it generalises is left a `Parameter`
-term, and the bounds of a range may be terms over such parameters (`Int` with
+expression, and the bounds of a range may be expressions over such parameters (`Int` with
 bounds). A parameter that is a set or a map is a variable that no step writes.
 """
 
@@ -39,13 +39,13 @@ Goal: TypeAlias = Invariant | StepProperty | NoRuntimeErrors
 
 
 def line_count(goal: Goal) -> int:
-    """The number of lines of a goal, each of which is proved by queries of its own."""
+    """Return the number of lines of a goal. Each line is proved by queries of its own."""
     return 1 if isinstance(goal, NoRuntimeErrors) else len(goal.parts)
 
 
 @frozen
 class Axiom(Documented):
-    """A fact about parameters, assumed; `parts` are its lines."""
+    """An assumption about the parameters of a proof. `parts` are its lines."""
 
     name: str
     parts: tuple[Term, ...] = field(repr=False)
@@ -53,11 +53,14 @@ class Axiom(Documented):
 
 @frozen
 class Argument(Spanned):
-    """`FenceNeverFalls by induction using TokenBelowGranted`: proved together, lemmas included.
+    """One line of a `proof` block: goals and lemmas that are proved together by one method.
+
+    An example: `FenceNeverFalls by induction using TokenBelowGranted`.
 
     lemmas    in the order in which they are named; what an earlier argument has proved is assumed
-    k         for k-induction: how many steps in a row; else 1
-    rankings  of `by rank`, which has no other goals and proves its lemmas first, by induction
+    k         the number of consecutive steps of k-induction; 1 for other methods
+    rankings  the ranking functions of `by rank`, which has no other goals and first proves its
+              lemmas by induction
     """
 
     goals: tuple[Goal, ...]
@@ -68,25 +71,25 @@ class Argument(Spanned):
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Of the goals, liveness properties included."""
+        """The names of the properties that this argument proves, including liveness."""
         ranked = dict.fromkeys(each.name for each in self.rankings)
         return (*(each.name for each in self.goals), *ranked)
 
 
 @frozen
 class Proof(Documented):
-    """One `proof` block, with an open model, or with a finite one for its instances.
+    """A `proof` block with its model, whose sizes are either left open or set to an instance.
 
-    general   what it holds for any of: names of sorts and parameters, as written
+    general   the names of the sorts and parameters that the proof generalises, as written
     sorts     those of them that are sorts
-    truths    those that are true or false
-    settings  the rest, as written: ("MAX", "3")
+    truths    those of them that are Boolean parameters
+    settings  the other settings, as written: ("MAX", "3")
     fixed     the variables of `model` that stand for parameters, by position
-    numbers   the parameters that are open and numbers
+    numbers   the numeric parameters that are left open
     checked   the sizes and values that each check of the file sets
     sampled   whether the variables that stand for parameters have only some of their values
-    lets      that the model uses and a lemma could call
-    names     that have a meaning in the file: a lemma can use them, and cannot take them
+    lets      the `let` definitions that the model uses and a lemma could call
+    names     the names that the file defines: a lemma can use them, but cannot declare them again
     capacities  of a finite instance: the bounds that it gives to the types that have none. They
               make it smaller than the real instance, and exceeding one is no runtime error
     resized   gives the same instance with other capacities, or None if the file rejects those
@@ -113,7 +116,9 @@ class Proof(Documented):
 
     @property
     def runtime_errors(self) -> Argument:
-        """The implicit last line, which may assume all that the written lines prove.
+        """The implicit last argument of the proof, which shows the absence of runtime errors.
+
+        It may assume everything that the written lines prove.
 
         A step with an error leads nowhere, so the written lines may be proved as if such steps
         were disabled. This line then shows that no reachable state has one.
@@ -123,7 +128,7 @@ class Proof(Documented):
         return Argument((NO_RUNTIME_ERRORS,), (), method, k, span=self.span)
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
-        """The sizes and values of an instance, as the file would write them."""
+        """Format the sizes of an instance as (name, value) pairs in the file's syntax."""
         return tuple(
             (name, ("false", "true")[size] if name in self.truths else str(size))
             for name, size in sizes.items()
@@ -131,13 +136,13 @@ class Proof(Documented):
 
 
 class Instances(Protocol):
-    """Finite instances of a proof."""
+    """A factory that builds the finite instance of a proof for given sizes."""
 
     def __call__(self, sizes: Mapping[str, int]) -> Proof | None:
-        """The proof in which generalised sorts and numbers have these sizes and values, and
-        truth values are 0 or 1.
+        """Build the instance with these sizes and values; None if the file rejects them.
 
-        Its model is closed, as a check's is, and its axioms are also predicates of `init`. None if
-        the file refuses these settings. Open sets and maps may have too many values for a search.
+        Booleans are given as 0 or 1. The instance's model is closed, like that of a check, and its
+        axioms are also predicates of `init`. Open sets and maps may have too many values for a
+        search.
         """
         ...

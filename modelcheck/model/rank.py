@@ -1,4 +1,4 @@
-"""Liveness by rank: the conditions of the proof rule.
+"""The proof rule for liveness by ranking functions: its conditions and its soundness.
 
 The rule is WELL and F-WELL of Manna and Pnueli (Completing the temporal picture, 1991), with the
 relational and lexicographic ranks of McMillan (Toward liveness proofs at scale, CAV 2024). Here
@@ -8,19 +8,19 @@ A *fairness instance* is a fair action, or a `fair one of`, with values for the 
 `per`. It *helps at level j* in a state if it is enabled there, and each of its steps reaches the
 goal or lowers the first j parts of the rank. Stuttering steps (see `model.stuttering`) are left
 aside in both, since fairness does not force them, even if the rank or the goal reads a ghost that
-they change. An action is *reliable at level j* if, while the goal is owed and these parts stay as
-they are,
+they change. An action is *reliable at level j* if, while the goal is pending and these parts stay
+as they are,
 
 (1) an instance that helps goes on helping; or
 (2) it is strongly fair, and no step of an instance that helps in one state is in vain in another.
 
 Level j is *due* where an instance of a reliable action helps at level j. The rule asks that
 
-(3) a goal that is owed stays so until it is reached, and the rank has a value, not below 0;
+(3) a pending goal stays so until it is reached, and the rank has a value, not below 0;
 (4) if part j + 1 is the first that a step changes, it falls, or a level up to j is due;
-(5) some level is due wherever the goal is owed and false.
+(5) some level is due wherever the goal is pending and false.
 
-NOTE(sound): take a fair run that owes the goal for ever, from its last bounded fault on; so (1)
+NOTE(sound): take a fair run with the goal pending forever, from its last bounded fault on; so (1)
 and (4) do not ask about such faults. Suppose that the first j parts come to rest. Then level j is
 due only finitely often. For by (1) an instance would stay enabled; by (2) one would be enabled
 again and again, since (2) is used only where a run has finitely many instances of the action. It
@@ -28,7 +28,7 @@ would be taken, and end the rest. So by (4) part j + 1 at last only falls, and c
 rest too: numbers by (3), and sets, bags and maps since they are finite. In the end no level is
 due, against (5). A property that blocks has such a run too.
 
-`eventually always p` is owed in every state and never reached. By (5) `p` is false only finitely
+`eventually always p` is pending in every state and never reached. By (5) `p` is false only finitely
 often.
 """
 
@@ -46,25 +46,26 @@ from modelcheck.source import Spanned
 _TRUE = core.Truth(True)
 
 Reliable: TypeAlias = tuple[tuple[str, int], ...]
-"""Actions, each standing for those that share its fairness, and levels at which they are so."""
+"""Pairs of a fair action, which represents its fairness group, and a level where it is reliable."""
 
 
 @frozen
 class Condition:
-    """One condition of the rule, named after the way it fails.
+    """One proof obligation of the ranking rule for liveness, named after how it fails.
 
-    undefined  a term has no value
+    undefined  an expression is undefined
     negative   a number of the rank is below 0
-    uncovered  the goal begins to be owed, and the term after `while` is false
-    dropped    a step ends what holds while the goal is owed, and does not reach the goal
+    uncovered  the goal becomes pending, but the expression after `while` is false
+    dropped    a step falsifies the condition that holds while the goal is pending, without reaching
+               the goal
     raised     a step raises the rank: (4)
     stuck      no fair step is due: (5)
     disabled   a step ends the help of a fair action: (1)
     in vain    a step of a strongly fair action does not help: (2)
 
-    demand  of the first three: its position in `Ranking.demands`
-    action  whose steps are asked about
-    fair    of the last two: the fair action, and the `level`
+    demand  for the first three kinds, the index in `Ranking.demands`
+    action  the action whose steps the condition is about
+    fair    for the last two kinds, the fair action, which is examined at `level`
     """
 
     kind: Literal[
@@ -78,10 +79,10 @@ class Condition:
 
 @frozen
 class Demand:
-    """A condition on one state: where `given` holds, `wanted` does.
+    """A condition of the ranking rule on a single state: `given` must imply `wanted`.
 
-    about    the user's term that it is about
-    initial  it is asked of initial states only
+    about    the user's expression that the condition is about
+    initial  if true, the condition applies to initial states only
     """
 
     kind: Literal["undefined", "negative", "uncovered"]
@@ -93,10 +94,11 @@ class Demand:
 
 @frozen
 class Ranking(Spanned):
-    """A line of a liveness property with its rank, which stands at `span`.
+    """One line of a liveness property with the ranking function that is to prove it.
 
-    parts    the rank, most significant first; they may read the names that the line binds
-    lasting  the term after `while`, if there is one
+    parts    the components of the lexicographic ranking function, most significant first; they may
+             read the names that the line binds. `span` is their location
+    lasting  the expression after `while`, if there is one
     """
 
     name: str
@@ -107,18 +109,21 @@ class Ranking(Spanned):
 
     @property
     def reached(self) -> Term:
-        """That the goal is owed no more."""
+        """The condition that ends a pending goal: the goal, or false for `eventually always`."""
         for_good = self.obligation.kind == "eventually always"
         return core.Truth(False) if for_good else self.obligation.goal
 
     @property
     def owed(self) -> Term:
-        """What is known of the states in which the goal is owed."""
+        """The condition that holds in all states in which the liveness goal is pending."""
         return core.And((core.Not(self.reached), self.lasting or self.obligation.premise or _TRUE))
 
     @property
     def demands(self) -> tuple[Demand, ...]:
-        """The conditions on single states, (5) apart. Each may assume those before it."""
+        """The conditions of the ranking rule on single states, except condition (5).
+
+        Each may assume those before it.
+        """
         line, owed = self.obligation, self.owed
         asked = [
             Demand("undefined", each, _TRUE, _has_value(each))
@@ -136,16 +141,19 @@ class Ranking(Spanned):
 
     @property
     def changes(self) -> tuple[tuple[Term, Term], ...]:
-        """For each part two terms about a step: that it does not rise, and that it does not fall.
+        """For each component of the rank, the step conditions "does not rise", "does not fall".
 
-        Of a set that loses one element and gains another, both are false.
+        Both are false for a set that loses one element and gains another.
         """
         pairs = ((part, core.Next(part, type=part.type)) for part in self.parts)
         return tuple((_at_most(after, now), _at_most(now, after)) for now, after in pairs)
 
 
 def is_rank(type_: Type) -> bool:
-    """Whether values of the type may be a part of a rank. A refused term has no values."""
+    """Return true if the type is allowed for a component of a ranking function.
+
+    `Nothing` is allowed because it is the type of an expression that was already rejected.
+    """
     if isinstance(type_, Map):
         return is_rank(type_.value)
     return isinstance(type_, Int | Range | Bool | Set | Bag | Nothing)
@@ -183,7 +191,7 @@ def _at_most(low: Term, high: Term) -> Term:
 
 
 def _entries(type_: Map, *maps: Term) -> tuple[core.Binder, list[Term]]:
-    """A name for every key, and what the maps have there."""
+    """Return a binder over all keys of the map type, and each map's entry at that key."""
     key = core.Name(f"<key of {type_}>", type=type_.key)  # a map in a map has another type
     keys = core.Values(core.Universe(type_.key, type=Set(type_.key)))
     entries: list[Term] = [core.Lookup(each, key, type=type_.value) for each in maps]

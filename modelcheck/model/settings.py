@@ -1,33 +1,33 @@
-"""What a check sets, as pairs of texts: `("Node", "2")`, `("fenced", "without")`."""
+"""The settings of a check as pairs of strings: `("Node", "2")`, `("fenced", "without")`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
 WITH, WITHOUT = "with", "without"
-"""The values of a rule."""
+"""The two values of a setting that switches a named rule on or off."""
 
 LINES = ("faults", "init", "constraint")
-"""Lines of a check, whose values are the rest of the line."""
+"""The settings that are whole lines of a check; the value is the rest of the line."""
 
 
 def is_rule(name: str) -> bool:
-    """Whether a setting of this name is that of a rule."""
+    """Return true if the setting with this name switches a named rule on or off."""
     return not name[:1].isupper() and name not in LINES
 
 
 def setting_text(name: str, value: str) -> str:
-    """As a check writes it."""
+    """Format a setting in the syntax of a `check` block: `Node = 2`, `without fenced`."""
     if name in LINES:
         return f"{name} {value}"
     return f"{value} {name}" if is_rule(name) and value in (WITH, WITHOUT) else f"{name} = {value}"
 
 
 def left_out(settings: Iterable[tuple[str, str]]) -> tuple[str, ...]:
-    """The rules that are left out."""
+    """Return the names of the named rules that the settings remove with `without`."""
     return tuple(name for name, value in settings if is_rule(name) and value == WITHOUT)
 
 
 def option_words(name: str, value: str) -> list[str]:
-    """As a command line has it."""
+    """Return the command-line arguments that select a setting: `-D Node=2`, `--without r`."""
     return ["--without", name] if left_out([(name, value)]) else ["-D", f"{name}={value}"]

@@ -15,23 +15,26 @@ from modelcheck.source import Spanned
 
 @frozen
 class AtKey:
-    """Into a map (by key) or a sequence (by position from 1)"""
+    """A step in an update's access path: a map key, or a sequence position counted from 1."""
 
     key: Term
 
 
 @frozen
 class AtField(Typed):
-    """Into a field of a union value; undefined if its form has none of this type"""
+    """A step in an update's access path: a field of a union value.
+
+    The access is undefined if the value's variant has no such field of this type.
+    """
 
     name: str
 
 
 @frozen
 class Place(Typed):
-    """What an update writes: a variable, the member it belongs to, and a path into its value.
+    """The target of an update: a variable, its group member, and a path into its value.
 
-    type  of the value at the end of the path
+    type  the type of the value at the end of the path
     """
 
     variable: Variable
@@ -41,9 +44,9 @@ class Place(Typed):
 
 @frozen
 class Guard(Spanned):
-    """`when P`; in an action, never in a block
+    """The statement `when P`, a precondition of an action. It never occurs in a nested block.
 
-    limit  of `limit P`, which only keeps the model finite, the text of P
+    limit  the text of P if the guard is a `limit P`, which only keeps the model finite
     """
 
     condition: Term
@@ -52,7 +55,7 @@ class Guard(Spanned):
 
 @frozen
 class Bind(Spanned):
-    """`let name = t`, or a name bound by matching, for the statements after it in the same block"""
+    """A statement that binds a name for the rest of its block: `let name = t`, or a pattern."""
 
     name: str
     value: Term
@@ -60,7 +63,7 @@ class Bind(Spanned):
 
 @frozen
 class Assign(Spanned):
-    """`place := t`"""
+    """The assignment statement `place := t`."""
 
     place: Place
     value: Term
@@ -68,7 +71,9 @@ class Assign(Spanned):
 
 @frozen
 class Change(Spanned):
-    """`place += t`, `place -= t`, by the place's type:
+    """The update statement `place += t` or `place -= t`.
+
+    Its meaning depends on the type of the place:
 
     numbers    t is a number
     sets       t is a set of what is added or removed (also where one element was written)
@@ -83,7 +88,7 @@ class Change(Spanned):
 
 @frozen
 class Choice(Spanned):
-    """`if`: a block, or another"""
+    """The `if` statement, which executes one of two blocks."""
 
     condition: Term
     then: tuple[Statement, ...]
@@ -92,7 +97,7 @@ class Choice(Spanned):
 
 @frozen
 class Repeat(Spanned):
-    """`for`: the block for every choice; all its updates happen in the one step"""
+    """The `for` statement, which executes its body for every choice, all in one step."""
 
     binders: tuple[Binder, ...]
     body: tuple[Statement, ...]
@@ -100,7 +105,7 @@ class Repeat(Spanned):
 
 @frozen
 class Lose(Spanned):
-    """`lose n`, `lose coordinator`: the owner's volatile variables return to their first values"""
+    """The statement `lose n`, which resets an owner's volatile variables to initial values."""
 
     owner: Owner
     index: Term | None = None
@@ -108,7 +113,10 @@ class Lose(Spanned):
 
 @frozen
 class Effect(Spanned):
-    """A named block of updates; ranges of arguments are judged. No guards, no recursion."""
+    """A named, reusable block of updates with parameters, like a procedure.
+
+    Arguments are checked against the bounds of their types. It has no guards and is not recursive.
+    """
 
     name: str
     parameters: tuple[tuple[str, Type], ...]
@@ -117,7 +125,7 @@ class Effect(Spanned):
 
 @frozen
 class Invoke(Spanned):
-    """An effect used as a statement"""
+    """A statement that calls an effect (a named block of updates) with arguments."""
 
     effect: Effect
     arguments: tuple[Term, ...]
@@ -125,7 +133,7 @@ class Invoke(Spanned):
 
 @frozen
 class CallOperation(Spanned):
-    """`call reg.write(v) by c`"""
+    """The statement `call reg.write(v) by c`, which records a call in the history."""
 
     object: str
     operation: str
@@ -135,11 +143,11 @@ class CallOperation(Spanned):
 
 @frozen
 class ReturnOperation(Spanned):
-    """`return v by c`; `value` is None where nothing is returned.
+    """The statement `return v by c`, which completes the caller's open operation.
 
-    In an operation of an object, `returns v`: then `caller` is None.
-
-    one_of_many  it may follow another one in the step: no property reads `result`
+    value        None if nothing is returned
+    caller       None for the `returns v` of an operation in a sequential specification
+    one_of_many  true if it may follow another return in the step, since no property reads `result`
     """
 
     value: Term | None
@@ -149,7 +157,7 @@ class ReturnOperation(Spanned):
 
 @frozen
 class AbandonOperation(Spanned):
-    """`abandon c`"""
+    """The statement `abandon c`: the caller gives up its open operation without a result."""
 
     caller: Term
 

@@ -21,10 +21,10 @@ T = TypeVar("T")
 _BETWEEN_CHECKS_SECONDS = 0.05
 
 TRACE_GRACE_SECONDS = 1.0
-"""How long the traces of what was found may take, after the time is up or a signal has come."""
+"""The extra time for building traces after the time is up or a signal has arrived."""
 
 NOTE_GRACE_SECONDS = 0.25
-"""The same for explanations, which matter less."""
+"""The extra time for computing explanations, which matter less than traces."""
 
 
 class OutOfTime(Exception):
@@ -32,7 +32,7 @@ class OutOfTime(Exception):
 
 
 class StopCondition:
-    """When `poll` raises OutOfTime. One condition may be applied to several blocks in turn.
+    """The condition under which `poll` raises OutOfTime; reusable for several blocks in turn.
 
     is_over  asked at most 20 times a second, and never again after it has returned true
     grace    seconds for which the work may go on after that, in all blocks together
@@ -44,7 +44,7 @@ class StopCondition:
         self.next_check = time.monotonic() + _BETWEEN_CHECKS_SECONDS
 
     def check(self) -> None:
-        """Raises OutOfTime. To be called when the monotonic clock has passed `next_check`."""
+        """Raise OutOfTime if the work must end. Call this once `next_check` has passed."""
         if self._was_over:
             raise OutOfTime
         self._was_over = bool(self.is_over())
@@ -55,7 +55,7 @@ class StopCondition:
 
     @contextmanager
     def applied(self) -> Iterator[None]:
-        """In this block and this thread, `poll` obeys this condition instead of any outer one."""
+        """Make `poll` obey this condition instead of an outer one, in this block and thread."""
         outer = _CURRENT.set(self)
         try:
             yield
@@ -68,20 +68,23 @@ _CURRENT: ContextVar[StopCondition | None] = ContextVar("stop condition", defaul
 
 @contextmanager
 def stopping_when(is_over: Callable[[], object], grace: float = 0.0) -> Iterator[None]:
-    """Applies a new `StopCondition` to the block."""
+    """Open a block in which `poll` raises OutOfTime `grace` seconds after `is_over()` is true."""
     with StopCondition(is_over, grace).applied():
         yield
 
 
 def poll() -> None:
-    """Raises OutOfTime if the current work is to end. Costs about as much as reading the clock."""
+    """Raise OutOfTime if the current work must end. Costs about as much as reading the clock."""
     condition = _CURRENT.get()
     if condition is not None and time.monotonic() >= condition.next_check:
         condition.check()
 
 
 def current_condition() -> Callable[[], bool]:
-    """Tells whether `poll` would raise here, also when it is asked inside another block."""
+    """Capture the current stop condition as a function that returns true once it is met.
+
+    The function keeps to that condition even when it is called inside another block.
+    """
     condition = _CURRENT.get()
 
     def would_raise() -> bool:
@@ -96,7 +99,7 @@ def current_condition() -> Callable[[], bool]:
 
 
 def if_time_allows(work: Callable[[], T]) -> T | None:
-    """The result of work that a report can do without; None if it was stopped.
+    """Run optional work for a report and return its result, or None if time runs out.
 
     It ends `NOTE_GRACE_SECONDS` after the enclosing block's time is up, whatever grace that block
     has, so that time is left for the rest of the report.
@@ -110,7 +113,7 @@ def if_time_allows(work: Callable[[], T]) -> T | None:
 
 
 def polling(items: Iterable[T]) -> Iterator[T]:
-    """The items, with a `poll` before each."""
+    """Yield the items, calling `poll` before each so that the loop can be cancelled."""
     for item in items:
         poll()
         yield item

@@ -29,5 +29,5 @@ def without_ghosts(model: Model, state: Sequence[_Entry]) -> list[_Entry]:
 
 
 def is_stuttering(model: Model, before: State, after: State) -> bool:
-    """Whether the two states are equal, or differ only in ghost variables."""
+    """Return true if the two states are equal, or differ only in ghost variables."""
     return before == after or without_ghosts(model, before) == without_ghosts(model, after)

@@ -1,4 +1,4 @@
-"""Whether the values of one type are values of another."""
+"""Relations between types: subtyping, compatibility and least common supertypes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ from modelcheck.model.types import (
 
 
 def within(inner: Type, outer: Type) -> bool:
-    """Whether each value of the one type is one of the other; numbers of open bounds are."""
+    """Return true if every value of the type `inner` is also a value of the type `outer`.
+
+    Number types whose bounds are not known are taken to fit.
+    """
     if inner == outer or isinstance(inner, Nothing):
         return True
     match inner, outer:
@@ -60,7 +63,10 @@ def _form_within(inner: Form, outer: Form) -> bool:
 
 
 def covers(target: Type, source: Type) -> bool:
-    """Of two types of one form: whether a value of the source certainly fits the target."""
+    """Return true if every value of `source` certainly fits `target`, so needs no bounds check.
+
+    The two types must have the same structure.
+    """
     match target, source:
         case (_, Nothing()) | (Bool(), _) | (Sort(), _) | (Int(None, None), _):
             return True
@@ -85,12 +91,12 @@ def covers(target: Type, source: Type) -> bool:
 
 
 def has_capacity(type_: Type) -> bool:
-    """Whether it is a collection with an `up to`, known or left open by a proof."""
+    """Return true if the type is a collection with a capacity, known or left open by a proof."""
     return isinstance(type_, Set | Bag | Seq) and (type_.bound, type_.open_bound) != (None, None)
 
 
 def always_fits(type_: Type) -> bool:
-    """Whether every value of the type's form is a value of the type."""
+    """Return true if the type has no range or capacity that a value could exceed."""
     match type_:
         case Bool() | Nothing() | Sort():
             return True
@@ -111,7 +117,7 @@ def always_fits(type_: Type) -> bool:
 
 
 def agree(left: Type, right: Type) -> bool:
-    """Whether a value of one type may be compared with one of the other, bounds aside."""
+    """Return true if values of the two types may be compared, ignoring their bounds."""
     if left is right or isinstance(left, Nothing) or isinstance(right, Nothing):
         return True
     if isinstance(left, Int | Range) and isinstance(right, Int | Range):
@@ -146,7 +152,7 @@ def agree(left: Type, right: Type) -> bool:
 
 
 def keys_agree(left: Type, right: Type) -> bool:
-    """Whether two maps under these keys have the same keys: known bounds must be equal."""
+    """Return true if two key types of maps have the same keys; known bounds must be equal."""
     if isinstance(left, Option) and isinstance(right, Option):
         return keys_agree(left.item, right.item)
     if isinstance(left, Range) and isinstance(right, Range):
@@ -168,7 +174,7 @@ def _forms_agree(left: Form, right: Form) -> bool:
 
 
 def hull(left: Int | Range, right: Int | Range) -> Int | Range:
-    """The smallest interval with both; an empty range adds nothing."""
+    """Return the smallest number type that contains both. An empty range adds nothing."""
     together: Int | Range = INT
     if left == right:
         together = left
@@ -183,7 +189,7 @@ def hull(left: Int | Range, right: Int | Range) -> Int | Range:
 
 
 def _in_common(left: Int | Range, right: Int | Range) -> DeclaredRange | None:
-    """The declared type that has the numbers of both; a number of no type may be in any."""
+    """Return the declared range type that contains both; a plain number may be in any."""
     declared = left.declared or right.declared
     if declared is None or (right.declared or declared) != declared:
         return None
@@ -191,16 +197,16 @@ def _in_common(left: Int | Range, right: Int | Range) -> DeclaredRange | None:
 
 
 def _within(part: Int | Range, whole: Int | Range) -> bool:
-    """Whether the numbers of the one are among those of the other, as far as that is known."""
+    """Return true if the numbers of `part` are among those of `whole`, as far as is known."""
     if isinstance(part, Range) and isinstance(whole, Range):
         return part.low > part.high or (whole.low <= part.low and part.high <= whole.high)
     return INT in (part, whole) or part == whole
 
 
 def join(left: Type, right: Type) -> Type | None:
-    """The smallest type with the values of both; None if they disagree.
+    """Return the smallest type that contains both types; None if they are incompatible.
 
-    An option if one of them is.
+    The result is an option if one of them is.
     """
     if isinstance(left, Nothing):
         return right

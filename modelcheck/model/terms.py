@@ -1,14 +1,12 @@
-"""Terms and domains: what guards, updates and properties are made of.
+"""The typed expressions (`Term`) and domains of which guards, updates and properties consist.
 
-All sums are closed. A term has no side effect and binds nothing beyond its own
-body: matching (`n.role is Leading(t, _) and t > 1`) has become a test
-(`IsForm`) and, around what may use the names, `Let`s of the matched parts.
+The unions `Term` and `Domain` are closed. An expression has no side effect and binds nothing beyond
+its own body: pattern matching (`n.role is Leading(t, _) and t > 1`) has become a test (`IsForm`)
+and `Let`s of the matched parts around the code that may use the names. Every expression carries its
+type and, if it comes from a file, its span. Neither takes part in equality.
 
-Every term carries its type and, where it comes from a file, its span; neither
-takes part in equality.
-
-Names: a bound name is unique among the names in scope (shadowing is refused),
-so an environment may be one flat table.
+A bound name is unique among the names in scope, since shadowing is rejected. So an environment can
+be one flat table.
 """
 
 from __future__ import annotations
@@ -26,6 +24,8 @@ from modelcheck.source import Spanned
 
 @frozen
 class Typed(Spanned):
+    """The base class of model nodes that carry a type, which takes no part in equality."""
+
     type: Type = field(default=NOTHING, eq=False, repr=False, kw_only=True)
 
 
@@ -39,45 +39,47 @@ class _Predicate(Spanned):
 
 @frozen
 class Truth(_Predicate):
-    """`true` or `false`"""
+    """The Boolean literal `true` or `false`."""
 
     value: bool
 
 
 @frozen
 class Number(Typed):
+    """An integer literal, or a member of a sort given by its number."""
+
     value: int
 
 
 @frozen
 class Absent(Typed):
-    """`none`; its type is an Option"""
+    """The literal `none`, the empty value of an option type."""
 
 
 @frozen
 class Parameter(Typed):
-    """A parameter that no setting has replaced; none is left in a closed model."""
+    """A reference to a parameter that has no value yet. A closed model contains none."""
 
     name: str
 
 
 @frozen
 class Universe(Typed):
-    """All values of the type `of`, as a set, in canonical order."""
+    """An expression for the set of all values of the type `of`, in canonical order."""
 
     of: Type
 
 
 @frozen
 class Name(Typed):
-    """The value of a bound name: an action's, let's or event's argument, a binder's, a Let's."""
+    """A reference to a local name: a parameter, a quantified variable or a `let` binding."""
 
     name: str
 
 
 @frozen
 class Read(Typed):
-    """The value of a variable; `index` is the member if it is of an `each` group, else None."""
+    """An expression that reads a state variable; `index` selects the member of an `each` group."""
 
     variable: Variable
     index: Term | None = None
@@ -85,7 +87,7 @@ class Read(Typed):
 
 @frozen
 class Next(Typed):
-    """`x'`: the term's value with every variable read in the state after the step.
+    """The primed expression `x'`, which is evaluated in the state after the step.
 
     Bound names keep their values.
     """
@@ -95,7 +97,7 @@ class Next(Typed):
 
 @frozen
 class Result(Typed):
-    """`result`: what the step's operation returned."""
+    """The expression `result`: the value that the step's operation returned."""
 
 
 # --- unions, options ---------------------------------------------------------------
@@ -103,7 +105,7 @@ class Result(Typed):
 
 @frozen
 class Make(Typed):
-    """A value of the union `type` in its form number `form`; fields' ranges are judged."""
+    """An expression that constructs variant number `form` of a union, checking field bounds."""
 
     form: int
     arguments: tuple[Term, ...]
@@ -111,28 +113,28 @@ class Make(Typed):
 
 @frozen
 class Present(Typed):
-    """A value where an option is wanted; its type is an Option"""
+    """An expression that wraps a value in an option, like `some(item)`."""
 
     item: Term
 
 
 @frozen
 class IsPresent(_Predicate):
-    """`v is some(_)`"""
+    """The test `v is some(_)`, which is true if an option has a value."""
 
     option: Term
 
 
 @frozen
 class Item(Typed):
-    """The item of an option; undefined for `none`."""
+    """An expression that unwraps the value of an option; undefined for `none`."""
 
     option: Term
 
 
 @frozen
 class IsForm(_Predicate):
-    """Whether the union value has the form number `form`."""
+    """The test whether a union value is of the variant with the number `form`."""
 
     subject: Term
     form: int
@@ -140,20 +142,20 @@ class IsForm(_Predicate):
 
 @frozen
 class Get(Typed):
-    """A field of a union value; undefined if the value's form has no such field of this type."""
+    """The field access `subject.field`; undefined if the variant has no such field of this type."""
 
     subject: Term
     field: str
 
     @property
     def places(self) -> list[int | None]:
-        """For each form the index of the field; None if it has none such."""
+        """The index of the accessed field in each variant; None for variants that lack it."""
         assert isinstance(self.subject.type, Union)
         return fields_of(self.subject.type, self.field, self.type)
 
 
 def fields_of(union: Union, name: str, type_: Type) -> list[int | None]:
-    """For each form the index of the field of that name and type; None if it has none such."""
+    """Return the index of the field with this name and type in each variant, or None there."""
     places = [form.position(name) for form in union.forms]
     if len(places) == 1:
         return places
@@ -165,7 +167,10 @@ def fields_of(union: Union, name: str, type_: Type) -> list[int | None]:
 
 @frozen
 class Replace(Typed):
-    """`r with (a = 1)`: ranges are judged, a form without the field is undefined."""
+    """The record update `r with (a = 1)`, a copy of a value with some fields replaced.
+
+    The bounds of the fields are checked. It is undefined for a variant that lacks such a field.
+    """
 
     subject: Term
     fields: tuple[tuple[str, Term], ...]
@@ -176,35 +181,35 @@ class Replace(Typed):
 
 @frozen
 class SetOf(Typed):
-    """`{a, b}` as a set"""
+    """The set literal `{a, b}`."""
 
     items: tuple[Term, ...]
 
 
 @frozen
 class BagOf(Typed):
-    """`{a, b}` where a bag is wanted: each item counts once for each time it is written."""
+    """The bag literal `{a, b}`, in which an item counts as often as it is written."""
 
     items: tuple[Term, ...]
 
 
 @frozen
 class AsBag(Typed):
-    """A set where a bag is wanted: each element counts once."""
+    """The conversion of a set to a bag in which each element occurs once."""
 
     members: Term
 
 
 @frozen
 class SeqOf(Typed):
-    """`[a, b]`"""
+    """The sequence literal `[a, b]`."""
 
     items: tuple[Term, ...]
 
 
 @frozen
 class Collect(Typed):
-    """`{head | binders}`: a set"""
+    """The set comprehension `{head | binders}`."""
 
     head: Term
     binders: tuple[Binder, ...]
@@ -212,7 +217,10 @@ class Collect(Typed):
 
 @frozen
 class MapOf(Typed):
-    """`each k in K: t`; also a value put at every key. `name` goes through its Map type's keys."""
+    """The map comprehension `each k in K: t`, where `name` ranges over the map type's keys.
+
+    It also represents one value that is put at every key.
+    """
 
     name: str
     body: Term
@@ -220,7 +228,7 @@ class MapOf(Typed):
 
 @frozen
 class In(_Predicate):
-    """`x in C`: of a set, bag or sequence"""
+    """The membership test `x in C` for a set, bag or sequence."""
 
     element: Term
     collection: Term
@@ -228,13 +236,15 @@ class In(_Predicate):
 
 @frozen
 class Subset(_Predicate):
+    """The test whether the set `left` is a subset of the set `right`."""
+
     left: Term
     right: Term
 
 
 @frozen
 class Combine(Typed):
-    """Of two sets"""
+    """The union, difference or intersection of two sets."""
 
     operator: Literal["union", "minus", "intersect"]
     left: Term
@@ -243,19 +253,21 @@ class Combine(Typed):
 
 @frozen
 class Size(Typed):
-    """The number of elements of a set, of occurrences in a bag, the length of a sequence."""
+    """An expression for the number of elements of a set, bag or sequence, with duplicates."""
 
     collection: Term
 
 
 @frozen
 class IsEmpty(_Predicate):
+    """The test whether a set, bag or sequence has no elements."""
+
     collection: Term
 
 
 @frozen
 class Extreme(Typed):
-    """`min(S)`, `max(S)` of a collection of numbers; undefined if it is empty"""
+    """The expression `min(S)` or `max(S)` over a collection; undefined if it is empty."""
 
     which: Literal["min", "max"]
     collection: Term
@@ -263,7 +275,7 @@ class Extreme(Typed):
 
 @frozen
 class ExtremeOfTwo(Typed):
-    """`min(a, b)`, `max(a, b)`"""
+    """The smaller or larger of two numbers: `min(a, b)` or `max(a, b)`."""
 
     which: Literal["min", "max"]
     left: Term
@@ -272,7 +284,7 @@ class ExtremeOfTwo(Typed):
 
 @frozen
 class Majority(_Predicate):
-    """`members`, a set over the type `of`, has more than half of that type's values."""
+    """The test whether the set `members` has more than half of the values of the type `of`."""
 
     members: Term
     of: Type
@@ -280,7 +292,7 @@ class Majority(_Predicate):
 
 @frozen
 class At(Typed):
-    """`s[i]`, from 1; undefined outside"""
+    """The sequence indexing `s[i]`, counted from 1; undefined if `i` is out of bounds."""
 
     sequence: Term
     index: Term
@@ -288,7 +300,7 @@ class At(Typed):
 
 @frozen
 class Slice(Typed):
-    """`s[low..high]`, clamped; to the end where `high` is None"""
+    """The subsequence `s[low..high]`, with clamped bounds; to the end if `high` is None."""
 
     sequence: Term
     low: Term
@@ -297,7 +309,7 @@ class Slice(Typed):
 
 @frozen
 class End(Typed):
-    """`first(s)`, `last(s)`; undefined if it is empty"""
+    """The first or last element of a sequence, `first(s)` or `last(s)`; undefined if empty."""
 
     which: Literal["first", "last"]
     sequence: Term
@@ -305,14 +317,14 @@ class End(Typed):
 
 @frozen
 class Rest(Typed):
-    """`rest(s)`: all but the first; undefined if it is empty"""
+    """The expression `rest(s)`: a sequence without its first element; undefined if empty."""
 
     sequence: Term
 
 
 @frozen
 class Concat(Typed):
-    """`s ++ t`"""
+    """The concatenation `s ++ t` of two sequences."""
 
     left: Term
     right: Term
@@ -320,7 +332,7 @@ class Concat(Typed):
 
 @frozen
 class Lookup(Typed):
-    """`m[k]`; undefined if the key is not one of the map's keys"""
+    """The map lookup `m[k]`; undefined if `k` is not a key of the map."""
 
     map: Term
     key: Term
@@ -328,7 +340,7 @@ class Lookup(Typed):
 
 @frozen
 class Multiplicity(Typed):
-    """`b[x]`: how often x is in the bag"""
+    """The expression `b[x]`: the number of occurrences of `x` in the bag `b`."""
 
     bag: Term
     item: Term
@@ -339,32 +351,39 @@ class Multiplicity(Typed):
 
 @frozen
 class Not(_Predicate):
+    """The logical negation `not p`."""
+
     operand: Term
 
 
 @frozen
 class And(_Predicate):
-    """All of them, evaluated left to right until one is false"""
+    """A logical conjunction, evaluated from left to right until an operand is false."""
 
     operands: tuple[Term, ...]
 
 
 @frozen
 class Or(_Predicate):
-    """One of them, evaluated left to right until one is true"""
+    """A logical disjunction, evaluated from left to right until an operand is true."""
 
     operands: tuple[Term, ...]
 
 
 @frozen
 class Implies(_Predicate):
+    """The implication `left implies right`; `right` is evaluated only if `left` is true."""
+
     left: Term
     right: Term
 
 
 @frozen
 class Equal(_Predicate):
-    """Both sides have one representation: a side that is wanted as an option has been made one"""
+    """The equality test `left == right`.
+
+    Both sides have the same representation: a value compared with an option has been wrapped.
+    """
 
     left: Term
     right: Term
@@ -372,7 +391,7 @@ class Equal(_Predicate):
 
 @frozen
 class Compare(_Predicate):
-    """Of numbers, lexicographic where there are several on each side"""
+    """An ordering comparison of numbers; lexicographic if each side has several."""
 
     operator: Literal["<", "<=", ">", ">="]
     left: tuple[Term, ...]
@@ -381,7 +400,7 @@ class Compare(_Predicate):
 
 @frozen
 class Arithmetic(Typed):
-    """`div` and `mod` are Euclidean; the divisor is positive"""
+    """A binary integer operation. `div` and `mod` are Euclidean and need a positive divisor."""
 
     operator: Literal["+", "-", "*", "div", "mod"]
     left: Term
@@ -390,6 +409,8 @@ class Arithmetic(Typed):
 
 @frozen
 class If(Typed):
+    """A conditional expression, which evaluates only the branch that the condition selects."""
+
     condition: Term
     then: Term
     otherwise: Term
@@ -397,7 +418,7 @@ class If(Typed):
 
 @frozen
 class Let(Typed):
-    """`body`, in which `name` stands for the value of `value`"""
+    """A local binding: the expression `body`, in which `name` stands for `value`."""
 
     name: str
     value: Term
@@ -406,7 +427,7 @@ class Let(Typed):
 
 @frozen
 class Function(Spanned):
-    """A `let`, with types for parameters and result: arguments and result are judged.
+    """A function defined with `let`. The bounds of its arguments and result are checked.
 
     It may read the state and its own parameters, nothing else. No recursion.
     """
@@ -419,7 +440,7 @@ class Function(Spanned):
 
 @frozen
 class Call(Typed):
-    """A function applied: arguments from left to right, then the body"""
+    """A function call, which evaluates the arguments from left to right and then the body."""
 
     function: Function
     arguments: tuple[Term, ...]
@@ -430,14 +451,17 @@ class Call(Typed):
 
 @frozen
 class Values(Spanned):
-    """The members of a set, bag or sequence term, in canonical order (a sequence: in its own)."""
+    """The domain of a binder that ranges over the elements of a set, bag or sequence.
+
+    The order is canonical, except that a sequence keeps its own.
+    """
 
     term: Term
 
 
 @frozen
 class Interval(Spanned):
-    """The numbers `low..high`"""
+    """The domain of a binder that ranges over the integers `low..high`, both included."""
 
     low: Term
     high: Term
@@ -445,7 +469,7 @@ class Interval(Spanned):
 
 @frozen
 class Subsets(Spanned):
-    """All subsets of a set, in canonical order of sets"""
+    """The domain of a binder that ranges over all subsets of a set, in canonical order."""
 
     of: Term
 
@@ -455,10 +479,10 @@ Domain: TypeAlias = Values | Interval | Subsets
 
 @frozen
 class Binder(Typed):
-    """`name in domain where P`
+    """A bound variable of a quantifier, loop or action: `name in domain where P`.
 
-    Distinct values of the domain, except that `count` and `sum` go through
-    the occurrences of a bag or sequence.
+    It ranges over the distinct values of the domain, except that `count` and `sum`
+    visit every occurrence in a bag or sequence.
 
     lets  names that the pattern in `where` binds, with their values; they may
           be read by later binders and by the body
@@ -472,19 +496,23 @@ class Binder(Typed):
 
 @frozen
 class Forall(_Predicate):
+    """The universal quantifier `forall binders: body`."""
+
     binders: tuple[Binder, ...]
     body: Term
 
 
 @frozen
 class Exists(_Predicate):
+    """The existential quantifier `exists binders: body`."""
+
     binders: tuple[Binder, ...]
     body: Term
 
 
 @frozen
 class Count(Typed):
-    """How many choices satisfy the body"""
+    """The `count` expression: the number of choices of the binders that satisfy the body."""
 
     binders: tuple[Binder, ...]
     body: Term
@@ -492,7 +520,7 @@ class Count(Typed):
 
 @frozen
 class Sum(Typed):
-    """The sum of the body over all choices"""
+    """The `sum` expression: the sum of the body over all choices of the binders."""
 
     binders: tuple[Binder, ...]
     body: Term
@@ -500,7 +528,7 @@ class Sum(Typed):
 
 @frozen
 class The(Typed):
-    """The only value that satisfies the body; undefined if there is none, or more than one"""
+    """The `the` expression: the unique value that satisfies the body, otherwise undefined."""
 
     binder: Binder
     body: Term

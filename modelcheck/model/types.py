@@ -1,10 +1,9 @@
-"""Types of values: finite sets, with their sizes known once a check has closed the model.
+"""The types of the modelling language. They are finite once a check has set all sizes.
 
-`Int` and `Nothing` are types of terms only: `Int` has no known bounds (a
-parameter without a setting, or a `let` that takes any number), `Nothing` has
-no value (the element of `{}`, the item of `none`, and a term that already has
-an error). No variable of a closed model has either; in an open one, which only
-a proof has, a variable may be an `Int` and a sort may have no size.
+Only expressions have the types `Int` and `Nothing`. `Int` has no known bounds (a parameter without
+a setting, or a `let` that takes any number). `Nothing` has no value (the element of `{}`, the item
+of `none`, and an expression that already has an error). No variable of a closed model has either.
+In the open model of a proof a variable may be an `Int`, and a sort may have no size.
 """
 
 from __future__ import annotations
@@ -17,20 +16,20 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 
 Bound: TypeAlias = Any
-"""A `Term`. Terms have types, so this module cannot name them."""
+"""A `Term` used as a bound. `terms.py` imports this module, so the type cannot be named here."""
 
 
 @frozen
 class Bool:
-    """`false` before `true`"""
+    """The Boolean type, in which `false` is ordered before `true`."""
 
 
 @frozen
 class Int:
-    """Whole numbers without known bounds.
+    """The type of integers whose bounds are not known numbers.
 
-    low, high  in a proof: terms over what it generalises, for a range whose bounds depend on it
-    declared   as for a range
+    low, high  in a proof, the bounds as expressions over the generalised parameters
+    declared   as in `Range`
     """
 
     low: Bound | None = None
@@ -40,9 +39,9 @@ class Int:
 
 @frozen
 class Range:
-    """`low..high`, both included; empty where `low > high`.
+    """The type of the integers `low..high`, both included; empty if `low > high`.
 
-    declared  the declared type whose members the numbers are; None for what is only a number
+    declared  the named range type that the numbers belong to; None for plain numbers
     inferred  the variable or field whose `int` the range stands in for; None if the file writes it
     """
 
@@ -54,7 +53,7 @@ class Range:
 
 @frozen
 class DeclaredRange:
-    """`type Disk = 0..4`: the name, and all the numbers."""
+    """A named integer type such as `type Disk = 0..4`: its name and its full range."""
 
     name: str
     numbers: Range | Int
@@ -62,10 +61,10 @@ class DeclaredRange:
 
 @frozen
 class Sort:
-    """Interchangeable members: only equality applies.
+    """A type of interchangeable members, such as `Node`, that supports only equality.
 
-    size  how many members; None while no check has said so
-    stem  what the members' names begin with: `n` for n1, n2, n3
+    size  the number of members; None until a check sets it
+    stem  the prefix of the members' names: `n` for n1, n2, n3
     """
 
     name: str
@@ -75,7 +74,7 @@ class Sort:
 
 @frozen
 class Field:
-    """One field of a form."""
+    """A named, typed field of a record or of a union's variant."""
 
     name: str
     type: Type
@@ -83,13 +82,13 @@ class Field:
 
 @frozen
 class Form:
-    """One alternative of a union: a name, and fields in order."""
+    """One variant of a union type: a name, and fields in order."""
 
     name: str
     fields: tuple[Field, ...] = ()
 
     def position(self, name: str) -> int | None:
-        """The index of the field `name`, None if this form has none."""
+        """Return the index of the field `name`; None if this variant has no such field."""
         for index, each in enumerate(self.fields):
             if each.name == name:
                 return index
@@ -98,9 +97,9 @@ class Form:
 
 @frozen(cache_hash=True)
 class Union:
-    """Alternatives; a record is a union with one form, an enum one without fields.
+    """A tagged union type. A record has one variant; an enum has only variants without fields.
 
-    Two unions agree if their forms do: the name is for people.
+    Two unions are equal if their variants are. The name is only for display.
     """
 
     name: str = field(eq=False)
@@ -108,10 +107,11 @@ class Union:
 
     @property
     def is_enum(self) -> bool:
+        """True if no variant of the union has fields."""
         return all(not form.fields for form in self.forms)
 
     def form_index(self, name: str) -> int | None:
-        """The position of the form `name`, None if there is none."""
+        """Return the index of the variant `name`; None if there is none."""
         for index, form in enumerate(self.forms):
             if form.name == name:
                 return index
@@ -120,16 +120,16 @@ class Union:
 
 @frozen(cache_hash=True)
 class Option:
-    """`T?`: `none`, or a value of the item's type."""
+    """The option type `T?`, whose values are `none` and the values of `item`."""
 
     item: Type
 
 
 @frozen(cache_hash=True)
 class Set:
-    """Finite sets; `bound` limits the number of elements where it is given.
+    """The type of finite sets. `bound`, if given, is the maximum number of elements.
 
-    open_bound  in a proof: a term over what it generalises, for a capacity that depends on it
+    open_bound  in a proof, the capacity as an expression over the generalised parameters
     inferred    the variable or field for which the search chose `bound`; None if the file writes it
     """
 
@@ -141,7 +141,10 @@ class Set:
 
 @frozen(cache_hash=True)
 class Bag:
-    """Multisets, `bound` occurrences in total; None for the type of a term, and in a proof."""
+    """The type of multisets with at most `bound` occurrences in total.
+
+    `bound` may be None in the type of an expression and in a proof. See `Set` for the other fields.
+    """
 
     element: Type
     bound: int | None = None
@@ -151,7 +154,10 @@ class Bag:
 
 @frozen(cache_hash=True)
 class Seq:
-    """Sequences of at most `bound` elements; None for the type of a term, and in a proof."""
+    """The type of sequences of at most `bound` elements.
+
+    `bound` may be None in the type of an expression and in a proof. See `Set` for the other fields.
+    """
 
     element: Type
     bound: int | None = None
@@ -161,7 +167,7 @@ class Seq:
 
 @frozen(cache_hash=True)
 class Map:
-    """Total maps; the key's type is finite."""
+    """The type of total maps from a finite key type to a value type."""
 
     key: Type
     value: Type
@@ -169,14 +175,14 @@ class Map:
 
 @frozen
 class Nothing:
-    """The type without values: part of every other."""
+    """The bottom type, which has no values and is a subtype of every type."""
 
 
 Type: TypeAlias = Bool | Int | Range | Sort | Union | Option | Set | Bag | Seq | Map | Nothing
 
 
 def identity(type_: Type) -> object:
-    """What two types have in common only if they are one, as two named ranges never are."""
+    """Return a comparison key for a type that also tells differently named ranges apart."""
     return type_, type_.declared if isinstance(type_, Int | Range) else None
 
 

@@ -5,7 +5,7 @@ A value is an int, a bool, or a tuple of values:
     Bool       a bool
     Range      an int
     Sort       an int, the member's number from 0
-    Union      (form's number, field, field, ...)
+    Union      (variant's number, field, field, ...)
     Option     () for none, (item,) for some
     Set        a tuple, strictly ascending
     Bag        a tuple, ascending, with repeats
@@ -54,17 +54,17 @@ NONE: Value = ()
 
 
 def make_set(values: Iterable[Value]) -> tuple[Value, ...]:
-    """The set of the values, each once, ascending."""
+    """Build a set value: a tuple of the distinct values in ascending order."""
     return tuple(sorted(set(values)))
 
 
 def make_bag(values: Iterable[Value]) -> tuple[Value, ...]:
-    """The bag of the values, with repeats, ascending."""
+    """Build a bag value: a tuple of the values in ascending order, with duplicates."""
     return tuple(sorted(values))
 
 
 def is_finite(type_: Type) -> bool:
-    """Whether the type has finitely many values, all sizes being known."""
+    """Return true if the type has finitely many values and all its sizes are known."""
     match type_:
         case Bool() | Range() | Nothing():
             return True
@@ -91,7 +91,7 @@ MOST = 1 << MOST_BITS
 
 
 def cardinality(type_: Type) -> int:
-    """How many values the (finite) type has: exact up to MOST, and MOST for all above."""
+    """Return the number of values of a finite type, capped at `MOST`."""
     match type_:
         case Bool():
             return 2
@@ -148,7 +148,7 @@ def _choose(n: int, k: int) -> int:
 
 
 def _subsets(n: int, most: int) -> int:
-    """How many subsets of n values have at most `most` of them."""
+    """Count the subsets of n values that have at most `most` elements."""
     total = number = 1
     for size in range(1, most + 1):
         number = number * (n - size + 1) // size
@@ -159,7 +159,7 @@ def _subsets(n: int, most: int) -> int:
 
 
 def _sequences(n: int, longest: int) -> int:
-    """How many sequences of n values are at most `longest` long."""
+    """Count the sequences over n values whose length is at most `longest`."""
     if n < 2:
         return min(MOST, 1 + n * longest)
     power = _power(n, longest + 1)
@@ -168,7 +168,7 @@ def _sequences(n: int, longest: int) -> int:
 
 @lru_cache(maxsize=4096)
 def values_of(type_: Type) -> tuple[Value, ...]:
-    """All values of a finite type, ascending. Cost: their number; ask `cardinality` first."""
+    """List all values of a finite type in ascending order. Check `cardinality` first for cost."""
     match type_:
         case Bool():
             return (False, True)
@@ -215,7 +215,7 @@ def _ascending(values: Iterable[tuple[Value, ...]]) -> tuple[Value, ...]:
 
 @lru_cache(maxsize=4096)
 def key_positions(type_: Type) -> dict[Value, int]:
-    """For every value of a key's type, its position in a map or `each` group."""
+    """Map every value of a key type to its index in a map value or an `each` group."""
     return {value: position for position, value in enumerate(values_of(type_))}
 
 
@@ -223,9 +223,10 @@ Misfit: TypeAlias = 'tuple[Literal["range", "capacity"], Type, Value]'
 
 
 def misfit(type_: Type, value: Value) -> Misfit | None:
-    """Where a value of the right form leaves the type: "range" or "capacity", the part's type, it.
+    """Find the first part of a value that exceeds a range or capacity of the type.
 
-    None if it fits. A type without bounds fits everything.
+    Return the kind of error, the type of that part and the part itself; None if the value fits. The
+    value must have the structure of the type.
     """
     match type_:
         case Bool() | Int() | Nothing() | Sort():
@@ -264,7 +265,7 @@ def _first_misfit(
 
 
 def show(type_: Type, value: Value) -> str:
-    """A value as the language writes it: `Write(n1, 1, 2)`, `{n1, n2}`, `none`."""
+    """Format a value in the language's syntax: `Write(n1, 1, 2)`, `{n1, n2}`, `none`."""
     match type_:
         case Bool():
             return "true" if value else "false"

@@ -1,4 +1,4 @@
-"""Variables of the state, and who owns them."""
+"""State variables, and the groups that own them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ from modelcheck.source import Documented, Spanned
 
 @frozen
 class Owner(Spanned):
-    """Who holds variables, and a lane of a trace.
+    """A group of state variables: a single process, an `each` group or a channel.
+
+    Each owner is a lane (a column) of a trace.
 
     key  for an `each` group the type of its members, else None
     """
@@ -25,7 +27,7 @@ class Owner(Spanned):
 
 @frozen
 class Variable(Documented):
-    """A variable of a group; `type` is that of one member's value.
+    """A state variable. In an `each` group, `type` is the type of one member's value.
 
     position  its index in a State
     for_proofs  a ghost that only lemmas read; in a check it never changes
@@ -41,5 +43,5 @@ class Variable(Documented):
 
     @property
     def full_name(self) -> str:
-        """`store.fence`, `Node.role`"""
+        """The variable's name qualified by its owner: `store.fence`, `Node.role`."""
         return f"{self.owner.name}.{self.name}"

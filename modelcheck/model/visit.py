@@ -1,4 +1,4 @@
-"""Walks and rebuilds terms and statements, and finds what they depend on."""
+"""Generic traversal and rewriting of expressions and statements, and their dependencies."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from modelcheck.model.types import Sort
 
 
 def children(part: Any, *, called: bool = True) -> Sequence[Any]:
-    """What a term, statement, binder or tuple directly consists of; not its type or variable.
+    """Return the direct children of a model node or tuple, without its type or variable.
 
-    called  whether a call consists of its `let` or effect too
+    called  if true, the `let` or effect that a call refers to is a child too
     """
     if isinstance(part, tuple):
         return part
@@ -24,13 +24,13 @@ def children(part: Any, *, called: bool = True) -> Sequence[Any]:
 
 @cache
 def _inner_fields(kind: Any, called: bool) -> list[str] | None:
-    """None for what is no node, such as a number."""
+    """Return the names of a node class's child fields; None for other classes, such as int."""
     aside = ("type", "variable") if called else ("type", "variable", "function", "effect")
     return [name for name in _fields(kind) if name not in aside] if has(kind) else None
 
 
 def walk(part: Any, *, called: bool = True) -> Iterator[Any]:
-    """The terms, statements and binders in a part, each once, outer ones first."""
+    """Yield every expression, statement and binder in `part` once, outer ones first."""
     seen, waiting = set[int](), [part]
     while waiting:
         node = waiting.pop()
@@ -44,7 +44,7 @@ def walk(part: Any, *, called: bool = True) -> Iterator[Any]:
 
 
 def rebuilt(part: Any, put: Callable[[Any], Any]) -> Any:
-    """The part with `put` applied to all that it directly consists of, types included."""
+    """Copy a model node or tuple with `put` applied to each direct child, including types."""
     if isinstance(part, tuple):
         return tuple(map(put, part))
     changes = {name: put(getattr(part, name)) for name in _fields(part.__class__)}
@@ -57,9 +57,10 @@ def _fields(kind: Any) -> list[str]:
 
 
 def dependence(part: object) -> str | None:
-    """The first parameter, sort without a size or variable that a term, domain or type needs.
+    """Return the name of the first parameter, unsized sort or variable that `part` depends on.
 
-    None if it has its value, or its values, as it stands. Functions are looked into.
+    `part` is an expression, domain or type. The result is None if it is constant. The bodies of
+    called functions are searched too.
     """
     for each in _open_parts(part):
         return each.variable.name if isinstance(each, Read) else each.name
@@ -67,13 +68,13 @@ def dependence(part: object) -> str | None:
 
 
 def dependencies(part: object) -> set[str]:
-    """The names of all that `dependence` could give."""
+    """Return the names of all parameters, unsized sorts and variables that `part` depends on."""
     parts = _open_parts(part)
     return {each.variable.name if isinstance(each, Read) else each.name for each in parts}
 
 
 def read_in(part: object) -> str | None:
-    """The name of the first variable that a term or domain reads; None if it reads none."""
+    """Return the name of the first variable that an expression or domain reads, or None."""
     reads = (each for each in _open_parts(part) if isinstance(each, Read))
     return next((each.variable.name for each in reads), None)
 

@@ -1,10 +1,9 @@
-"""Bounded search: every run of up to k steps from an initial state, asked of the solver.
+"""Bounded model checking: the solver examines all runs of up to k steps.
 
-What is judged in a state, of its steps, and of a state that cannot go on, is
-written down once, over the constants of one state; the steps, over those of two.
-The rest is renaming: a run is a chain of states, longer by one in every round,
-and a round asks for what is open in all runs of its length at once. So the first
-round that has an answer has the shortest.
+The violations in a state, in its steps and by deadlock are encoded once, over the constants of one
+state. The transition relation is encoded over those of two states. Unrolling only renames these
+constants. Each round makes the runs one step longer and asks for all undecided properties at once,
+so the first round that finds a run finds a shortest one.
 """
 
 from __future__ import annotations
@@ -53,18 +52,19 @@ from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.queries import Settings, set_timeout, words
 
 CHECKED_KINDS = (Invariant, Reachable, StepProperty)
-"""The properties that a bounded search can say something of."""
+"""The kinds of property that bounded model checking supports."""
 
 _MOST_SUBSETS = 1 << 8
-"""Up to so many choices of a subset are gone through where all of them matter."""
+"""Up to this number of choices of a subset are enumerated instead of quantified over."""
 
 
 @frozen
 class Witness:
-    """What a run leads to.
+    """A shortest run to a violation or a reachability goal, found by bounded model checking.
 
-    steps   as the explicit engines count them: a step that is judged, or fails, is one of them
-    states  of a shortest run; without the end of a step that is judged
+    steps   the length as the explicit engines count it, including a final step that violates a step
+            property or fails
+    states  the states of the run, without the target of such a final step
     """
 
     steps: int
@@ -73,12 +73,12 @@ class Witness:
 
 @frozen
 class Bounded:
-    """What runs of up to `steps` steps show.
+    """The result of bounded model checking of all runs of up to `steps` steps.
 
-    met       by the name of a property, `deadlock`, or a kind of error
-    unsolved  names of which the solver did not know, with the number of steps and its reason: runs
-              of fewer steps do not meet them
-    limits    what else ended the search
+    met       the runs that were found, by the name of a property, `deadlock`, or a kind of error
+    unsolved  the names that the solver could not decide, each with the number of steps and the
+              reason. Shorter runs have been ruled out
+    limits    the limits that ended the search early
     """
 
     steps: int
@@ -95,10 +95,10 @@ def search(
     progress: Callable[[int, int], None] | None = None,
     seconds: float | None = None,
 ) -> Bounded:
-    """What runs of up to `most` steps meet. Raises Unsupported.
+    """Run bounded model checking on all runs of up to `most` steps. Raises Unsupported.
 
-    progress  called with the steps that are done, of how many
-    seconds   for all of it; `settings` has those for one question
+    progress  called with the number of steps completed and `most`
+    seconds   the time limit of the whole search; `settings` has the limit for one query
     """
     began = time.monotonic()
     deadline = Deadline(seconds)
@@ -121,7 +121,7 @@ def search(
 
 
 def checked_names(model: Model) -> list[str]:
-    """The names of these properties, of a deadlock and of the errors."""
+    """List all that bounded model checking looks for: properties, `deadlock`, error kinds."""
     names = [each.name for each in model.properties if isinstance(each, CHECKED_KINDS)]
     return [*names, "deadlock", *ERROR_KINDS]
 
@@ -131,15 +131,15 @@ def checked_names(model: Model) -> list[str]:
 
 @define(eq=False)
 class Formulas:
-    """Of one model, over the constants of `before`, and of `after` where there is a step.
+    """The encoding of a model for bounded model checking, over the states `before` and `after`.
 
-    initial    that `before` is initial
-    inside     that `before` is within the constraint
-    step       that a step leads from `before` to `after`
-    at_first   by name, what is met before there is an initial state: `init` has no value
-    in_state   what is met in `before`, wherever it is
-    at_rest    what is met in `before` by looking for steps, and not by taking one
-    in_step    what is met by a step from `before`
+    initial    the formula that `before` is an initial state
+    inside     the formula that `before` satisfies the state constraint
+    step       the transition relation from `before` to `after`
+    at_first   by kind, the conditions for a runtime error in `init`
+    in_state   by name, the conditions for a finding in `before` itself
+    at_rest    by name, the conditions for a deadlock or an error while looking for enabled steps
+    in_step    by name, the conditions for a finding in a step from `before`
     """
 
     model: Model
@@ -155,7 +155,7 @@ class Formulas:
 
     @classmethod
     def of(cls, model: Model) -> Formulas:
-        """The formulas of a finite model. Raises Unsupported and OutOfTime."""
+        """Encode a finite model. Raises Unsupported and OutOfTime."""
         if model.history is not None:
             raise Unsupported("claims about calls and returns")
         system = System(model)
@@ -216,7 +216,7 @@ class Formulas:
             _add_errors(self.in_step, frame)
 
     def _judge_rest(self, system: System, instances: Iterable[Transition]) -> None:
-        """A state without a step of an action that changes more than ghosts."""
+        """Encode deadlock: a state in which no action, faults aside, changes more than ghosts."""
         rests = every(self._stays(each) for each in instances if not each.action.fault)
         if self.model.stops is None:
             self.at_rest["deadlock"] = rests
@@ -228,7 +228,7 @@ class Formulas:
         _add_errors(self.at_rest, frame)
 
     def _stays(self, instance: Transition) -> Expr:
-        """That the instance does not fail and at most stutters, whatever subset it is about."""
+        """Build the formula that the step neither fails nor progresses, for any subset argument."""
         before = without_ghosts(self.model, self.before)
         stays = both(
             negated(some(instance.errors.values())),
@@ -250,7 +250,7 @@ class Formulas:
 
 
 def _lines(parts: Sequence[Term], frame: Frame) -> Expr:
-    """Whether all lines hold, asked from the first to the first that does not."""
+    """Build the conjunction of the lines, evaluated in order until one is false."""
     values = []
     with frame.reach.going_on():
         for part in parts:
@@ -282,11 +282,11 @@ def _add_errors(to: dict[str, Expr], frame: Frame) -> None:
 
 @define(eq=False)
 class _Unrolling:
-    """The runs of a length that grows.
+    """An incremental solver that holds the transition relation, unrolled step by step.
 
-    open   names of what no run has met so far
-    steps  how many are done; -1 if not even initial states are
-    late   the time was up
+    open   the names for which no run has been found so far
+    steps  the number of steps completed; -1 before the initial states are done
+    late   true if the time ran out
     """
 
     formulas: Formulas
@@ -304,7 +304,7 @@ class _Unrolling:
         self._solver.set("random_seed", self.settings.seed)
 
     def round(self, steps: int) -> bool:
-        """Ask what runs of so many steps meet; False if the time was up before all was asked."""
+        """Check the runs of exactly `steps` steps. Return false if the time ran out."""
         formulas = self.formulas
         if steps == 0:
             self._ask(formulas.at_first, 0, 0)
@@ -323,7 +323,7 @@ class _Unrolling:
         self._solver.add(formula(self._names.at(condition, position)))
 
     def _ask(self, conditions: dict[str, Expr], steps: int, last: int) -> None:
-        """Which of the conditions, of the run's state number `last`, some run satisfies."""
+        """Record which of the conditions some run satisfies in its state number `last`."""
         here = {
             name: formula(self._names.at(condition, last))
             for name, condition in conditions.items()
@@ -342,7 +342,7 @@ class _Unrolling:
     def _ask_one_by_one(
         self, here: dict[str, z3.BoolRef], steps: int, last: int, reason: str
     ) -> None:
-        """As `_ask`, where one question for all was too hard."""
+        """Check the conditions separately, because one query for all of them was too hard."""
         for name, condition in here.items():
             if name not in self.open or self.late:
                 continue
@@ -356,7 +356,7 @@ class _Unrolling:
                 self._see(here, steps, last, name)
 
     def _any_of(self, conditions: Iterable[z3.BoolRef]) -> tuple[bool | None, str]:
-        """Whether some run satisfies one of the conditions; None if that is not known, and why."""
+        """Ask if a run satisfies one of the conditions. If unknown, return None and the reason."""
         if self.deadline.has_expired:
             self.late = True
             return None, "the time was up"
@@ -370,9 +370,10 @@ class _Unrolling:
         return status == z3.sat, ""
 
     def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, asked: str | None) -> bool:
-        """Keep the run that the solver has just found, for all that it is known to meet, if any.
+        """Record the run just found for every condition that it satisfies; true if there is one.
 
-        asked  the only condition that was asked for. A model does not evaluate quantifiers
+        asked  the condition, if only one was asked for. It is known to hold, which matters because
+               a solver model does not evaluate quantifiers
         """
         decoder = Decoder(self._solver.model())
         hit = [n for n in here if n in self.open and (n == asked or decoder.truth(here[n]))]
@@ -385,11 +386,10 @@ class _Unrolling:
 
 @define(eq=False)
 class _Names:
-    """The constants of the formulas, and those of a run in their places.
+    """Renames the constants of the formulas to those of a given position in a run.
 
-    _later  for each constant of the state after a step, by its number in the solver, the same one
-            of the state before
-    _used   for each formula, by its number, itself and the constants in it
+    _later  maps the id of each constant of `after` to the corresponding constant of `before`
+    _used   maps the id of each formula to the formula and its constants
     """
 
     formulas: Formulas
@@ -402,7 +402,7 @@ class _Names:
         self._later = {new.get_id(): old for new, old in zip(after, self._before, strict=True)}
 
     def at(self, condition: Expr, position: int) -> Expr:
-        """The condition of the run's state, or step, of this number."""
+        """Rename the condition so that it is about the run's state or step at `position`."""
         if isinstance(condition, bool | int):
             return condition
         used = self._used.get(condition.get_id())
@@ -413,11 +413,11 @@ class _Names:
 
     def _numbered(self, constant: Any, position: int) -> Any:
         old = self._later.get(constant.get_id())
-        # What a step chooses, it chooses anew in every step.
+        # Constants for a step's arguments are numbered too, so every step chooses anew.
         return _numbered(constant, position) if old is None else _numbered(old, position + 1)
 
     def state(self, decoder: Decoder, model: Model, position: int) -> State:
-        """The run's state of this number."""
+        """Decode the run's state at `position` from the solver's model."""
         pairs = [(each, _numbered(each, position)) for each in self._before]
         values = {each.get_id(): new for each, new in pairs}
         return _Numbered(decoder.solution, values).state(model, self.formulas.before)
@@ -425,14 +425,16 @@ class _Names:
 
 @define(eq=False)
 class _Numbered(Decoder):
-    """Reads the values of one state of a run."""
+    """A decoder that reads the values of one state of a run."""
 
     values: dict[int, Any]
 
     def number(self, expr: Expr) -> int:
+        """Return the value of an integer constant in this state of the run."""
         return super().number(self._renamed(expr))
 
     def truth(self, expr: Expr) -> bool:
+        """Return the value of a Boolean constant in this state of the run."""
         return super().truth(self._renamed(expr))
 
     def _renamed(self, expr: Any) -> Any:
@@ -450,7 +452,7 @@ def _replaced(condition: Expr, pairs: Iterable[tuple[Any, Any]]) -> Expr:
 
 
 def constants(term: Any) -> Iterator[Any]:
-    """The constants in a term of the solver that it is free to choose."""
+    """Yield the uninterpreted constants in a Z3 term, each once."""
     seen: set[int] = set()
     todo = [term]
     while todo:

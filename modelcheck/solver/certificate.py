@@ -1,11 +1,10 @@
-"""Writes the queries as SMT-LIB files, for another solver to check.
+"""Writes the queries of a proof as SMT-LIB files, for another solver to check.
 
-Each file is one question in SMT-LIB 2, and says what the answer must be: `unsat` for
-what a proof rests on, `sat` for the one that shows that the proof is about something: an
-instance in which the axioms hold and a step can be taken. `certificate.json` lists them.
+Each file is one query in SMT-LIB 2 with its expected answer. That is `unsat` for the queries on
+which the proof rests. It is `sat` for the one that shows that the proof is not vacuous: in some
+instance the axioms hold and a step can be taken. `certificate.json` lists the files.
 
-Whether the files say what the protocol means is not for another solver to tell:
-it checks the answers, not the encoding.
+Another solver can check only the answers, not that the files encode the protocol correctly.
 """
 
 from __future__ import annotations
@@ -26,9 +25,9 @@ INDEX = "certificate.json"
 
 @define
 class Certificate:
-    """The files of one proof, in a directory of its own.
+    """Writes the SMT-LIB files of one proof, and their index, into a directory.
 
-    files  what `certificate.json` says of each
+    files  the entries of `certificate.json`, one per file
     """
 
     directory: Path
@@ -36,7 +35,7 @@ class Certificate:
     files: list[dict[str, Any]] = Factory(list)
 
     def add(self, asked: Query, answer: Literal["unsat", "sat"]) -> None:
-        """Write a question, with the answer that it must have. Raises OSError."""
+        """Write one query as an SMT-LIB file with its expected answer. Raises OSError."""
         self.directory.mkdir(parents=True, exist_ok=True)
         words = f"{asked.about} {asked.name} {asked.line + 1}" if asked.name else str(asked.about)
         name = f"{len(self.files) + 1:03}-{_plain(words)}.smt2"
@@ -54,7 +53,7 @@ class Certificate:
         )
 
     def close(self) -> None:
-        """Write the list. Raises OSError."""
+        """Write `certificate.json`, the index of all query files. Raises OSError."""
         self.directory.mkdir(parents=True, exist_ok=True)
         document = {"proof": self.proof, "files": self.files}
         text = json.dumps(document, indent=2) + "\n"
@@ -66,7 +65,7 @@ def _plain(words: str) -> str:
 
 
 def _body(asked: Query) -> str:
-    """Declarations, assertions, and the question; without what the solver says of itself."""
+    """Return the query's SMT-LIB text without the header lines that Z3 adds."""
     lines = asked.text().splitlines()
     kept = (each for each in lines if not each.startswith((";", "(set-info", "(set-logic")))
     return "\n".join(kept) + "\n"

@@ -1,8 +1,8 @@
-"""Counterexamples in finite instances, the smallest first.
+"""Searches finite instances for counterexamples to induction, the smallest first.
 
-The solver's own example of a formula with quantifiers is hard to read, and where
-it finds none it may look for ever. In a finite instance everything is a finite
-table, an example is found or ruled out, and it is one that the search can look at.
+The solver's own model of a quantified formula is hard to read, and the search for one may not end.
+In a finite instance everything is a finite table, so a counterexample is either found or ruled out,
+and the explicit search can examine it.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ from modelcheck.solver.instances import (
 from modelcheck.solver.queries import Incremental, Query, Settings
 
 SMALL = 2
-"""Instances up to this size take no time to speak of."""
+"""The size up to which instances take negligible time."""
 
 LARGEST = 3
 """Sorts and numbers are tried up to this size together."""
@@ -56,18 +56,18 @@ LARGER_CAPACITIES = (
 """For the types without bounds, if the smallest bounds leave no counterexample."""
 
 _ALONE = 4
-"""Of one number beside smaller ones; of sorts with small numbers: two of four is no majority."""
+"""The size tried for one number alone, or for sorts with small numbers (2 of 4 is no majority)."""
 
 
 @frozen
 class Example:
-    """A counterexample in a finite instance.
+    """A counterexample to induction in a finite instance of a proof.
 
-    sizes   of what the proof generalises
+    sizes   the sizes and values of the generalised sorts and parameters
     proof   the instance
-    states  consecutive ones, up to the state that breaks the line or starts the step that does
+    states  consecutive states, up to the one that violates the line or starts the violating step
     initial  whether the first of them is an initial state, so that they are a run
-    action  whose step breaks the line, with its arguments; None if the last state does
+    action  the action whose step violates the line; None if the last state violates it
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -82,7 +82,10 @@ class Example:
 
 
 def sizable(proof: Proof) -> tuple[str, ...]:
-    """What an instance gives a size or value: not the sets and maps, which are variables."""
+    """Return the generalised sorts and scalar parameters, to which an instance gives values.
+
+    Open sets and maps are left out, because they are variables of the model.
+    """
     fixed = {proof.model.variables[position].name for position in proof.fixed}
     return tuple(name for name in proof.general if name not in fixed)
 
@@ -93,12 +96,12 @@ def scopes(
     largest: int | None = None,
     also: Iterable[Mapping[str, int]] = (),
 ) -> Iterator[tuple[dict[str, int], Proof]]:
-    """Finite instances that can be searched, with their sizes; the smallest first.
+    """Yield small searchable instances of a proof with their sizes, the smallest first.
 
-    They have equal sizes, sizes that differ, and those of the file's checks. Where axioms rule
-    sizes out, the nearest that they allow take their place.
+    They have equal sizes, sizes that differ, and the sizes of the file's checks. Sizes that the
+    axioms rule out are replaced by the nearest allowed ones.
 
-    largest  of any size, before axioms have their say; None for all that is worth trying
+    largest  the maximum of any size before that replacement; None for all that are worth trying
     also     more sizes to try
     """
     for sizes, instance in _sized(proof, instances, _wanted(proof, largest, also)):
@@ -133,7 +136,7 @@ def _wanted(
 def _sized(
     proof: Proof, instances: Instances, wanted: Iterable[Mapping[str, int]]
 ) -> Iterator[tuple[dict[str, int], Proof]]:
-    """Each instance once, with all values of its open sets and maps."""
+    """Yield each wanted instance once, with all values of its open sets and maps."""
     seen: list[Mapping[str, int]] = []
     for each in wanted:
         if each in seen:
@@ -153,7 +156,7 @@ def example(
     settings: Settings,
     seconds: float | None = None,
 ) -> Example | None:
-    """The smallest counterexample to one question of the induction, if a small instance has one.
+    """Find the smallest counterexample to an induction query in small instances, or None.
 
     seconds  after this time, no further instance is tried
     """
@@ -188,7 +191,7 @@ def example(
 
 
 def solvers_sizes(proof: Proof, asked: Query, settings: Settings) -> dict[str, int] | None:
-    """The sizes of the solver's own counterexample to a question about any size, made small."""
+    """Return small sizes at which the solver can satisfy a query about any size, or None."""
     if not sizable(proof):
         return None
     return nearest_sizes(proof, asked.assertions, _wanted(proof, 1)[0], settings)
@@ -197,9 +200,9 @@ def solvers_sizes(proof: Proof, asked: Query, settings: Settings) -> dict[str, i
 def _smaller(
     found: Example, induction: Induction, asked: Query, instances: Instances, settings: Settings
 ) -> Example:
-    """The example with every size by itself as small as it can be."""
+    """Shrink a counterexample by lowering each of its sizes in turn."""
     for name, size in found.sizes:
-        for fewer in range(1, min(size, _ALONE + 1)):  # of a truth value there are none
+        for fewer in range(1, min(size, _ALONE + 1)):  # empty for a Boolean parameter
             sizes = {**dict(found.sizes), name: fewer}
             instance = instances(sizes)
             if instance is None or settings.deadline.has_expired:
@@ -212,7 +215,7 @@ def _smaller(
 
 
 def in_instance(argument: Argument, instance: Proof) -> Argument:
-    """The argument as the instance has it."""
+    """Return the proof argument with its goals and lemmas taken from a finite instance."""
     return evolve(
         argument,
         goals=tuple(_goal(instance, each) for each in argument.goals),
@@ -244,7 +247,7 @@ def _in_instance(
     known = tuple(_invariant(instance, each.name) for each in general.known)
     induction = Induction(instance, in_instance(general.argument, instance), known, strict=True)
     try:
-        # Building the question gets as much time as answering it.
+        # Building the query gets as much time as answering it.
         with settings.within(settings.seconds).stopping():
             situation = induction.situation_of(asked.about, asked.name, asked.line)
         solution = None if situation is None else smallest(situation, settings)
@@ -279,7 +282,7 @@ def _decoded(
 
 
 def smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:
-    """An example with few elements and small numbers."""
+    """Find a solver model of the query with few elements and small numbers, or None."""
     solver = Incremental(settings)
     solver.add(*situation.question.assertions)
     return lightest(solver, total(weight(e) for state in situation.states for e in leaves(state)))

@@ -1,4 +1,4 @@
-"""A proof, argument by argument."""
+"""Proves the arguments of a `proof` block by induction, and runs its sanity checks."""
 
 from __future__ import annotations
 
@@ -40,16 +40,17 @@ from modelcheck.solver.queries import (
 )
 
 _QUICK = 3.0
-"""Seconds for a question, before a small instance is looked at."""
+"""Seconds for a query before small instances are searched for a counterexample."""
 
 
 @frozen
 class InductionResult:
-    """What the solver has to say of an argument.
+    """The result of trying to prove one argument (a line of a `proof` block) by induction.
 
-    example    a counterexample in a finite instance; what it means is for the search to say
-    unknown    why nothing is known, if something was not answered
-    found      of `pdr`: the lemma that completes the proof, as a declaration, and as `lemma`
+    example    a counterexample in a finite instance; a later search decides if it is reachable
+    unknown    the reason why the result is undecided, if it is
+    found      for `by pdr`, the source text of `lemma`, the discovered lemma that completes the
+               proof
     rejected   an instance in which an initial value does not fit its type
     broken_in  the sizes of instances in which a run, or the solver, broke a goal or a lemma
     """
@@ -65,7 +66,7 @@ class InductionResult:
 
     @property
     def proved(self) -> bool:
-        """Whether every question had the answer that proves the goals."""
+        """True if every query had the answer that proves the goals."""
         return self.example is None and self.unknown is None and self.rejected is None
 
 
@@ -78,11 +79,11 @@ def prove_by_induction(
     certificate: Certificate | None = None,
     on_progress: Callable[[str], None] | None = None,
 ) -> InductionResult:
-    """What comes of one argument by induction or k-induction.
+    """Try to prove the goals of one argument by induction or k-induction.
 
-    known        invariants that arguments before have proved
-    certificate  takes the questions that were answered as the proof needs them
-    on_progress  called with what is being done, in a few words
+    known        invariants that earlier arguments have proved
+    certificate  receives the queries that were proved
+    on_progress  called with a short description of the current activity
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
@@ -97,7 +98,7 @@ def prove_by_induction(
             certificate.add(asked, "unsat")
 
     def refuted(questions: Iterable[Query], how: Settings) -> Example | None:
-        """The first counterexample. What has neither that nor a proof is left open."""
+        """Run the queries and return the first counterexample. Undecided ones go to `open_`."""
         with closing(ask_all(questions, how)) as answers:
             for asked, answer in answers:
                 open_.pop(asked, None)
@@ -121,12 +122,12 @@ def prove_by_induction(
             if answer.status == "unsat":
                 keep(asked, answer)
         done = {(each.name, each.line) for each in queries}
-        # A hard question waits, so that it keeps no counterexample to a later one waiting.
+        # Hard queries are postponed, so that they do not delay a counterexample to a later one.
         found = refuted(induction.questions(done), quick)
     except Unsupported as unsupported:
         reason = f"the encoding has no formula for {unsupported.what}"
         return InductionResult(argument, (), unknown=reason)
-    # Past the deadline, questions may have been left out: nothing is proved then.
+    # Past the deadline, queries may have been left out: nothing is proved then.
     unknown = TIME_UP if settings.deadline.has_expired else None
     if found is None and unknown is None:
         found = refuted([each for each in open_ if open_[each].status == "unknown"], settings)
@@ -198,9 +199,10 @@ def alive(
     settings: Settings,
     certificate: Certificate | None = None,
 ) -> dict[str, int] | None:
-    """The sizes of the smallest instance in which the axioms hold and a step can be taken.
+    """Show that a proof is not vacuous: find an instance in which a first step can be taken.
 
-    None if none was found.
+    Return the sizes of the smallest such instance that satisfies the axioms; None if none was
+    found.
     """
     for sizes, smallest in scopes(proof, instances):
         larger = LARGER_CAPACITIES if smallest.capacities else ()
@@ -223,7 +225,7 @@ def alive(
 
 
 def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: Settings) -> bool:
-    """Whether the encoding for any size denies that there is an initial state at these sizes.
+    """Return true if the encoding for any size rules out an initial state at these sizes.
 
     If that instance has one, the encoding is unsound: it would prove every base case. Finding a
     model of quantified formulas can be hard, so the solver only gets a short try to refute them.

@@ -1,4 +1,4 @@
-"""Whether goals and lemmas are inductive: each action, each line a question of its own."""
+"""Builds the queries of a proof by induction: one for each action and each line of a goal."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ from modelcheck.solver.queries import Query, question
 
 @frozen(eq=False)
 class Situation:
-    """A question, with what its example would be made of.
+    """An induction query with the symbolic states and steps needed to decode a counterexample.
 
-    states  one after the other
-    ends    for each choice of an action's arguments the condition that its step breaks the line
+    states  the consecutive symbolic states
+    ends    the possible last steps, each with the condition under which it violates the line
     """
 
     question: Query
@@ -41,24 +41,25 @@ class Situation:
 
 @define(eq=False)
 class Shared(System):
-    """A system that encodes a line once for all states that agree in what the line reads.
+    """A `System` that caches the formula of a line for states that agree on what it reads.
 
-    Questions go on from a `copy`, so that each has only the facts about its own formulas.
+    Each query continues from a `copy`, so that it has only the facts about its own formulas.
     """
 
     _reads: dict[int, tuple[Term, list[int]]] = Factory(dict)
     _lines: dict[tuple[int, ...], tuple[Expr, list[Sym]]] = Factory(dict)
-    """Both go by identity, and keep alive what they name so."""
+    """Both caches are keyed by `id`, so their values keep the identified objects alive."""
 
     def copy(self) -> Shared:
-        """One that knows what this one knows now."""
+        """Return an independent copy that starts with the current formulas and facts."""
         return evolve(self, space=self.space.copy(), lines=dict(self._lines))
 
     def holds(self, parts: Sequence[Term], state: Sequence[Sym], assumed: bool = False) -> Expr:
+        """Build the formula that all lines hold in the state, reusing cached formulas."""
         return every(self._line(part, state, assumed) for part in parts)
 
     def leaves_alone(self, step: Transition, part: Term, before: Sequence[Sym]) -> bool:
-        """Whether the step writes no variable that the line reads."""
+        """Return true if the step writes no variable that the line reads."""
         return all(step.after[each] is before[each] for each in self._positions(part))
 
     def _positions(self, part: Term) -> list[int]:
@@ -77,10 +78,10 @@ class Shared(System):
 
 @define(eq=False)
 class Induction:
-    """The questions of one argument.
+    """Builds the base-case and inductive-step queries for one argument of a proof.
 
     known   invariants that are assumed, having been proved before
-    strict  as of a System: False for sorts of any size
+    strict  passed to `System`; False for sorts of any size
     """
 
     proof: Proof
@@ -90,24 +91,24 @@ class Induction:
 
     @property
     def invariants(self) -> tuple[Invariant, ...]:
-        """What must be inductive together."""
+        """The invariant goals and the lemmas, which must be inductive together."""
         goals = tuple(goal for goal in self.argument.goals if isinstance(goal, Invariant))
         return (*goals, *self.argument.lemmas)
 
     @property
     def to_prove(self) -> tuple[Goal, ...]:
-        """What must hold after every step, or of it."""
+        """All goals and lemmas of the argument."""
         return (*self.argument.goals, *self.argument.lemmas)
 
     @property
     def properties(self) -> tuple[Invariant | StepProperty, ...]:
-        """The goals and lemmas that the file declares."""
+        """The goals and lemmas that the file declares, without the implicit `NoRuntimeErrors`."""
         return tuple(each for each in self.to_prove if not isinstance(each, NoRuntimeErrors))
 
     def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
-        """First those about the initial states, then action by action; each made when asked for.
+        """Yield the base-case queries, then the inductive-step queries of each action, lazily.
 
-        done  names and lines of which nothing is left to be asked
+        done  the (name, line) pairs that are already proved and need no query
         """
         if not self.to_prove:
             return
@@ -132,7 +133,7 @@ class Induction:
                             yield found.question
 
     def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
-        """The situation behind one of `questions`; None if the line plainly cannot fail there."""
+        """Rebuild one query with its symbolic states; None if the line trivially holds there."""
         each = next(goal for goal in self.to_prove if goal.name == name)
         match about:
             case BaseCase() if isinstance(each, NoRuntimeErrors):
@@ -149,7 +150,10 @@ class Induction:
                 raise ValueError(f"an induction has no counterexample about {about}")
 
     def plain_questions(self) -> Iterator[Query]:
-        """Whether lines follow from what was proved before: then no step need be asked about."""
+        """Yield queries that try to derive each line directly from the proved invariants.
+
+        A line that follows from them needs no induction.
+        """
         if self.known and self.invariants:
             system, state, assertions = self.start()
             assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
@@ -167,7 +171,7 @@ class Induction:
     # --- from the initial states ---
 
     def base_questions(self, steps: int) -> Iterator[Query]:
-        """Whether every line holds after `steps` steps from an initial state."""
+        """Yield the base-case queries: every line holds `steps` steps after an initial state."""
         if self.invariants:
             system, state, assertions = self.start()
             last = self.walk(system, state, steps, assertions)[-1]
@@ -181,7 +185,7 @@ class Induction:
                         yield self.base_step_situation(goal, line, steps).question
 
     def base_situation(self, each: Invariant, line: int, steps: int) -> Situation:
-        """A run of so many steps that ends where the line is broken."""
+        """Build the query for a run of `steps` steps that ends in a state violating the line."""
         system, state, assertions = self.start()
         states = self.walk(system, state, steps, assertions)
         assertions.append(broken(system, each.parts, line, states[-1]))
@@ -189,7 +193,7 @@ class Induction:
         return Situation(asked, tuple(tuple(s) for s in states), ())
 
     def base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
-        """A run of `steps` steps, and one more step that breaks the line."""
+        """Build the query for a run of `steps` steps followed by a step that violates the line."""
         system, state, assertions = self.start()
         states = self.walk(system, state, steps, assertions)
         if isinstance(each, NoRuntimeErrors):
@@ -205,7 +209,7 @@ class Induction:
     def walk(
         self, system: System, state: list[Sym], steps: int, assertions: list[Expr]
     ) -> list[list[Sym]]:
-        """The states of a run of so many steps."""
+        """Return the symbolic states of a run from an initial state, extending `assertions`."""
         initial, _ = system.initial(state)
         assertions.append(initial)
         states = [state]
@@ -216,19 +220,22 @@ class Induction:
     # --- a step ---
 
     def start(self) -> tuple[Shared, list[Sym], list[Expr]]:
-        """A state of which only types and axioms are known."""
+        """Create a system, an arbitrary state, and the assertions of its types and the axioms."""
         system = Shared(self.proof.model, self.strict)
         system.space.inferred_apart = True
         state = system.state("s")
         return system, state, allowed_state(system, self.proof, state)
 
     def suppose(self, system: System, state: Sequence[Sym], assertions: list[Expr]) -> None:
-        """Goals, lemmas and what was proved before hold in the state."""
+        """Add the induction hypothesis for the state to `assertions`, with proved invariants."""
         for each in (*self.known, *self.invariants):
             assertions.append(system.holds(each.parts, state, assumed=True))
 
     def supposed(self) -> tuple[Shared, list[list[Sym]], list[Expr]]:
-        """k states in a row that keep all."""
+        """Create k consecutive symbolic states that satisfy the induction hypothesis.
+
+        Return the system, the states and the assertions about them.
+        """
         system, state, assertions = self.start()
         states = [state]
         self.suppose(system, state, assertions)
@@ -238,7 +245,7 @@ class Induction:
         return system, states, assertions
 
     def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
-        """Such states, and a step of the action that breaks the line; None if plainly none does."""
+        """Build the inductive-step query for one action and line; None if it holds trivially."""
         system, states, assertions = self.supposed()
         if isinstance(each, NoRuntimeErrors):
             return self._failing_step(system, states, assertions, action)
@@ -285,7 +292,10 @@ class Induction:
         step: Transition,
         state: Sequence[Sym],
     ) -> Expr:
-        """That the step is taken, and what was proved before holds after it, but not the line."""
+        """Build the formula that the step is taken and violates the line.
+
+        The invariants proved earlier are assumed to hold after the step.
+        """
         taken = step.taken
         if taken is False:
             return False
@@ -301,7 +311,7 @@ class Induction:
     def next_state(
         self, system: System, state: Sequence[Sym], number: int, assertions: list[Expr]
     ) -> list[Sym]:
-        """A state that some step leads to."""
+        """Create a symbolic successor of the state, adding the transition to `assertions`."""
         after = system.state(f"s{number + 1}")
         assertions.append(system.typed(after))
         assertions.append(related(system, state, after))
@@ -310,7 +320,7 @@ class Induction:
     # --- runtime errors ---
 
     def _failing_init(self) -> Situation | None:
-        """Initial values for which a line of `init` has a runtime error; None if none can."""
+        """Build the query for a runtime error in a line of `init`; None if none is possible."""
         if not self.proof.model.init:
             return None
         system, state, assertions = self.start()
@@ -331,7 +341,7 @@ class Induction:
         assertions: Sequence[Expr],
         action: Action,
     ) -> Situation | None:
-        """The assumed states, and a runtime error of the action; None if it cannot have one."""
+        """Build the query for a runtime error in a step of the action; None if none is possible."""
         ends = _errors(system, [action], states[-1])
         if not ends:
             return None
@@ -352,16 +362,16 @@ def _errors(
 
 
 def related(system: System, before: Sequence[Sym], after: Sequence[Sym]) -> Expr:
-    """Whether a step leads from the one state to the other."""
+    """Build the transition relation: the formula that some step leads from `before` to `after`."""
     return some(both(step.taken, equals(step.after, after)) for step in system.steps(before))
 
 
 def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
-    """Whether two states are equal."""
+    """Build the formula that two symbolic states are equal."""
     return every(same(a, b) for a, b in zip(one, other, strict=True))
 
 
 def broken(system: System, parts: Sequence[Term], line: int, state: Sequence[Sym]) -> Expr:
-    """That the line is false or has no value, those before it being true."""
+    """Build the formula that a line is false or undefined while the lines before it hold."""
     earlier = system.holds(parts[:line], state, assumed=True)
     return both(earlier, negated(system.holds(parts[line : line + 1], state)))

@@ -31,7 +31,7 @@ from modelcheck.solver.queries import Query, question
 
 
 def questions(proof: Proof) -> Iterator[Query]:
-    """One for each initial value that does not plainly fit. Raises Unsupported."""
+    """Yield a query for each initial value that may not fit its type. Raises Unsupported."""
     asked: list[Expr] = []
     for variable, first in zip(proof.model.variables, proof.model.initial, strict=True):
         system = System(proof.model)
@@ -40,7 +40,7 @@ def questions(proof: Proof) -> Iterator[Query]:
         _evaluate(variable, first, frame)
         misfit = runtime_error(frame.reach.failed)
         if misfit is False or any(equal(misfit, each) is True for each in asked):
-            continue  # many variables are `0..MAX = 0`, and one question does for all
+            continue  # many variables are `0..MAX = 0`, and one query does for all
         asked.append(misfit)
         used = dependencies((variable.type, first))
         positive = [at_most(1, value_of(each)) for each in proof.numbers if each.name in used]

@@ -1,6 +1,6 @@
-"""What the solver chooses of a finite instance: sizes and numbers, and the open sets and maps.
+"""Uses the solver to choose finite instances of a proof: sizes, numbers, open sets and maps.
 
-No verdict rests on these choices. They only say where to look.
+No verdict rests on these choices. They only determine where to look for counterexamples.
 """
 
 from __future__ import annotations
@@ -36,19 +36,19 @@ from modelcheck.solver.formulas.unknowns import typed
 from modelcheck.solver.queries import Incremental, Settings
 
 _MOST_COMBINATIONS = 4096
-"""Of the values of open sets and maps: so many a search may go through to find those that fit."""
+"""The most combinations of values of open sets and maps that a search may enumerate."""
 
 _SAMPLES = 8
-"""Where there are more, the solver builds so many."""
+"""The number of samples that the solver builds if there are more combinations."""
 
 _MOST_MEMBERS = 8
 _SECONDS = 2.0
 
 
 def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, int]:
-    """The nearest sizes and values that the axioms and the types of the parameters allow.
+    """Return the sizes nearest to `wanted` that the axioms and the parameters' types allow.
 
-    No sort gets smaller. Where the solver knows of none, they are those that were wanted.
+    No sort gets smaller. If the solver finds none, the result is `wanted`.
     """
     try:
         assertions = _axioms(System(proof.model, strict=False), proof)[1]
@@ -64,7 +64,7 @@ def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, in
 def nearest_sizes(
     proof: Proof, assertions: Sequence[Expr], wanted: Mapping[str, int], settings: Settings
 ) -> dict[str, int] | None:
-    """Sizes and values with which formulas about the open model are true; None if none is found.
+    """Find sizes and values near `wanted` that satisfy the assertions; None if none is found.
 
     First each sort is made as small as it can be, from its wanted size on; then the numbers are
     brought near their wanted values.
@@ -101,7 +101,7 @@ def _members(sort: str, count: int) -> list[Any]:
 
 
 def _axioms(system: System, proof: Proof) -> tuple[list[Sym], list[Expr]]:
-    """A state, and that it is within its types and satisfies the axioms."""
+    """Create a symbolic state, and the assertions of its types and the axioms."""
     state = system.state("s")
     return state, [*allowed_state(system, proof, state), *system.space.facts()]
 
@@ -115,10 +115,11 @@ def allowed_state(system: System, proof: Proof, state: Sequence[Sym]) -> list[Ex
 
 
 def searchable(instance: Proof, state: State | None = None) -> Proof | None:
-    """The instance with so few values of its open sets and maps that a search can begin.
+    """Restrict an instance's open sets and maps to few enough values for an explicit search.
 
-    Where they have many, it is `sampled`: they keep some that the solver builds to satisfy the
-    axioms, and those that they have in the state. None if there are none.
+    If they have too many values, the result is marked `sampled`. They then keep some values that
+    the solver builds to satisfy the axioms, and those in `state`. Return None if there are no such
+    values.
     """
     model = instance.model
     types = [model.variables[position].type for position in instance.fixed]
@@ -143,7 +144,7 @@ def searchable(instance: Proof, state: State | None = None) -> Proof | None:
 
 
 def with_capacities(instance: Proof, least: Mapping[str, int]) -> Proof:
-    """The instance with larger bounds for the types that have none; itself if there are none.
+    """Return the proof instance with its inferred bounds enlarged; unchanged if it has none.
 
     least  the smallest size of each kind of bound, as in `model.capacities.SIZES`
     """
@@ -162,7 +163,7 @@ def with_capacities(instance: Proof, least: Mapping[str, int]) -> Proof:
 
 
 def _samples(instance: Proof) -> list[tuple[Value, ...]]:
-    """Values of the open sets and maps in initial states, as near to random ones as may be."""
+    """Sample near-random values of the open sets and maps that occur in initial states."""
     system = System(instance.model)
     state, assertions = _axioms(system, instance)
     solver = Incremental(Settings(_SECONDS))
@@ -188,7 +189,7 @@ def _wish(scalar: Any, random: Random) -> Any:
 
 
 def lightest(solver: Incremental, weight: Expr) -> z3.ModelRef | None:
-    """An example with the least weight, as far as the solver answers; None if it has none."""
+    """Find a solver model that minimises `weight`, as time allows; None if none is found."""
     if solver.check() != z3.sat:
         return None
     solution = solver.model()
@@ -207,14 +208,14 @@ def lightest(solver: Incremental, weight: Expr) -> z3.ModelRef | None:
 
 
 def weight(scalar: Any) -> Any:
-    """How far a truth value or number is from false or 0."""
+    """Build the term for a scalar's magnitude: its absolute value, or 0 or 1 for a Boolean."""
     if z3.is_bool(scalar):
         return choose(scalar, 1, 0)
     return choose(scalar < 0, -scalar, scalar)
 
 
 def leaves(state: Sequence[Sym]) -> Iterator[Any]:
-    """The constants of the solver that a state of a finite instance is made of."""
+    """Yield the Z3 constants of which a symbolic state of a finite instance consists."""
     for sym in state:
         match sym:
             case Tagged(tag, forms):

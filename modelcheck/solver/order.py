@@ -1,16 +1,16 @@
-"""A question in which the numbers that quantifiers range over are members of ordered sorts.
+"""Rewrites a query so that quantifiers range over ordered sorts instead of the integers.
 
-The solver answers a question with quantifiers by guessing a model and looking for an instance
+The solver answers a quantified query by guessing a model and looking for an instance
 that refutes it. Over the integers there is always one more to try. Over a sort of its own it
-tries the terms that the question has, which is enough for numbers that are only compared.
+tries the terms that the query has, which is enough for numbers that are only compared.
 
-So the variables, arguments and results that meet in the question become one sort: one for
+So the variables, arguments and results that meet in the query become one sort: one for
 ballots, another for positions. A function gives each member its number, and no two members
 the same. Comparisons and sums are of these numbers, and so stay exact. A number that is no
 member but stands where one is wanted, `0` or `len + 1`, becomes a constant with this number.
 Where such a term has a variable of a quantifier, as in `log[i + 1]`, the integers stay.
 
-Soundness: a model of the question is one of the new question, with all integers for each
+Soundness: a model of the query is one of the new query, with all integers for each
 sort. So "unsat" carries over. "sat" does not: a sort may lack numbers.
 """
 
@@ -31,9 +31,10 @@ _INTEGERS = "the places that stay integers"
 
 
 def ordered(assertions: Sequence[Any]) -> list[Any] | None:
-    """Assertions that contradict one another only if these do; None if no sort comes of them.
+    """Rewrite assertions to quantify over ordered sorts; None if no quantifier allows that.
 
-    They are made in the context of the given ones. Truth values keep their names.
+    The result is unsatisfiable only if the given assertions are. It is made in their Z3 context,
+    and Boolean constants keep their names.
     """
     if not assertions or not _has_quantifier(assertions):
         return None
@@ -66,11 +67,11 @@ def _number(member: Any) -> Any:
 
 @define(eq=False)
 class _Node:
-    """A term, taken apart.
+    """A Z3 term with its subterms and the results of their analysis.
 
-    function  the identity of its function; 0 of a quantifier
-    parts     of a quantifier: its body, then its variables as constants
-    places    of a number: the results of unknown functions that it may be
+    function  the id of its function; 0 for a quantifier
+    parts     the arguments; for a quantifier its body, then its variables as constants
+    places    for a number, the results of uninterpreted functions that it may equal
     bound     whether a variable of a quantifier is in it
     """
 
@@ -86,7 +87,10 @@ class _Node:
 
 @define(eq=False)
 class _Places:
-    """Which places hold the same numbers. A place is a function and an argument, or its result."""
+    """A union-find structure over places that hold the same kind of numbers.
+
+    A place is an argument position of a function, or its result.
+    """
 
     context: z3.Context
     _nodes: dict[int, _Node] = Factory(dict)
@@ -94,7 +98,7 @@ class _Places:
     _variables: list[_Node] = Factory(list)
 
     def find(self, place: Hashable) -> Hashable:
-        """The place that stands for all that hold the same numbers."""
+        """Return the representative of the place's equivalence class."""
         while place in self._leads_to:
             place = self._leads_to[place]
         return place
@@ -104,13 +108,13 @@ class _Places:
         self._leads_to.update((each, found[0]) for each in found[1:])
 
     def sorts(self) -> dict[Hashable, Any]:
-        """A sort for the places of each variable that has been read."""
+        """Declare a Z3 sort for each class of places that holds a quantified variable."""
         found = dict.fromkeys(self.find(p) for each in self._variables for p in each.places)
         found.pop(self.find(_INTEGERS), None)
         return {each: z3.DeclareSort(f"order {i}", self.context) for i, each in enumerate(found)}
 
     def read(self, term: Any) -> _Node:
-        """The term taken apart, with its places joined."""
+        """Analyse a Z3 term into a `_Node`, merging the places that it connects."""
         key = term.ast.value
         if key not in self._nodes:
             read = self._quantifier if isinstance(term, z3.QuantifierRef) else self._application
@@ -156,8 +160,9 @@ class _Places:
 
 @define(eq=False)
 class _Rewriter:
-    """
-    constants  for each number that was made a member: that the member has this number
+    """Rebuilds analysed Z3 terms with members of the ordered sorts in place of integers.
+
+    constants  for each number that became a member, the assertion that the member has this number
     """
 
     places: _Places
@@ -169,7 +174,7 @@ class _Rewriter:
         return self.sorts.get(self.places.find(place))
 
     def term(self, node: _Node, sort: Any = None) -> Any:
-        """The term anew: as a member of the sort, or without one of the kind that it was."""
+        """Rewrite a term as a member of `sort`, or with its original sort if `sort` is None."""
         key = node, id(sort)
         if key not in self._made:
             self._made[key] = self._as_it_was(node) if sort is None else self._member(node, sort)

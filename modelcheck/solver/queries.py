@@ -1,9 +1,8 @@
 """Runs solver queries in parallel, each with a time limit and a fresh solver.
 
-A question is asked in a context of its own, so that answers do not depend on
-what was asked before or beside it. One that is not answered is asked again, in
-other ways and with another seed: an answer often needs a fresh start rather than
-more time.
+Each query runs in a Z3 context of its own, so that answers do not depend on earlier or concurrent
+queries. An undecided query is retried with other strategies and seeds, because a fresh start often
+helps more than more time.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ TIME_UP = "the time was up"
 
 
 def _shared(context: z3.Context) -> z3.Context:
-    """The context, whose terms any thread may let go of. Python frees them in whichever it is."""
+    """Let any thread release the context's terms, since Python frees objects in any thread."""
     z3.Z3_enable_concurrent_dec_ref(context.ref())
     return context
 
@@ -44,14 +43,15 @@ _shared(z3.main_ctx())
 
 @frozen
 class Settings:
-    """
-    seconds      for each question; None for no limit
-    threads      how many questions are asked at a time
-    certificate  a directory for the questions, as SMT-LIB 2 files
-    deadline     for all the work
+    """The options of the prover: time limits, threads, random seed and optional stages.
+
+    seconds      the time limit of each query; None for no limit
+    threads      the number of queries that run at a time
+    certificate  a directory for the queries, as SMT-LIB 2 files
+    deadline     the time limit of all the work
     suggest      whether to go on after a counterexample to induction: to search larger instances,
                  and to look for a lemma
-    pdr_seconds  to find the lemmas of one line `by pdr`
+    pdr_seconds  the time limit for finding the lemmas of one line `by pdr`
     self_check   whether a proof that goes through is compared with searches of small instances;
                  only tests of the encoding switch this off
     """
@@ -66,15 +66,15 @@ class Settings:
     self_check: bool = True
 
     def within(self, seconds: float | None) -> Settings:
-        """With a deadline so many seconds from now, unless there is an earlier one."""
+        """Return a copy whose overall deadline is at most `seconds` from now."""
         return evolve(self, deadline=self.deadline.within(seconds))
 
     def each_within(self, seconds: float) -> Settings:
-        """With at most so many seconds for each question."""
+        """Return a copy whose time limit per query is at most `seconds`."""
         return evolve(self, seconds=seconds if self.seconds is None else min(self.seconds, seconds))
 
     def stopping(self) -> AbstractContextManager[None]:
-        """A block in which building formulas, and evaluating, raise OutOfTime at the deadline.
+        """Open a block in which encoding and evaluation raise OutOfTime at the deadline.
 
         Building a formula can take far longer than solving it: three nested quantifiers over a
         table of 216 rows make ten million subformulas.
@@ -83,16 +83,16 @@ class Settings:
 
 
 def set_timeout(solver: Any, seconds: float | None) -> None:
-    """Let a solver give up after so many seconds; never, with None."""
+    """Set the timeout of a Z3 solver in seconds. None leaves the solver as it is."""
     if seconds is not None:
         solver.set("timeout", max(1, ceil(min(1000 * seconds, (1 << 32) - 1))))
 
 
 @frozen(eq=False)
 class Query:
-    """Whether nothing satisfies all assertions.
+    """A satisfiability query: Z3 assertions, which are unsatisfiable if the goal holds.
 
-    about, name, line  as in `results/proof.py`
+    about, name, line  the subject, the property and its line, as in `results/proof.py`
     """
 
     about: Subject
@@ -101,7 +101,7 @@ class Query:
     assertions: tuple[Any, ...]
 
     def text(self) -> str:
-        """The question in SMT-LIB 2."""
+        """Return the query as SMT-LIB 2 text."""
         solver = z3.Solver()
         solver.add(*self.assertions)
         text: str = solver.to_smt2()
@@ -110,8 +110,10 @@ class Query:
 
 @frozen
 class Answer:
-    """
-    status  "unsat": nothing satisfies the assertions
+    """The solver's answer to a query, with the time that it took.
+
+    status  "unsat" if the assertions contradict one another
+    reason  the explanation of an "unknown"
     """
 
     status: Literal["unsat", "sat", "unknown"]
@@ -120,17 +122,17 @@ class Answer:
 
 
 def question(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Query:
-    """The question whether the assertions contradict one another."""
+    """Build a `Query` from assertions, converting Python Booleans to Z3 formulas."""
     return Query(about, name, line, tuple(formula(each) for each in assertions))
 
 
 class _Way(NamedTuple):
-    """A way to ask.
+    """A solver configuration for one attempt at a query.
 
-    share    of the time
-    order    whether numbers are an order
+    share    the fraction of the query's time limit that the attempt gets
+    order    whether quantified numbers are rewritten to ordered sorts (see `solver/order.py`)
     costly   whether the costly facts about sizes are among the assertions
-    at_most  seconds
+    at_most  an absolute time limit in seconds
     """
 
     share: float
@@ -141,11 +143,11 @@ class _Way(NamedTuple):
 
 
 _MATCHING = {"auto_config": False, "mbqi": False}
-"""Quantifiers get the terms of the question only, and none from guessed models."""
+"""Z3 options that instantiate quantifiers by E-matching only, not from candidate models."""
 
 
 def _shallow(first: float, last: float, **more: Any) -> dict[str, Any]:
-    """Terms that came of quantifiers are put into them so often at first, and so often at most."""
+    """Return Z3 options that limit the depth of eager and of lazy quantifier instantiation."""
     return {**_MATCHING, "qi.eager_threshold": first, "qi.lazy_threshold": last, **more}
 
 
@@ -156,7 +158,7 @@ _DEPTHS = (
     _shallow(4.0, 8.0, mbqi=True),
 )
 
-# What answers at once or not at all is limited by the solver's own count of its work, `rlimit`.
+# Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
 _WAYS = (
     *(_Way(0.1, {**each, "rlimit": 100_000}) for each in ({}, *_DEPTHS)),
     _Way(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
@@ -172,10 +174,10 @@ _WAYS = (
 
 
 class Incremental:
-    """A solver that is asked several things, in a context of its own.
+    """An incremental Z3 solver in a context of its own, which makes its results reproducible.
 
-    What it finds does not depend on what else has been made in this process: the example it
-    shows of several, and the assumptions that it says contradict, go by its context's history.
+    Z3's choice of model and of unsat core depends on the history of the context. A private context
+    makes them independent of the other terms that this process has created.
     """
 
     def __init__(self, settings: Settings, simple: bool = False) -> None:
@@ -188,27 +190,30 @@ class Incremental:
         self._timeout: float | None = None
 
     def limit(self, seconds: float | None) -> None:
-        """Give up a question after so many seconds."""
+        """Set the time limit in seconds for each later `check`."""
         self._settings = evolve(self._settings, seconds=seconds)
 
     def add(self, *assertions: Any) -> None:
-        """Assert formulas."""
+        """Add formulas to the solver's assertions."""
         self._solver.add(*(each.translate(self._context) for each in assertions))
 
     def push(self) -> None:
-        """What is asserted from here on is taken back by `pop`."""
+        """Open a scope whose assertions the next `pop` removes."""
         self._solver.push()
 
     def pop(self) -> None:
-        """Take back what was asserted since `push`."""
+        """Remove the assertions added since the last `push`."""
         self._solver.pop()
 
     def check(self, *assumptions: Any) -> Any:
-        """z3.sat, z3.unsat or z3.unknown, under the assumptions. Raises KeyboardInterrupt."""
+        """Check satisfiability under the assumptions; return z3.sat, z3.unsat or z3.unknown.
+
+        Raises KeyboardInterrupt.
+        """
         if self._settings.deadline.has_expired:
             return z3.unknown
         seconds = self._settings.deadline.remaining(self._settings.seconds)
-        if seconds != self._timeout:  # to set it costs more than an easy question
+        if seconds != self._timeout:  # setting it costs more than an easy query
             set_timeout(self._solver, seconds)
             self._timeout = seconds
         copies = [(each.translate(self._context), each) for each in assumptions]
@@ -216,25 +221,28 @@ class Incremental:
         return interruptible.check(self._solver, *(copy for copy, _ in copies))
 
     def core(self) -> list[Any]:
-        """After z3.unsat: assumptions that contradict what is asserted."""
+        """Return the unsat core of the last `check`: assumptions that contradict the assertions."""
         return [self._assumed[each.get_id()] for each in self._solver.unsat_core()]
 
     def model(self) -> z3.ModelRef:
-        """After z3.sat: an example."""
+        """Return the satisfying model that the last `check` found."""
         return self._solver.model().translate(z3.main_ctx())
 
 
 _COPYING = Lock()
-"""The context that terms are made in is not for two threads."""
+"""Guards copying from the main Z3 context, which is not thread-safe."""
 
 
 def ask(asked: Query, settings: Settings, dropped: Event | None = None) -> Answer:
-    """The answer, or "unknown" when the time is up, or soon after `dropped` is set."""
+    """Solve a query, trying several solver strategies in turn.
+
+    The answer is "unknown" when the time is up, or soon after `dropped` is set.
+    """
     return _ask(asked, settings, _WAYS, dropped)
 
 
 def ask_briefly(asked: Query, settings: Settings) -> Answer:
-    """The answer of a single attempt, limited by the solver's own count of its work."""
+    """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
     return _ask(asked, settings, _WAYS[:1], None)
 
 
@@ -266,7 +274,7 @@ def _ask(asked: Query, settings: Settings, ways: Sequence[_Way], dropped: Event 
         if status == z3.unsat:
             return Answer("unsat", seconds)
         if status == z3.sat and (rewritten is not None or len(kept) < len(copies)):
-            # An example that lacks numbers, or has not heard all facts, is none.
+            # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
             too_weak.append(way._replace(costly=len(kept) == len(copies)))
             continue
         if status == z3.sat:
@@ -276,7 +284,7 @@ def _ask(asked: Query, settings: Settings, ways: Sequence[_Way], dropped: Event 
 
 
 def words(reason: str) -> str:
-    """Why the solver does not know, as a clause."""
+    """Translate Z3's reason for an "unknown" answer into a message for the user."""
     if "timeout" in reason or "canceled" in reason:
         return TIME_UP
     if "incomplete" in reason:
@@ -287,9 +295,10 @@ def words(reason: str) -> str:
 def ask_all(
     questions: Iterable[Query], settings: Settings
 ) -> Generator[tuple[Query, Answer], None, None]:
-    """Every question with its answer, in order. Only a few are taken and asked ahead.
+    """Solve queries in parallel, and yield each with its answer in the original order.
 
-    Close it to drop those. The caller may make terms meanwhile: other threads get copies.
+    Only a few queries are started ahead; closing the generator cancels them. The caller may create
+    Z3 terms meanwhile, because the other threads work on copies.
     """
     if settings.threads <= 1:
         yield from ((each, ask(each, settings)) for each in questions)

@@ -1,6 +1,7 @@
-"""Which conditions keep the steps of a finite instance from breaking another one.
+"""Relative induction queries on a finite instance, for the lemma search.
 
-One solver has all steps, and is asked thousands of times, with other conditions switched on.
+A query asks which assumptions keep every step from violating a goal. One incremental solver holds
+all steps, and is called thousands of times with different assumptions switched on.
 """
 
 from __future__ import annotations
@@ -21,18 +22,20 @@ from modelcheck.solver.formulas.system import System, Transition, runtime_error
 from modelcheck.solver.queries import Incremental, Settings
 
 _FEW = (2, 4, 6, 9, 13)
-"""A state with few records in its sets is preferred: it has fewer elements to speak of."""
+"""Limits, tried in turn, on the records in a state's sets. Small states give simpler lemmas."""
 
 
 class NoAnswer(Exception):
-    """The solver did not answer in its time."""
+    """Raised when the solver or the lemma search gives no answer within its time limit."""
 
 
 class Steps:
-    """The steps of a finite instance, and its initial states. Raises Unsupported, NoAnswer.
+    """An incremental solver that checks if a step or an initial state can violate a goal.
 
-    given  hold before each step
-    known  hold before and after it
+    It works on a finite instance. Raises Unsupported and NoAnswer.
+
+    given  invariants that are assumed before each step
+    known  invariants that are assumed before and after each step
     errors  whether the absence of runtime errors is among the goals that will be asked about
     """
 
@@ -75,7 +78,10 @@ class Steps:
         self._add(some([self._first, self._fails, *(taken for _, taken in self._steps)]))
 
     def ask(self, goal: Goal, assumed: Sequence[Invariant]) -> list[int] | None:
-        """The positions of those assumed that keep steps from breaking the goal; None if one does.
+        """Check that the goal is inductive relative to the `assumed` invariants.
+
+        Return the indices of the assumptions in the unsat core, or None if there is a
+        counterexample.
 
         Raises NoAnswer, Unsupported.
         """
@@ -90,9 +96,9 @@ class Steps:
         return [number for number, each in enumerate(switches) if id(each) in core]
 
     def before(self) -> State | None:
-        """The state before the step that was just found, or before one from smaller sets.
+        """Return the source state of a counterexample to the last `ask`, preferring small sets.
 
-        None if it is an initial state that was found.
+        Return None if the counterexample is an initial state.
         """
         self._found = Decoder(self._solver.model())
         for few in self._few:
@@ -103,11 +109,11 @@ class Steps:
         return None if decoder.truth(self._first) else decoder.state(self._model, self._before)
 
     def after(self) -> State:
-        """The state after the step that was just found, or the initial state."""
+        """Return the target (or initial) state of the counterexample that `before` chose."""
         return self._found.state(self._model, self._after)
 
     def _switch(self, each: Goal, broken: bool) -> Any:
-        """What is assumed for it to hold before the step, or to be broken by it."""
+        """Return the literal that assumes a goal before the step, or if `broken` its violation."""
         if (id(each), broken) not in self._switches:
             # Making a formula may take longer than solving it.
             if self._settings.deadline.has_expired:
@@ -136,7 +142,7 @@ class Steps:
 
 
 def _members(values: Iterable[Sym]) -> Iterator[Any]:
-    """For each record that a set may have, whether it does."""
+    """Yield the membership bit of every record that a set in the values may contain."""
     for each in values:
         if isinstance(each, Entries):
             yield from _members(each.table.values())

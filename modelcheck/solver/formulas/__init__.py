@@ -1,1 +1,1 @@
-"""Translates a model into formulas."""
+"""Translates a model into Z3 formulas."""

@@ -1,11 +1,10 @@
-"""Truth values and numbers that are folded where they are known.
+"""Constructors for Boolean and integer Z3 terms, with constant folding.
 
-An `Expr` is a Python `bool` or `int`, or a term of the solver. Most of a formula
-about a finite instance is known beforehand; folding it here keeps what the
-solver gets small, and a model's text out of its way.
+An `Expr` is a Python `bool` or `int`, or a Z3 term. Most of a formula about a finite instance is
+known in advance, and folding those parts here keeps the solver's input small.
 
-Terms are made through the solver's C interface: its Python operators check and convert
-their operands, which takes several times as long as making the term.
+Terms are made through Z3's C interface. Its Python operators check and convert their operands,
+which takes several times as long as making the term.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ _AT_A_GLANCE = 4
 
 
 def term_of(expr: Expr) -> Any:
-    """As the solver takes it."""
+    """Convert a Python bool or int to a Z3 term. A Z3 term is returned unchanged."""
     if isinstance(expr, bool):
         return _TRUTHS[expr]
     return _numeral(expr) if isinstance(expr, int) else expr
@@ -44,7 +43,7 @@ def _truth(make: Any, *operands: Expr) -> Any:
 
 
 def applied(name: str, sort: Any, arguments: Sequence[Expr]) -> Any:
-    """The unknown function of this name at the arguments; without any, a constant."""
+    """Apply the uninterpreted function `name` to the arguments; a constant if there are none."""
     poll()
     sorts = [z3.Z3_get_sort(_C, term_of(each).ast) for each in arguments]
     domain = (z3.Sort * len(sorts))(*sorts)
@@ -55,17 +54,17 @@ def applied(name: str, sort: Any, arguments: Sequence[Expr]) -> Any:
 
 
 def both(*operands: Expr) -> Any:
-    """All of them."""
+    """Build the conjunction of the arguments, folding constants."""
     return every(operands)
 
 
 def either(*operands: Expr) -> Any:
-    """One of them at least."""
+    """Build the disjunction of the arguments, folding constants."""
     return some(operands)
 
 
 def every(operands: Iterable[Expr]) -> Any:
-    """All of them; True of none."""
+    """Build the conjunction of an iterable of formulas; True if it is empty."""
     open_: list[Any] = []
     for each in operands:
         if each is False:
@@ -78,7 +77,7 @@ def every(operands: Iterable[Expr]) -> Any:
 
 
 def some(operands: Iterable[Expr]) -> Any:
-    """One of them at least; False of none."""
+    """Build the disjunction of an iterable of formulas; False if it is empty."""
     open_: list[Any] = []
     for each in operands:
         if each is True:
@@ -98,7 +97,7 @@ def _joined(make: Any, operands: list[Any]) -> Any:
 
 
 def negated(operand: Expr) -> Any:
-    """Not the operand."""
+    """Build the negation of a formula, folding constants and double negation."""
     if isinstance(operand, bool):
         return not operand
     truth: Any = operand
@@ -112,7 +111,7 @@ def _kind(ast: Any) -> Any:
 
 
 def excludes(premise: Expr, condition: Expr) -> bool:
-    """Whether one sees at a glance that not both hold.
+    """Return true if a cheap syntactic test shows that the two formulas contradict each other.
 
     The premise is, or has among a few conjuncts, the condition's negation, or `x == 1` where the
     condition is `x == 2`.
@@ -140,7 +139,7 @@ def _excludes(premise: Any, condition: Any) -> bool:
 
 
 def implied(left: Expr, right: Expr) -> Any:
-    """The left, and so the right."""
+    """Build the implication from `left` to `right`, folding constants."""
     if left is True:
         return right
     if left is False or right is True:
@@ -151,7 +150,7 @@ def implied(left: Expr, right: Expr) -> Any:
 
 
 def equal(left: Expr, right: Expr) -> Any:
-    """Of two truth values, two numbers or two members."""
+    """Build the equation of two scalars: Booleans, numbers or members of a sort."""
     if isinstance(left, bool | int) and isinstance(right, bool | int):
         return left == right
     if isinstance(left, bool):
@@ -162,7 +161,7 @@ def equal(left: Expr, right: Expr) -> Any:
 
 
 def choose(condition: Expr, then: Expr, otherwise: Expr) -> Any:
-    """The one or the other, of one kind."""
+    """Build the if-then-else term over two scalars of the same sort, folding constants."""
     if isinstance(condition, bool):
         return then if condition else otherwise
     if _is_same(then, otherwise):
@@ -184,19 +183,19 @@ def _is_same(left: Expr, right: Expr) -> bool:
 
 
 def plus(left: Expr, right: Expr) -> Any:
-    """Of numbers"""
+    """Build the term `left + right`, dropping an operand that is 0."""
     if _is(left, 0):
         return right
     return left if _is(right, 0) else left + right
 
 
 def minus(left: Expr, right: Expr) -> Any:
-    """Of numbers"""
+    """Build the term `left - right`, dropping a subtrahend that is 0."""
     return left if _is(right, 0) else left - right
 
 
 def total(numbers: Iterable[Expr]) -> Any:
-    """The sum of numbers"""
+    """Build the sum of integer terms, adding up the constants in advance."""
     known, open_ = 0, []
     for each in numbers:
         if isinstance(each, int):
@@ -210,19 +209,19 @@ def total(numbers: Iterable[Expr]) -> Any:
 
 
 def counted(truths: Iterable[Expr]) -> Any:
-    """How many of the truth values hold."""
+    """Build the term for the number of the given formulas that are true."""
     return total(choose(each, 1, 0) for each in truths)
 
 
 def at_most(left: Expr, right: Expr) -> Any:
-    """left <= right"""
+    """Build the formula `left <= right`, folding constants."""
     if isinstance(left, int) and isinstance(right, int):
         return left <= right
     return _truth(z3.Z3_mk_le, left, right)
 
 
 def less(left: Expr, right: Expr) -> Any:
-    """left < right"""
+    """Build the formula `left < right`, folding constants."""
     if isinstance(left, int) and isinstance(right, int):
         return left < right
     return _truth(z3.Z3_mk_lt, left, right)
@@ -233,19 +232,19 @@ def _is(number: Expr, value: int) -> bool:
 
 
 def for_all(variables: Sequence[Any], body: Expr) -> Any:
-    """The body, whatever the variables are."""
+    """Quantify the body universally over the variables."""
     return _quantifier(True, variables, body)
 
 
 def exists(variables: Sequence[Any], body: Expr) -> Any:
-    """The body, for some values of the variables."""
+    """Quantify the body existentially over the variables."""
     return _quantifier(False, variables, body)
 
 
 def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
-    """Its variables are named by its depth, which no quantifier inside it has.
+    """Build a quantifier whose variables are named after its depth, which no inner one shares.
 
-    So what is said twice is one term. Were the names to differ, the solver would have to
+    This makes equal formulas the same Z3 term. If the names differed, the solver would have to
     prove that a line which a step leaves alone still holds, and it often fails to.
     """
     if isinstance(body, bool) or not variables:
@@ -261,7 +260,7 @@ def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
 
 
 def occurs(variable: Any, body: Any) -> bool:
-    """Whether the variable stands in the formula."""
+    """Return true if the Z3 variable occurs in the formula."""
     if isinstance(body, bool):
         return False
     seen, todo = set(), [body]
@@ -277,7 +276,7 @@ def occurs(variable: Any, body: Any) -> bool:
 
 
 def formula(truth: Expr) -> z3.BoolRef:
-    """The truth value as the solver takes it."""
+    """Convert a Python bool to a Z3 formula. A Z3 formula is returned unchanged."""
     if isinstance(truth, bool):
         return z3.BoolVal(truth)
     assert isinstance(truth, z3.BoolRef)

@@ -1,4 +1,4 @@
-"""The runtime errors `range` and `capacity`: a value does not fit the type it is put into."""
+"""Encodes the runtime errors `range` and `capacity`: a value does not fit its target type."""
 
 from __future__ import annotations
 
@@ -58,7 +58,10 @@ def check_bounds(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
 
 
 def storing_into(type_: Type, frame: Frame) -> AbstractContextManager[None]:
-    """Errors inside are those of a place of this type, which decides their kind in a probe."""
+    """Open a block whose overflow errors are attributed to a place of this type.
+
+    In a probe, the type decides which kind of error is reported.
+    """
     kinds: tuple[ErrorKind, ...] = ("range", "capacity")
     return frame.reach.reporting({k: reported_kind(k, type_, frame.space.probed) for k in kinds})
 
@@ -152,7 +155,7 @@ def _exceed(
 
 
 def _as_set(bag: Counts) -> Members:
-    """The values that occur in the bag."""
+    """Return the set of the values that occur in the bag."""
     if is_small(bag.element):
         return members_by(bag.element, {value: less(0, n) for value, n in bag.table.items()})
     return Members(bag.element, lambda value: less(0, bag.count(value)))

@@ -1,7 +1,7 @@
-"""Binders, quantifiers and comprehensions as formulas.
+"""Encodes binders, quantifiers and comprehensions as formulas.
 
-A domain is gone through value by value where that is possible, and with a
-variable of the solver where it is not: for each shape of its elements one.
+A domain is enumerated value by value where that is possible. Otherwise it is represented by Z3
+variables, one group for each shape (combination of variants) of its elements.
 """
 
 from __future__ import annotations
@@ -75,17 +75,17 @@ from modelcheck.solver.formulas.symbols import (
 from modelcheck.solver.formulas.unknowns import anything, has_unseen_capacity
 
 MOST_SUBSETS = 1 << 8
-"""Subsets of more values are not gone through one by one."""
+"""The maximum number of subsets that are enumerated one by one."""
 
 
 class Alternative(NamedTuple):
-    """A value of a domain, or all values of one shape.
+    """One case of a binder's domain: a single value, or all values of a shape as Z3 variables.
 
-    condition  whether it is in the domain
-    variables  of the solver, that the value is made of; none if it is one value
-    weight     how often it occurs
-    ordered    whether it has its place in the order of values
-    whole      with variables: what their values are taken from, if that is a sort or a range
+    condition  the formula that the value is in the domain
+    variables  the Z3 variables that the value consists of; empty for a single value
+    weight     the number of its occurrences
+    ordered    whether its position in the list is its position in the evaluation order
+    whole      the sort or range from which the variables take their values, if there is one
     """
 
     value: Sym
@@ -97,9 +97,9 @@ class Alternative(NamedTuple):
 
 
 def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Alternative]:
-    """What the binder's domain goes through, in its order where that is known.
+    """List the cases that cover a binder's domain, in evaluation order where that is known.
 
-    once  whether a value that is there twice must come once; else it may come twice
+    once  if true, a value that occurs twice is listed only once
     """
     match binder.domain:
         case Values(Universe(of)):
@@ -127,7 +127,7 @@ def _of_type(of: Type) -> list[Alternative]:
 
 
 def must_be_exact(of: Type) -> None:
-    """Raises Unsupported if the formulas may know more values of the type than it has."""
+    """Raise Unsupported if the encoding of the type may admit values that the type lacks."""
     large = any(isinstance(e, Set | Bag) and not is_small(e.element) for e in types_in(of))
     if large and (dependence(of) is not None or has_unseen_capacity(of)):
         raise Unsupported("all values of a type with a set or a bag in it, of any size")
@@ -189,14 +189,14 @@ def _of_collection(collection: Sym) -> list[Alternative]:
 
 
 def _may_repeat(collection: Sym) -> bool:
-    """Whether a value may come twice: a sequence may have it twice, a literal name it twice."""
+    """Return true if a value may be listed twice, as in a sequence or a set literal."""
     if isinstance(collection, Members):
         return collection.items is not None and not is_small(collection.element)
     return isinstance(collection, Slots)
 
 
 def _first_only(options: list[Alternative]) -> list[Alternative]:
-    """Each value where it first occurs."""
+    """Restrict each alternative to the case that no earlier one has the same value."""
     found: list[Alternative] = []
     for each in options:
         earlier = some(both(e.condition, same(each.value, e.value)) for e in options[: len(found)])
@@ -234,27 +234,27 @@ def _subsets(members: Members) -> list[Alternative]:
 
 
 def subsets_of(values: tuple[Value, ...]) -> list[tuple[Value, ...]]:
-    """All subsets, in canonical order."""
+    """List all subsets of the values, in canonical order."""
     sizes = range(len(values) + 1)
     return sorted(chosen for size in sizes for chosen in combinations(values, size))
 
 
 def accepted(binder: Binder, frame: Frame) -> Any:
-    """Whether the `where` accepts the bound name."""
+    """Build the formula that the binder's current value passes its `where` filter."""
     return True if binder.where is None else frame.truth(binder.where)
 
 
 def bind_lets(binder: Binder, frame: Frame) -> None:
-    """Bind what the pattern in the `where` binds."""
+    """Add to the frame the names that the pattern in the binder's `where` binds."""
     for name, value in binder.lets:
         frame.names[name] = frame.value(value)
 
 
-# --- terms over choices ------------------------------------------------------------
+# --- expressions over choices ------------------------------------------------------
 
 
 def quantified(term: Collect | Forall | Exists | Count | Sum | The, frame: Frame) -> Sym:
-    """The value of a quantifier, count, sum, comprehension or `the`."""
+    """Encode a quantifier, `count`, `sum`, set comprehension or `the` as a symbolic value."""
     match term:
         case Forall(binders, body):
             return _quantify(binders, body, frame, True)
@@ -297,7 +297,7 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
 def _quantify_members(
     options: list[Alternative], binders: Sequence[Binder], body: Term, frame: Frame, universal: bool
 ) -> Any:
-    """A member without a value is an error only if no other one decides."""
+    """Encode an unordered quantifier: an undefined case is an error only if no other decides."""
     parts, failures, deciding = [], [], list[Callable[[], Expr]]()
     for option in options:
         with frame.reach.held_back() as failed:
@@ -318,9 +318,10 @@ def _for_option(
     universal: bool,
     deciding: list[Callable[[], Expr]],
 ) -> Any:
-    """The quantifier, if its first binder had this alternative alone.
+    """Encode the quantifier for one alternative of its first binder.
 
-    deciding  gets the condition that one of its values has no error and decides; seldom needed
+    deciding  receives a function that builds the condition that one of its values decides the
+              quantifier without an error; a function, because the condition is seldom needed
     """
     first, reach = binders[0], frame.reach
     frame.names[first.name] = option.value
@@ -345,7 +346,7 @@ def _for_option(
 
 
 class _Choice(NamedTuple):
-    """Of some binders: an alternative of each, put together."""
+    """The combination of one alternative for each of several binders."""
 
     condition: Expr = True
     weight: Expr = 1
@@ -354,7 +355,7 @@ class _Choice(NamedTuple):
 
 
 def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choice) -> list[Expr]:
-    """Numbers that add up to how many choices satisfy the body."""
+    """Return terms whose sum is the number of choices that satisfy the body."""
     if not binders:
         holds = both(so_far.condition, frame.truth(body))
         if not so_far.variables:
@@ -389,7 +390,7 @@ def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choic
 
 
 def size_of(members: Sym, frame: Frame) -> Expr:
-    """How many elements a collection has."""
+    """Build the term for the number of elements of a symbolic collection."""
     if isinstance(members, Slots | Indexed):
         return members.length
     if isinstance(members, Counts):
@@ -409,7 +410,7 @@ def size_of(members: Sym, frame: Frame) -> Expr:
 def extremes(
     collection: Members | Counts | Indexed, least: bool, frame: Frame
 ) -> list[tuple[Expr, Any]]:
-    """Some numbers, and whether each is in the collection; its greatest or least is among them."""
+    """List candidates for a collection's minimum or maximum as (is present, number) pairs."""
     found = []
     for each in _of_collection(collection):
         number = scalar(each.value)
@@ -419,7 +420,7 @@ def extremes(
 
 
 def _one_of(option: Alternative, key: Expr, over: Type, frame: Frame) -> Alternative:
-    """One of its values with the greatest key, if it has any."""
+    """Choose a value of the alternative with the greatest key, if it has any value."""
     if not option.variables:
         return option
     chosen = frame.space.open_sets(over, "choosing").choice(option.variables, option.condition, key)
@@ -430,7 +431,7 @@ def _one_of(option: Alternative, key: Expr, over: Type, frame: Frame) -> Alterna
 def _listed(
     binders: Sequence[Binder], body: Term, frame: Frame
 ) -> Iterator[tuple[Expr, Any, Expr]]:
-    """Every choice: whether there is one, the body's value, how often it occurs."""
+    """Yield the condition, the body's value and the multiplicity of every choice."""
     for condition, weight in walk(binders, frame, counting=True):
         yield condition, scalar(frame.value(body)), weight
 
@@ -443,11 +444,11 @@ def walk(
     *,
     counting: bool = False,
 ) -> Iterator[tuple[Expr, Expr]]:
-    """Every choice of the binders, put into the frame while it is yielded; its condition, weight.
+    """Bind each choice of the binders in the frame, and yield its condition and multiplicity.
 
-    Raises Unsupported where a domain has no list.
+    Raises Unsupported if a domain cannot be enumerated.
 
-    counting  whether an element that a set lists twice must come once
+    counting  if true, an element that a set lists twice is yielded only once
     """
     if not binders:
         yield condition, weight
@@ -493,20 +494,20 @@ def _heads(term: Collect, apart: Frame, record: Frame) -> Iterator[tuple[Expr, S
 
 
 def _collect_any(term: Collect, element: Type, frame: Frame) -> Members:
-    """A comprehension over values of any number: a value is in it if some choice makes it."""
+    """Encode a comprehension over an unbounded domain by its membership predicate."""
     kept = frame.apart()
 
     def has(value: Sym) -> Expr:
         frame_ = kept.apart()
         return _somewhere(term.binders, frame_, lambda: same(frame_.value(term.head), value))
 
-    # What has no value is asked for once, where the comprehension stands.
+    # `has` discards runtime errors, so they are recorded once here, at the comprehension.
     _somewhere(term.binders, frame, lambda: (frame.value(term.head), True)[1])
     return Members(element, has)
 
 
 def _somewhere(binders: Sequence[Binder], frame: Frame, body: Callable[[], Any]) -> Any:
-    """Whether some choice satisfies the body."""
+    """Build the formula that some choice of the binders satisfies the body."""
     if not binders:
         return body()
     first, parts = binders[0], []
@@ -522,7 +523,7 @@ def _somewhere(binders: Sequence[Binder], frame: Frame, body: Callable[[], Any])
 
 
 def existing(variables: Sequence[Any], body: Any) -> Any:
-    """Whether the body holds for some values of the variables.
+    """Quantify the body existentially, eliminating variables that an equation determines.
 
     A variable that the body equates with something else is replaced by it, so that a
     comprehension of names, `{n | n in Node where P(n)}`, needs no quantifier.

@@ -1,4 +1,4 @@
-"""Sets, bags, sequences and maps as formulas."""
+"""Encodes the operations on sets, bags, sequences and maps as formulas."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ _Part: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
 
 
 def container(term: _Literal | _Question | _Part, frame: Frame) -> Sym:
-    """The value of a term that makes, asks or takes apart a collection."""
+    """Encode an expression that builds, queries or takes apart a collection."""
     match term:
         case Universe() | SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
             return _literal(term, frame)
@@ -128,7 +128,7 @@ def _as_bag(members: Members) -> Counts:
 
 
 def whole(of: Type, frame: Frame) -> Members:
-    """All values of a type."""
+    """Build the symbolic set of all values of a type."""
     if is_small(of):
         return members_by(of, dict.fromkeys(universe(of), True))
     must_be_exact(of)
@@ -157,7 +157,7 @@ def _map(term: MapOf, frame: Frame) -> Sym:
     return Entries(key, at)
 
 
-# --- questions ---------------------------------------------------------------------
+# --- queries ---------------------------------------------------------------------
 
 
 def _question(term: _Question, frame: Frame) -> Sym:
@@ -192,7 +192,7 @@ def _members(value: Sym) -> Members:
 
 
 def contains(collection: Sym, element: Sym) -> Expr:
-    """Whether the element is in a set, bag or sequence."""
+    """Build the formula that the element is in a set, bag or sequence."""
     match collection:
         case Members():
             return collection.has(element)
@@ -211,7 +211,7 @@ def contains(collection: Sym, element: Sym) -> Expr:
 
 
 def is_subset(left: Members, right: Members, frame: Frame) -> Expr:
-    """Whether all of the left set is in the right one."""
+    """Build the formula that the set `left` is a subset of the set `right`."""
     if left.items is not None:
         return every(implied(condition, right.has(each)) for condition, each in left.items)
     if is_small(left.element):
@@ -232,7 +232,7 @@ def _has_value(members: Members, type_: Type, value: Value) -> Expr:
 
 
 def combine(operator: str, left: Members, right: Members, element: Type) -> Members:
-    """Of two sets."""
+    """Build the union, difference or intersection of two symbolic sets."""
     if left.known is not None and right.known is not None:
         a, b = left.known, right.known
         if operator == "union":
@@ -262,7 +262,7 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
 
 
 def is_empty(collection: Sym, frame: Frame) -> Expr:
-    """Whether nothing is in the collection."""
+    """Build the formula that a set, bag or sequence is empty."""
     match collection:
         case Members():
             if collection.items is not None:
@@ -360,7 +360,7 @@ def _slots(value: Sym) -> Slots | Indexed:
 
 
 def entry(entries: Sym, keys: Type, key: Sym, key_type: Type, frame: Frame) -> Sym:
-    """What is at a key of a map or group; undefined if the key is none of its keys."""
+    """Look up a key in a symbolic map or group, recording an error if it is not a valid key."""
     assert isinstance(entries, Entries)
     if not covers(keys, key_type):
         frame.reach.fail("undefined", negated(is_key(keys, key)))
@@ -368,20 +368,20 @@ def entry(entries: Sym, keys: Type, key: Sym, key_type: Type, frame: Frame) -> S
 
 
 def is_key(keys: Type, key: Sym) -> Expr:
-    """Whether a value is one of the keys."""
+    """Build the formula that a value belongs to the key type `keys`."""
     if is_small(keys):
         return some(is_value(keys, key, each) for each in universe(keys))
     return typed(keys, key)
 
 
 def element_at(sequence: Slots | Indexed, index: Any, frame: Frame) -> Sym:
-    """The element at a position from 1; undefined outside."""
+    """Index a symbolic sequence from 1, recording an error if the index is out of bounds."""
     frame.reach.fail("undefined", negated(both(at_most(1, index), at_most(index, sequence.length))))
     return pick(sequence, index)
 
 
 def pick(sequence: Slots | Indexed, position: Any) -> Sym:
-    """The element at a position from 1; any where there is none."""
+    """Index a symbolic sequence from 1 without a bounds check; arbitrary if out of bounds."""
     if isinstance(sequence, Indexed):
         return sequence.at(position)
     if not sequence.slots:
@@ -413,14 +413,14 @@ def _slice(term: Slice, frame: Frame) -> Sym:
 
 
 def concat(left: Slots | Indexed, right: Slots | Indexed) -> Slots | Indexed:
-    """One behind the other."""
+    """Build the concatenation of two symbolic sequences."""
     element, length = wider(left.element, right.element), plus(left.length, right.length)
     if isinstance(left, Indexed) or isinstance(right, Indexed):
         return Indexed(element, length, lambda i: _in_either(left, right, i))
     slots: list[Sym] = []
     for i in range(len(left.slots) + len(right.slots)):
         result: Sym | None = left.slots[i] if i < len(left.slots) else None
-        # The right one's slot j stands here if the left one has i - j elements.
+        # Slot j of `right` lands in slot i if `left` has i - j elements.
         for j, each in enumerate(right.slots):
             if 0 <= i - j <= len(left.slots):
                 here = equal(left.length, i - j)

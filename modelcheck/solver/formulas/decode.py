@@ -1,4 +1,4 @@
-"""Values out of a model of the solver, as the rest of the tool has them."""
+"""Converts between Z3 models and the concrete values and states that the engines use."""
 
 from __future__ import annotations
 
@@ -42,11 +42,12 @@ from modelcheck.solver.formulas.symbols import (
 
 @define(eq=False)
 class Decoder:
-    """Reads values of a finite instance off a solver's model; what it leaves open is zero."""
+    """Reads concrete values of a finite instance from a Z3 model. Unconstrained ones are zero."""
 
     solution: z3.ModelRef
 
     def number(self, expr: Expr) -> int:
+        """Evaluate an integer term in the Z3 model."""
         if isinstance(expr, int):
             return expr
         value = self.solution.eval(expr, model_completion=True)
@@ -54,6 +55,7 @@ class Decoder:
         return value.as_long()  # type: ignore[no-any-return]
 
     def truth(self, expr: Expr) -> bool:
+        """Evaluate a Boolean formula in the Z3 model."""
         if isinstance(expr, bool):
             return expr
         value = self.solution.eval(expr, model_completion=True)
@@ -63,7 +65,7 @@ class Decoder:
         return bool(z3.Solver().check(value) == z3.sat)
 
     def value(self, type_: Type, sym: Sym) -> Value:
-        """The value, of a type that has sizes."""
+        """Evaluate a symbolic value of a finite type to a concrete value."""
         match type_:
             case Bool():
                 return self.truth(scalar(sym))
@@ -97,12 +99,15 @@ class Decoder:
                 assert_never(type_)
 
     def form(self, sym: Tagged) -> int:
-        """The number of a union value's form."""
+        """Return the index of the variant that a symbolic union value has in the Z3 model."""
         tag: Any = sym.tag
         return int(self.truth(tag)) if len(sym.forms) == 2 else self.number(tag)
 
     def state(self, model: Model, state: Sequence[Sym]) -> State:
-        """A state of the model. Raises Unsupported if the solution may not be a real one."""
+        """Evaluate a symbolic state to a concrete state.
+
+        Raises Unsupported if the Z3 model may be spurious.
+        """
         if self.solution.num_sorts():
             # In a finite instance only handles have such a sort, and it may lack some values.
             raise Unsupported("a collection inside an element, among so many values")
@@ -121,7 +126,7 @@ class Decoder:
 
 
 def known_state(model: Model, state: State) -> list[Sym]:
-    """A state of the model as symbols, all of it known."""
+    """Convert a concrete state to a symbolic state that consists of constants."""
 
     result: list[Sym] = []
     for variable in model.variables:

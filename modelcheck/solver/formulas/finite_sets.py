@@ -1,14 +1,16 @@
-"""What first-order logic cannot say of a finite set: its size, a majority, its greatest member.
+"""Axioms for the size, majorities and greatest member of finite sets of any size.
+
+First-order logic cannot define these notions, so they are approximated soundly.
 
 A set is given by variables and a formula about them. It becomes a term of a sort of sets: an
-unknown function of what else the formula depends on, with a fact that says who is in it. Size and
-majority are unknown functions of that term, of which some true facts are stated.
+uninterpreted function of the formula's other inputs, with a fact that defines its members. Size and
+majority are uninterpreted functions of that term, about which some true facts are stated.
 
 Soundness: in any instance, let the sort be all finite sets, and size and majority what they are.
 Every set of the language is finite, so the terms have values, and every fact holds. So the facts
-exclude no run. They do not say all: an example of the solver's need not be one.
+exclude no run. They are incomplete, so a counterexample from the solver may be spurious.
 
-The facts about several sizes are one: if an inequality holds of what each member adds to the
+The facts about several sizes share one idea: if an inequality holds of what each member adds to the
 sets, it holds of the sums. Compare von Gleissenthall, Bjørner and Rybalchenko, "Cardinalities
 and universal quantifiers for verifying parameterized systems", 2016.
 """
@@ -50,19 +52,19 @@ _COSTLY = "costly"
 
 
 class Whole(NamedTuple):
-    """What a set is taken from: the numbers from `first` to `last`; without them, a whole sort."""
+    """The universe that a set is drawn from: the integers `first..last`, or else a whole sort."""
 
     first: Expr | None = None
     last: Expr | None = None
 
     def has(self, value: Any) -> Expr:
-        """Whether the value is one of it."""
+        """Build the formula that the value belongs to this universe."""
         if self.first is None or self.last is None:
             return True
         return both(at_most(self.first, value), at_most(value, self.last))
 
     def has_size(self, size: Any) -> Expr:
-        """Whether it has so many values; of a sort that is not known."""
+        """Build the formula that this universe has `size` values; True for a sort."""
         if self.first is None or self.last is None:
             return True
         between = plus(minus(self.last, self.first), 1)
@@ -71,10 +73,10 @@ class Whole(NamedTuple):
 
 @frozen(eq=False)
 class _Schema:
-    """Formulas, with places for all in them that a quantifier around may bind.
+    """Formulas with placeholders for the subterms that an enclosing quantifier may bind.
 
-    elements   stand for the variables
-    arguments  what stood at the places
+    elements   the constants that replace the set's own variables
+    arguments  the subterms that the placeholders (`places`) replace
     """
 
     name: str
@@ -86,11 +88,11 @@ class _Schema:
 
 @frozen(eq=False)
 class _Use:
-    """A set under quantifiers, as a term for any values of what they bind.
+    """An occurrence of a set under quantifiers, generalised over the variables that they bind.
 
-    free     the places of the arguments that have their variables, the outermost first
-    general  the set at its places
-    here     the set with its other arguments as they are
+    free     the placeholders of the arguments that contain such variables, the outermost first
+    general  the set applied to placeholders only
+    here     the set applied to the `free` placeholders and its other, actual arguments
     """
 
     free: list[Any]
@@ -100,9 +102,10 @@ class _Use:
 
 @define(eq=False)
 class FiniteSets:
-    """The sets that formulas have asked about.
+    """Creates Z3 terms for sizes and majorities of unbounded sets, and collects their axioms.
 
-    parent  whose facts count too: a value made there may ask it later
+    parent  the object that this one was copied from. Its facts are included, even later ones,
+            because a symbolic value that was made there may still add some
     """
 
     parent: FiniteSets | None = None
@@ -110,11 +113,11 @@ class FiniteSets:
     _uses: dict[int, _Use] = Factory(dict)
 
     def copy(self) -> FiniteSets:
-        """One that goes on from here."""
+        """Return a child that inherits these axioms and keeps its new ones to itself."""
         return FiniteSets(self)
 
     def facts(self) -> list[Any]:
-        """What is known of the sets asked about so far."""
+        """Return the axioms about all sets that have been encoded so far."""
         found: dict[Hashable, Sequence[Any]] = {}
         uses: dict[int, _Use] = {}
         for each in self._family():
@@ -134,9 +137,9 @@ class FiniteSets:
         whole: Whole | None = None,
         bound: Sequence[Any] = (),
     ) -> Expr:
-        """For how many values of the variables the formula holds.
+        """Build the term for the number of values of the variables that satisfy `has`.
 
-        bound  the variables of the quantifiers around; they only guide the solver
+        bound  the variables of the enclosing quantifiers; they only guide the solver
         """
         if has is False:
             return 0
@@ -148,7 +151,7 @@ class FiniteSets:
         return _size(members)
 
     def _take_from(self, variables: Sequence[Any], has: Expr, whole: Whole) -> None:
-        """Wherever the set is spoken of, so is the whole."""
+        """Add an axiom that introduces the set's universe wherever the set occurs."""
         schema = self._schema(variables, has, *(each for each in whole if each is not None))
         inside, *ends = schema.formulas
         (element,) = schema.elements
@@ -157,12 +160,15 @@ class FiniteSets:
         self._facts["whole", schema.name] = [_always(schema.places, fact, part)]
 
     def _everything(self, variable: Any, whole: Whole) -> tuple[Any, Any]:
-        """The whole as a set, and what is known of it."""
+        """Return the universe as a set term, and the facts about it."""
         everything = self._set([variable], whole.has(variable))
         return everything, both(_is_whole(everything), whole.has_size(_size(everything)))
 
     def majority(self, variable: Any, has: Expr, whole: Whole, bound: Sequence[Any]) -> Expr:
-        """Whether the formula holds of more than half of a whole that depends on no variable."""
+        """Build the formula that `has` holds for more than half of the universe `whole`.
+
+        The universe must not depend on a quantified variable.
+        """
         schema = self._schema([variable], both(whole.has(variable), has))
         members = self._used(schema, bound)
         everything, fact = self._everything(variable, whole)
@@ -175,7 +181,10 @@ class FiniteSets:
         return applied(name, TRUTH, [members])
 
     def choice(self, variables: Sequence[Any], has: Expr, key: Expr = 0) -> list[Any]:
-        """Values of the variables of which the formula holds, with the greatest key, if any."""
+        """Build terms for values of the variables that satisfy `has` and maximise `key`.
+
+        The values are arbitrary if nothing satisfies `has`.
+        """
         schema = self._schema(variables, has, key)
 
         def chosen(at: Sequence[Any]) -> list[Any]:
@@ -214,7 +223,7 @@ class FiniteSets:
         return applied(schema.name, sort, schema.arguments)
 
     def _schema(self, variables: Sequence[Any], *formulas: Expr) -> _Schema:
-        """Formulas that differ only in their arguments get one name."""
+        """Abstract formulas to a schema. Those that differ only in arguments get the same name."""
         terms = [term_of(each) for each in formulas]
         arguments = _arguments(variables, terms)
         elements = [applied(f"element!{i}", v.sort(), ()) for i, v in enumerate(variables)]
@@ -233,15 +242,16 @@ class _IfSized(NamedTuple):
 
 
 def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
-    """The largest terms without the variables that have a made-up constant; of truths, constants.
+    """Find the maximal subterms that contain a fresh constant but none of the variables.
 
-    Only made-up constants, which have a `!` in their names, are ever bound by a quantifier.
+    Boolean subterms count only if they are constants. Only fresh constants, which have a `!` in
+    their names, are ever bound by a quantifier.
     """
     seen = {each.get_id(): (True, False) for each in variables}
     found: dict[int, Any] = {}
 
     def look(term: Any) -> tuple[bool, bool]:
-        """Whether the term must stay; whether it has a made-up constant."""
+        """Return whether the term must stay in the schema, and whether it has a fresh constant."""
         key = term.get_id()
         if key not in seen:
             parts = [] if z3.is_var(term) else term.children()
@@ -267,7 +277,7 @@ def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
 
 
 def is_costly(fact: Any) -> bool:
-    """Whether it is one of the facts about any three sets, which few proofs need."""
+    """Return true for the expensive cardinality axioms about three sets, which few proofs need."""
     return isinstance(fact, z3.QuantifierRef) and fact.qid() == _COSTLY
 
 
@@ -284,21 +294,21 @@ def _size(members: Any) -> Any:
 
 
 def _is_whole(members: Any) -> Any:
-    """Of any set this may hold: it only tells the solver where to use a fact."""
+    """Build a trigger term that tells the solver where to use a fact. It may hold of any set."""
     return applied(f"whole {members.sort().name()}", TRUTH, [members])
 
 
 def _always(variables: Sequence[Any], fact: Any, *when: Any, name: str = "") -> Any:
-    """The fact for all values; the solver uses it where all terms of `when` occur."""
+    """Quantify a fact universally, with the terms `when` as its instantiation pattern."""
     if not variables:
         return fact
     return z3.ForAll(list(variables), fact, qid=name, patterns=[z3.MultiPattern(*when)])
 
 
 def _alike(uses: Sequence[_Use]) -> Iterator[Any]:
-    """Where one set is spoken of, so are the others for the same values: that one before a step.
+    """Yield hints that instantiate similar sets together, such as one before and after a step.
 
-    These say nothing, but nothing else would make the solver think of the other set.
+    They constrain nothing, but without them the solver would never consider the other set.
     """
     for one, other in permutations(uses, 2):
         if [e.sort() for e in (one.here, *one.free)] == [
@@ -311,7 +321,7 @@ def _alike(uses: Sequence[_Use]) -> Iterator[Any]:
 
 @cache
 def _of_majorities(name: str, sort: Any) -> list[Any]:
-    """Two majorities meet, and what contains one is one."""
+    """Return the axioms that two majorities intersect, and that a superset of one is one."""
     s, t = z3.Consts("s t", _sets_of((sort,)))
     x = [z3.Const("x", sort)]
     one, other = applied(name, TRUTH, [s]), applied(name, TRUTH, [t])
@@ -334,7 +344,7 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
         return both(_is_in(element, s), negated(_is_in(element, t)))
 
     def compared(more: list[Any], fewer: list[Any], name: str = "") -> Any:
-        """If the sizes of the ones add up to more, something is in more of them."""
+        """State that if the sizes of `more` add up to more, some element is in more of them."""
         sets = list(dict.fromkeys([*more, *fewer]))
         larger = total(map(n, more)) > total(map(n, fewer))
         in_more = _outnumber([_is_in(x, e) for e in more], [_is_in(x, e) for e in fewer])
@@ -362,7 +372,7 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
 
 
 def _outnumber(more: Sequence[Any], fewer: Sequence[Any]) -> Any:
-    """Whether more of the first truth values hold than of the second."""
+    """Build the formula that more formulas are true in `more` than in `fewer`."""
 
     def at_least(count: int, truths: Sequence[Any]) -> Any:
         return some(both(*chosen) for chosen in combinations(truths, count))

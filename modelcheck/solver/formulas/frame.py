@@ -1,4 +1,4 @@
-"""What a term is evaluated in."""
+"""The environment in which an expression is evaluated symbolically."""
 
 from __future__ import annotations
 
@@ -17,12 +17,13 @@ from modelcheck.solver.formulas.symbols import Sym, scalar
 
 @define(eq=False)
 class Frame:
-    """
-    of      what evaluates a term: `terms.evaluate`
+    """The environment of a symbolic evaluation: the state, bound names and path condition.
+
+    of      the function that evaluates an expression: `terms.evaluate`
     state   for each variable its value; then the counters of bounded faults
     names   the bound names; flat, since names are unique in scope
     after   the state after the step, None where there is no step
-    result  when the step has returned something, and what
+    result  the condition under which the step has returned a value, and that value
     """
 
     of: Callable[[Term, Frame], Sym]
@@ -34,28 +35,31 @@ class Frame:
     result: tuple[Expr, Sym] | None = None
 
     def value(self, term: Term) -> Sym:
-        """The term's value; where it has none, any, and `reach` knows when."""
+        """Evaluate an expression symbolically, recording its runtime errors in `reach`.
+
+        The value is arbitrary where the expression is undefined.
+        """
         return self.of(term, self)
 
     def truth(self, term: Term) -> Any:
-        """The value of a condition."""
+        """Evaluate a Boolean expression to a formula."""
         return scalar(self.of(term, self))
 
     def inside(self, names: dict[str, Sym]) -> Frame:
-        """The frame of a function's body."""
+        """Return the frame for the body of a function or effect, with only `names` bound."""
         return evolve(self, names=names)
 
     def later(self) -> Frame:
-        """The frame of what is primed."""
+        """Return the frame for a primed expression, which reads the state after the step."""
         assert self.after is not None, "only a step has a state after"
         return evolve(self, state=self.after, after=None)
 
     def apart(self) -> Frame:
-        """A frame for evaluating the same things later, with failures going nowhere."""
+        """Return a copy of the frame for later evaluations, whose runtime errors are discarded."""
         reach = PathCondition(False, bound=list(self.reach.bound))
         return evolve(self, reach=reach, names=dict(self.names))
 
     def branch(self) -> Frame:
-        """The frame for one of several choices: what it settles, names and fails stays with it."""
+        """Return a copy of the frame for one choice, with its own names, path and errors."""
         reach = PathCondition(self.reach.strict, list(self.reach.path), dict(self.reach.failed))
         return evolve(self, reach=reach, names=dict(self.names))

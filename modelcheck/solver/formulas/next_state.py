@@ -1,4 +1,4 @@
-"""The state after a step, from what its statements wrote: see `interpreter.next_state`."""
+"""Builds the symbolic state after a step from its writes; see `interpreter/next_state.py`."""
 
 from __future__ import annotations
 
@@ -61,7 +61,10 @@ from modelcheck.solver.formulas.updates import Into, Write, Written
 
 
 def state_after(model: Model, frame: Frame, written: Written) -> list[Sym]:
-    """The state after the writes, before fault counters move; failures go to the reach."""
+    """Apply a step's writes to the symbolic state, recording runtime errors in the frame.
+
+    Fault counters are left unchanged.
+    """
     base = list(frame.state)
     for condition, owner, member in written.lost:
         _forget(model, base, condition, owner, member, frame)
@@ -116,7 +119,7 @@ def _reset(variable: Variable, old: Sym, condition: Expr, member: Sym | None, in
 
 
 def _start(state: Sequence[Sym], write: Write) -> Sym:
-    """The value of the written variable, or of the member's."""
+    """Return the value of the written variable, for the written member if it is in a group."""
     value = state[write.place.variable.position]
     if write.member is None:
         return value
@@ -165,7 +168,7 @@ def _another_iteration(write: Write) -> Write:
 
 
 def _resolve(base: Sequence[Sym], write: Write, frame: Frame) -> None:
-    """Notes where the path leads nowhere."""
+    """Record the runtime error of a write whose access path does not exist."""
     if not write.path:
         return
     value, type_ = _start(base, write), write.place.variable.type
@@ -174,14 +177,17 @@ def _resolve(base: Sequence[Sym], write: Write, frame: Frame) -> None:
 
 
 def _position(form: Form, at: object) -> int | None:
-    """Of the field that a step of a path names, if the form has it with that type."""
+    """Return the index of the field that a path step names; None if the variant lacks it.
+
+    A field of that name with another type does not count.
+    """
     assert isinstance(at, AtField)
     index = form.position(at.name)
     return None if index is None or not within(form.fields[index].type, at.type) else index
 
 
 def _enter(value: Sym, type_: Type, at: object, step: Into, frame: Frame) -> tuple[Sym, Type]:
-    """Where one step of a path leads, and the type there."""
+    """Follow one step of an access path, and return the value and type there."""
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(value, Tagged)
         found: Sym | None = None
@@ -204,7 +210,7 @@ def _enter(value: Sym, type_: Type, at: object, step: Into, frame: Frame) -> tup
 
 
 def _overlap(one: Write, other: Write) -> Expr:
-    """Whether the shorter path of the two leads to the other's place, or around it."""
+    """Build the formula that the place of one write equals or contains that of the other."""
     if one.place.variable.position != other.place.variable.position:
         return False
     hits: list[Expr] = []
@@ -219,7 +225,7 @@ def _overlap(one: Write, other: Write) -> Expr:
 
 
 def _clash(first: Write, second: Write, frame: Frame) -> Expr:
-    """When two writes, to overlapping places, cannot both happen."""
+    """Build the formula that two writes both happen and conflict."""
     there = both(first.condition, second.condition, _overlap(first, second))
     if there is False:
         return False
@@ -233,7 +239,7 @@ def _clash(first: Write, second: Write, frame: Frame) -> Expr:
 
 
 def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
-    """Whether the value assigned to a place has, inside, the value assigned there."""
+    """Build the formula that the outer assignment agrees with the inner one at the inner place."""
     value, type_, apart = outer.value, outer.place.type, frame.apart()
     for at, step in list(zip(inner.place.path, inner.path, strict=True))[len(outer.path) :]:
         value, type_ = _enter(value, type_, at, step, apart)
@@ -244,7 +250,7 @@ def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
 
 
 def _put(old: Sym, write: Write, frame: Frame) -> Sym:
-    """The variable's value after one write more."""
+    """Return the variable's value after applying one more write."""
     variable = write.place.variable
     type_ = variable.type
     if write.member is None:
@@ -261,7 +267,7 @@ def _into(
     renaming: Renaming,
     hit: Expr,
 ) -> Sym:
-    """The value, at whose end of the path the write happens, if it hits."""
+    """Return `old` with the write applied at the end of `path`, under the condition `hit`."""
     if not path:
         return _leaf(
             old if write.operator != "+=" else _with_room(old, type_), write, renaming, hit
@@ -297,7 +303,7 @@ def _into(
 
 
 def _with_room(old: Sym, type_: Type) -> Sym:
-    """A set or bag over all that its place may hold: after `lose` it has the type of a literal."""
+    """Widen a set or bag to the element type of its place. After `lose` it has a literal's type."""
     if isinstance(old, Members | Counts):
         assert isinstance(type_, Set | Bag)
         if not covers(old.element, type_.element):
@@ -370,7 +376,7 @@ def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr) -> Sym:
                 merge(both(condition, equal(old.length, i)), value, each)
                 for i, each in enumerate(old.slots)
             ]
-            # One more than fits is `capacity`; the slot is there so that it can be seen.
+            # The extra slot holds an element beyond the capacity, so that the error is detected.
             return Slots(
                 old.element, choose(condition, plus(old.length, 1), old.length), (*slots, value)
             )
@@ -436,7 +442,7 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
     return Counts(old.element, lambda v: changed(old.count(v), value.count(v)))
 
 
-# --- judging -----------------------------------------------------------------------
+# --- bounds checks -----------------------------------------------------------------
 
 
 def _judge(after: Sequence[Sym], write: Write, frame: Frame) -> None:
@@ -473,7 +479,7 @@ def _judge_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
 
 
 def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:
-    """The value at the place after the step, for each form that its path may lead through."""
+    """List the value at the place after the step, for each variant that the path may go through."""
     found: list[tuple[Expr, Type, Sym]] = [(True, write.place.variable.type, _start(after, write))]
     for at, step in zip(write.place.path, write.path, strict=True):
         outer, found = found, []

@@ -1,9 +1,8 @@
-"""The path condition of a symbolic evaluation, and when it has failed.
+"""The path condition of a symbolic evaluation, and the conditions of its runtime errors.
 
-Evaluation goes from left to right and ends at the first failure; so the
-condition of a failure is that its place is reached, that something is wrong
-there, and that nothing was wrong before. Conditions are put together only where
-something can fail.
+Evaluation goes from left to right and ends at the first error. So the condition of an error is that
+its place is reached, that the error occurs there, and that none occurred before. These conditions
+are built only where an error is possible.
 """
 
 from __future__ import annotations
@@ -35,13 +34,14 @@ FailureKind: TypeAlias = ErrorKind | Literal["inferred bound"]
 
 @define(eq=False)
 class PathCondition:
-    """
-    path    what holds here, innermost last
-    failed  for each kind of error when it has happened
-    bound   the variables of the quantifiers around
+    """Tracks when a symbolic evaluation reaches the current point, and when it has failed.
+
+    path    the conditions that hold at the current point, innermost last
+    failed  for each kind of error, the condition under which it has occurred
+    bound   the variables of the enclosing quantifiers
     strict  whether an element for which a quantifier's body has no value is a failure even if
             another one settles the quantifier; else it is none
-    assumed with `strict`: it is a failure only if no other one settles the quantifier
+    assumed  with `strict`: such an element is a failure only if no other one settles the quantifier
     """
 
     strict: bool
@@ -50,12 +50,13 @@ class PathCondition:
     bound: list[Any] = Factory(list)
     assumed: bool = False
     _domains: tuple[Expr, ...] = ()
-    """Of the quantifiers around."""
+    """The domain conditions of the enclosing quantifiers."""
     _reported: dict[FailureKind, FailureKind] = Factory(dict)
 
     def fail(self, kind: FailureKind, condition: Expr) -> None:
-        """Here something is wrong, if the condition holds."""
-        # Mostly a field is read right after its form was asked for, and a position in its domain.
+        """Record that a runtime error occurs at the current point if the condition holds."""
+        # Most field accesses directly follow a test of the variant, and most indices come from
+        # a quantifier's domain. Ruling these errors out here keeps the formulas small.
         near = (*self._domains, *self.path[-3:])
         if condition is False or any(excludes(each, condition) for each in near):
             return
@@ -66,9 +67,9 @@ class PathCondition:
 
     @contextmanager
     def reporting(self, kinds: dict[FailureKind, FailureKind]) -> Iterator[None]:
-        """Inside, a failure of a kind among the keys is noted under the kind that it maps to.
+        """Open a block in which errors are recorded under the kinds that `kinds` maps them to.
 
-        Of nested calls the outermost counts.
+        If such blocks are nested, the outermost one applies.
         """
         before = self._reported
         self._reported = before or kinds
@@ -78,16 +79,16 @@ class PathCondition:
             self._reported = before
 
     def fine(self) -> Expr:
-        """That nothing has failed so far."""
+        """Build the formula that no runtime error has occurred so far."""
         return negated(some(self.failed.values()))
 
     def here(self) -> Expr:
-        """That this place is reached, and nothing has failed before."""
+        """Build the formula that the current point is reached without an earlier error."""
         return both(every(self.path), self.fine())
 
     @contextmanager
     def under(self, condition: Expr) -> Iterator[None]:
-        """What is evaluated inside is reached only under the condition."""
+        """Open a block in which the condition is added to the path condition."""
         length = len(self.path)
         self.path.append(condition)
         try:
@@ -97,7 +98,7 @@ class PathCondition:
 
     @contextmanager
     def going_on(self) -> Iterator[None]:
-        """Whatever `settle` adds to the path inside is forgotten at the end."""
+        """Open a block at whose end the conditions added by `settle` are removed again."""
         length = len(self.path)
         try:
             yield
@@ -105,12 +106,15 @@ class PathCondition:
             del self.path[length:]
 
     def settle(self, condition: Expr) -> None:
-        """From here on is reached only under the condition."""
+        """Add a condition to the path condition for the evaluation that follows."""
         self.path.append(condition)
 
     @contextmanager
     def held_back(self) -> Iterator[dict[FailureKind, Expr]]:
-        """What fails inside does not count here. Afterwards it is in what this yields."""
+        """Open a block whose runtime errors are collected separately instead of recorded.
+
+        The block starts with an empty path. The yielded dict is filled when the block ends.
+        """
         path, failed, inside = self.path, self.failed, dict[FailureKind, Expr]()
         self.path, self.failed = [], {}
         try:
@@ -123,9 +127,12 @@ class PathCondition:
     def quantified(
         self, variables: Sequence[Any], domain: Expr, ordered: bool = True
     ) -> Iterator[None]:
-        """What is evaluated inside speaks of any of the variables, which lie in the domain.
+        """Open a block for the body of a quantifier over the variables, which lie in the domain.
 
-        ordered  without variables: whether it is known what was evaluated before
+        With variables, or without a known order, errors in the block are recorded only if `strict`.
+
+        ordered  for a single value (no variables), whether its place in the evaluation order is
+                 known
         """
         if ordered and not variables:
             with self.under(domain):
@@ -135,7 +142,7 @@ class PathCondition:
             yield
 
     def for_any(self, variables: Sequence[Any], domain: Expr) -> AbstractContextManager[None]:
-        """What is evaluated inside is evaluated for all values of the variables in the domain.
+        """Open a block that is evaluated for all values of the variables in the domain.
 
         No value settles the evaluation early, so its failures are exact and always recorded.
         """

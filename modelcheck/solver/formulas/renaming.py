@@ -1,4 +1,4 @@
-"""Formulas and values with variables of the solver replaced."""
+"""Substitution of Z3 variables in formulas and symbolic values."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Renaming: TypeAlias = "list[tuple[Any, Any]]"
 
 
 def renamed_expr(expr: Expr, renaming: Renaming) -> Expr:
-    """The formula with variables of the solver replaced."""
+    """Substitute Z3 variables in a scalar term, given (variable, replacement) pairs."""
     if not renaming or isinstance(expr, bool | int):
         return expr
     if not any(occurs(variable, expr) for variable, _ in renaming):
@@ -32,7 +32,7 @@ def renamed_expr(expr: Expr, renaming: Renaming) -> Expr:
 
 
 def renamed(sym: Sym, renaming: Renaming) -> Sym:
-    """The value with variables of the solver replaced."""
+    """Substitute Z3 variables throughout a symbolic value."""
     if not renaming:
         return sym
     match sym:

@@ -1,4 +1,4 @@
-"""Truth values, numbers and members: the solver's sorts for them, and their bounds."""
+"""The Z3 sorts and bound constraints of scalars: Booleans, numbers and members of sorts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from modelcheck.solver.formulas.finite_sets import FiniteSets
 
 
 class Unsupported(Exception):
-    """What this encoding has no formula for; `what` is a noun phrase."""
+    """Raised for a construct that the Z3 encoding cannot express; `what` is a noun phrase."""
 
     def __init__(self, what: str) -> None:
         super().__init__(what)
@@ -21,7 +21,7 @@ class Unsupported(Exception):
 
 
 def value_of(term: Term) -> Any:
-    """Of a parameter that is left open, or of a bound: a term over parameters and literals."""
+    """Encode an open parameter, or a type's bound made of parameters and literals, as a term."""
     match term:
         case Number(value):
             return value
@@ -37,17 +37,17 @@ def value_of(term: Term) -> Any:
 
 
 def open_sort(name: str) -> Any:
-    """The solver's sort for a sort of any size. Sorts are told apart by their names."""
+    """Return the uninterpreted Z3 sort for the model's sort `name`, whose size is left open."""
     return z3.DeclareSort(f"sort {name}" if name in (NUMBER.name(), TRUTH.name()) else name)
 
 
 def size_of_sort(name: str) -> Any:
-    """How many members a sort of any size has."""
+    """Build the term for the number of members of a sort whose size is left open."""
     return FiniteSets().size([z3.FreshConst(open_sort(name))], True)
 
 
 def solver_sort(type_: Bool | Range | Int | Sort) -> Any:
-    """The solver's sort of a scalar type."""
+    """Return the Z3 sort that represents a scalar type."""
     match type_:
         case Bool():
             return TRUTH

@@ -1,4 +1,4 @@
-"""What the formulas of one proof or search share: the facts about finite sets."""
+"""The context that the formulas of one proof or search share: axioms about finite sets."""
 
 from __future__ import annotations
 
@@ -29,16 +29,17 @@ from modelcheck.solver.formulas.symbols import (
 )
 
 _MOST_MAJORITIES = 40
-"""A majority of few is spelled out as the smallest majorities it may contain, up to so many."""
+"""A majority is encoded as a disjunction of minimal majorities if there are at most this many."""
 
 
 @define(eq=False)
 class Space:
-    """
-    is_open  whether the state has something of any size
+    """The context shared by the formulas of one encoding: its options and finite-set axioms.
+
+    is_open  whether the state has a type of unbounded or open size
     inferred_apart  whether exceeding an inferred bound is told apart from a runtime error
-    sets     those of any size whose size, majority or greatest member was asked for
-    probed   that of the model
+    sets     the unbounded sets whose size, majority or greatest member has been encoded
+    probed   the model's `probed`
     """
 
     is_open: bool = False
@@ -47,17 +48,20 @@ class Space:
     probed: Probed = ()
 
     def copy(self) -> Space:
-        """One that goes on from here."""
+        """Return a copy that inherits the axioms so far and keeps its new ones to itself."""
         return evolve(self, sets=self.sets.copy())
 
     def open_sets(self, over: Type, what: str) -> FiniteSets:
-        """`sets`, in a proof for any size. Elsewhere formulas must be exact: raises Unsupported."""
+        """Return the finite-set axiomatisation, which only a proof for any size may use.
+
+        Raises Unsupported elsewhere, because formulas about a finite instance must be exact.
+        """
         if not self.is_open and dependence(over) is None:
             raise Unsupported(f"{what} among so many values")
         return self.sets
 
     def majority(self, members: Members, of: Type, bound: list[Any]) -> Expr:
-        """Whether the set has more than half of the type's values."""
+        """Build the formula that the set has more than half of the values of the type `of`."""
         if is_small(of):
             values = universe(of)
             return _more_than_half([members.table.get(v, False) for v in values])
@@ -69,12 +73,12 @@ class Space:
         return has is not False and self.sets.majority(shape.value, has, whole, bound)
 
     def facts(self) -> list[Any]:
-        """What is known of the sizes, majorities and greatest members asked for so far."""
+        """Return the axioms about the sizes, majorities and greatest members encoded so far."""
         return self.sets.facts()
 
 
 def whole_of(of: Type) -> Whole | None:
-    """All values of a sort or a range; None of other types."""
+    """Return the universe of all values of a sort or bounded range; None for other types."""
     match of:
         case Sort(_, size):
             return Whole() if size is None else Whole(0, size - 1)

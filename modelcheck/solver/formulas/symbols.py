@@ -4,7 +4,7 @@ A *scalar* is an `Expr`: a truth value, a number, or a member of a sort (a numbe
 where the sort has a size, else a constant of a sort of the solver). All else is
 taken apart in Python:
 
-    Tagged   union or option: which form, and the fields of every form it can have
+    Tagged   union or option: which variant, and the fields of every variant it can have
     Members  set: whether a value is in it
     Counts   bag: how often
     Entries  map: what is at a key
@@ -12,10 +12,10 @@ taken apart in Python:
     Indexed  sequence of any capacity: its length, and what is at a position
 
 A set, bag or map over few values is a table by value, so the formula about it has
-no quantifier; over many, or over a sort of any size, it is a function of what is
-asked, and a variable of the state is an uninterpreted one. Its arguments are the
-scalars of the element; the forms of unions are told apart beforehand, so that
-`exists m in acks` becomes one quantifier over the fields of a message for each form.
+no quantifier; over many, or over a sort of any size, it is a function of the element or
+key, and a variable of the state is an uninterpreted one. Its arguments are the
+scalars of the element; the variants of unions are told apart beforehand, so that
+`exists m in acks` becomes one quantifier over the fields of a message for each variant.
 
 In a proof for any size a collection inside such an element is one scalar too, its *handle*: a
 member of a sort that stands for all values of its type. What is in it is a function of the handle.
@@ -67,22 +67,23 @@ from modelcheck.solver.formulas.scalars import Unsupported as Unsupported
 from modelcheck.solver.formulas.scalars import in_bounds, solver_sort
 
 MOST_IN_TABLE = 1024
-"""Above, a set over so many values is a function."""
+"""The largest number of values over which a collection is a table rather than a function."""
 
 
 @define(eq=False)
 class Tagged:
-    """
-    tag    which form: of two, whether it is the second (of an option: whether it is there), of
-           more the number
-    forms  the fields of each form, None where the value certainly has another
+    """A symbolic value of a union or option type: a tag, and the fields of each variant.
+
+    tag    the index of the variant. With exactly two variants it is a Boolean that is true for the
+           second (for an option: a value is present)
+    forms  the fields of each variant; None for a variant that the value certainly is not
     """
 
     tag: Expr
     forms: tuple[tuple[Sym, ...] | None, ...]
 
     def is_form(self, number: int) -> Expr:
-        """Whether the value has this form."""
+        """Build the formula that the value is of the variant with this index."""
         if self.forms[number] is None:
             return False
         if len(self.forms) == 2:
@@ -92,10 +93,11 @@ class Tagged:
 
 @define(eq=False)
 class Members:
-    """
-    has    whether a value of the element's form is in the set
+    """A symbolic set, represented by its membership predicate.
+
+    has    builds the formula that a value is in the set
     items  (condition, value) of each possible element, if the set is given by a list of them
-    known  whether each value is in it, if that is known for all of the type
+    known  the membership formula of each value, if the set is given as a table
     """
 
     element: Type
@@ -105,7 +107,7 @@ class Members:
 
     @cached_property
     def table(self) -> Mapping[Value, Expr]:
-        """Whether each value is in the set. Raises Unsupported where there are too many."""
+        """The membership formula of each possible element. Raises Unsupported if too many."""
         if self.known is not None:
             return self.known
         return {v: self.has(lift(self.element, v)) for v in universe(self.element)}
@@ -113,7 +115,7 @@ class Members:
 
 @define(eq=False)
 class Counts:
-    """Of a bag: how often a value is in it."""
+    """A symbolic bag, represented by a function from a value to its number of occurrences."""
 
     element: Type
     count: Callable[[Sym], Expr]
@@ -121,7 +123,7 @@ class Counts:
 
     @cached_property
     def table(self) -> Mapping[Value, Expr]:
-        """How often each value is in the bag. Raises Unsupported where there are too many."""
+        """The occurrence count of each possible element. Raises Unsupported if too many."""
         if self.known is not None:
             return self.known
         return {v: self.count(lift(self.element, v)) for v in universe(self.element)}
@@ -129,7 +131,7 @@ class Counts:
 
 @define(eq=False)
 class Entries:
-    """Of a map, or of the members of a group."""
+    """A symbolic map, or a variable of an `each` group, as a function from key to value."""
 
     key: Type
     at: Callable[[Sym], Sym]
@@ -137,7 +139,7 @@ class Entries:
 
     @cached_property
     def table(self) -> Mapping[Value, Sym]:
-        """What is at each key. Raises Unsupported where there are too many."""
+        """The symbolic value at each key. Raises Unsupported if there are too many keys."""
         if self.known is not None:
             return self.known
         return {v: self.at(lift(self.key, v)) for v in universe(self.key)}
@@ -145,7 +147,7 @@ class Entries:
 
 @define(eq=False)
 class Slots:
-    """Of a sequence: what is behind its length counts for nothing."""
+    """A symbolic sequence of bounded capacity: a length and slots. Unused slots are arbitrary."""
 
     element: Type
     length: Expr
@@ -154,7 +156,10 @@ class Slots:
 
 @define(eq=False)
 class Indexed:
-    """Of a sequence of any capacity; positions count from 1, and outside it anything is there."""
+    """A symbolic sequence of any capacity: a length, and a function from position to element.
+
+    Positions count from 1. Outside the sequence the function is arbitrary.
+    """
 
     element: Type
     length: Expr
@@ -166,12 +171,12 @@ Sym: TypeAlias = "Expr | Tagged | Collection"
 
 
 def is_small(type_: Type) -> bool:
-    """Whether sets over the type are tables."""
+    """Return true if the type has few enough values to encode collections over it as tables."""
     return is_finite(type_) and cardinality(type_) <= MOST_IN_TABLE
 
 
 def universe(type_: Type) -> Sequence[Value]:
-    """All values of a type whose sets are tables."""
+    """List all values of a small type. Raises Unsupported if there are too many for a table."""
     if not is_small(type_):
         raise Unsupported("a collection of so many values, taken apart")
     return values_of(type_)
@@ -181,7 +186,7 @@ def universe(type_: Type) -> Sequence[Value]:
 
 
 def lift(type_: Type, value: Any) -> Sym:
-    """The value, known."""
+    """Convert a concrete value to a constant symbolic value."""
     match type_:
         case Bool():
             return bool(value)
@@ -210,7 +215,7 @@ def lift(type_: Type, value: Any) -> Sym:
 
 
 def tagged(form: int, forms: int, fields: tuple[Sym, ...]) -> Tagged:
-    """A value whose form is known."""
+    """Build a symbolic union value of the known variant `form`, out of `forms` variants."""
     tag: Expr = bool(form) if forms == 2 else form
     return Tagged(tag, tuple(fields if i == form else None for i in range(forms)))
 
@@ -219,12 +224,12 @@ ABSENT = tagged(0, 2, ())
 
 
 def present(item: Sym) -> Tagged:
-    """An option that has this item."""
+    """Build the symbolic option value that contains `item`."""
     return tagged(1, 2, (item,))
 
 
 def members_of(element: Type, items: Sequence[tuple[Expr, Sym]]) -> Members:
-    """The set of the values whose conditions hold."""
+    """Build a symbolic set from (condition, value) pairs: the values whose conditions hold."""
     listed = tuple(item for item in items if item[0] is not False)
 
     def has(value: Sym) -> Expr:
@@ -234,7 +239,7 @@ def members_of(element: Type, items: Sequence[tuple[Expr, Sym]]) -> Members:
 
 
 def members_by(element: Type, table: Mapping[Value, Expr]) -> Members:
-    """The set given by whether each value is in it."""
+    """Build a symbolic set from a table of the membership formula of each value."""
 
     def has(value: Sym) -> Expr:
         return some(both(bit, is_value(element, value, v)) for v, bit in table.items())
@@ -243,7 +248,7 @@ def members_by(element: Type, table: Mapping[Value, Expr]) -> Members:
 
 
 def counts_of(element: Type, table: Mapping[Value, Expr]) -> Counts:
-    """The bag given by how often each value is in it."""
+    """Build a symbolic bag from a table of the occurrence count of each value."""
 
     def count(value: Sym) -> Expr:
         result: Expr = 0
@@ -255,7 +260,7 @@ def counts_of(element: Type, table: Mapping[Value, Expr]) -> Counts:
 
 
 def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
-    """The map given by what is at each key. A key that is none of them gets any entry."""
+    """Build a symbolic map from a table of entries. A missing key gives an arbitrary entry."""
 
     def at(value: Sym) -> Sym:
         result: Sym | None = None
@@ -273,7 +278,7 @@ def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
 
 
 def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
-    """Whether a value is this one."""
+    """Build the formula that a symbolic value equals a concrete value."""
     if isinstance(sym, Tagged):
         form = value[0] if isinstance(type_, Union) else len(value)
         fields = sym.forms[form]
@@ -293,7 +298,7 @@ def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
 
 
 def scalar(sym: Sym) -> Any:
-    """The value, which is a truth value, a number or a member."""
+    """Assert that a symbolic value is a Boolean, number or sort member, and return it."""
     assert not isinstance(sym, Tagged | Collection)
     return sym
 
@@ -302,7 +307,7 @@ def scalar(sym: Sym) -> Any:
 
 
 def same(left: Sym, right: Sym) -> Expr:
-    """The condition that two values are equal.
+    """Build the formula that two symbolic values are equal.
 
     Maps are compared at their keys only. Outside its keys a computed map has arbitrary entries,
     which need not fit its type. Comparing those would make the equation that defines an initial
@@ -348,13 +353,13 @@ def same(left: Sym, right: Sym) -> Expr:
 
 
 def position_in(sequence: Indexed) -> tuple[Any, Expr]:
-    """A new variable, and whether it is a position of the sequence."""
+    """Create a fresh Z3 variable, and the formula that it is a valid index of the sequence."""
     i = z3.FreshConst(NUMBER, "i")
     return i, both(at_most(1, i), at_most(i, sequence.length))
 
 
 def element_or(sequence: Slots | Indexed, position: Expr, other: Sym) -> Sym:
-    """The element at a position from 1; outside the sequence that may be the other value."""
+    """Index a symbolic sequence from 1. Out of bounds the result is arbitrary, maybe `other`."""
     if isinstance(sequence, Indexed):
         return sequence.at(position)
     for i, each in enumerate(sequence.slots):
@@ -370,12 +375,12 @@ def _same_fields(left: Tagged, right: Tagged) -> Iterator[Expr]:
 
 
 def either_outside(index: int, length: Expr, truth: Expr) -> Expr:
-    """Whether the slot is behind the end, or what is said of it holds."""
+    """Build the formula that `truth` holds if the slot `index` (from 0) is within `length`."""
     return implied(less(index, length), truth)
 
 
 def _no_longer(slots: Slots, most: int) -> Expr:
-    """That the sequence is no longer than the other one can be."""
+    """Build the formula that the sequence has at most `most` elements."""
     return True if len(slots.slots) <= most else slots.length <= most
 
 
@@ -398,7 +403,7 @@ def _same_tables(
 
 
 def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
-    """The one value or the other."""
+    """Build the if-then-else of two symbolic values of any type."""
     if isinstance(condition, bool):
         return then if condition else otherwise
     if then is otherwise:
@@ -469,7 +474,10 @@ def _merge_members(condition: Expr, then: Members, otherwise: Members) -> Member
 
 
 def wider(left: Type, right: Type) -> Type:
-    """A type with the elements of both: quantifiers over a collection range over its type."""
+    """Return an element type that includes both types, for a collection made from two others.
+
+    This matters because quantifiers over a collection range over its element type.
+    """
     return join(left, right) or left
 
 
@@ -484,11 +492,11 @@ def _merge_slots(
 
 
 class Shape(NamedTuple):
-    """All values of a type whose unions have certain forms.
+    """A generic symbolic value for all values of a type with one fixed choice of variants.
 
-    forms      of the unions in it, in order of occurrence
-    variables  one for each scalar
-    typed      whether the variables are within the type
+    forms      the chosen variant of each union in the type, in order of occurrence
+    variables  a Z3 variable for each scalar in the value
+    typed      the formula that the variables are within the bounds of the type
     """
 
     forms: tuple[int, ...]
@@ -498,7 +506,7 @@ class Shape(NamedTuple):
 
 
 def shapes(type_: Type, name: str) -> list[Shape]:
-    """The shapes of a type, with new variables."""
+    """List generic values that cover a type: one per choice of variants, with fresh variables."""
     if has_collection(type_) and dependence(type_) is None and is_finite(type_):
         raise Unsupported("a collection inside an element, among so many values")
     return [
@@ -508,16 +516,17 @@ def shapes(type_: Type, name: str) -> list[Shape]:
 
 
 def has_collection(type_: Type) -> bool:
-    """Whether it is a collection, or has one inside."""
+    """Return true if the type is or contains a set, bag, sequence or map."""
     return any(isinstance(each, Set | Bag | Seq | Map) for each in types_in(type_))
 
 
 @singledispatch
 def with_handle(type_: Type, name: str) -> tuple[Any, Sym, Expr]:
-    """A new variable for any collection of the type, the collection, and that it is of the type.
+    """Create a fresh Z3 variable (a handle) that stands for any collection of the type.
 
-    Sound, as the variable's sort may have one member for each such collection. It is an unknown
-    value, so `unknowns` says how.
+    Return the handle, the collection, and the formula that it is within the type. This is sound,
+    because the handle's sort may have one member for each such collection. The implementation is
+    registered in `solver/formulas/unknowns.py`.
     """
     raise TypeError("not a collection")
 

@@ -1,4 +1,4 @@
-"""A model as formulas: its initial states, its steps, what it claims of them."""
+"""Encodes a model as a symbolic transition system: initial states, steps and properties."""
 
 from __future__ import annotations
 
@@ -65,13 +65,13 @@ COUNTER = Range(0, 1 << 62)
 
 @frozen(eq=False)
 class Transition:
-    """An action with arguments, which may be constants of the solver, at a state.
+    """A symbolic step: an action applied to a state, with arguments that may be Z3 constants.
 
-    enabled  when every guard holds
-    errors   for each kind when an evaluation, or the step, fails with it
-    after    the state after it; anything where it is not taken
-    result   when it returns something, and what
-    variables  of a system that `binds`: the constants that the arguments are made of
+    enabled  the condition that every guard holds
+    errors   for each kind of runtime error, the condition under which the step has it
+    after    the state after the step; arbitrary if the step is not taken
+    result   the condition under which the step returns a value, and that value
+    variables  if the system `binds`, the constants that the arguments consist of
     """
 
     action: Action
@@ -84,13 +84,13 @@ class Transition:
 
     @property
     def taken(self) -> Expr:
-        """When the step is possible."""
+        """The formula that the step is enabled and has no runtime error."""
         return both(self.enabled, negated(some(self.errors.values())))
 
 
 @define(eq=False)
 class System:
-    """The formulas of one model.
+    """Builds the Z3 formulas for the states, steps and properties of one model.
 
     strict  whether the `errors` of a step include every runtime error, and perhaps some that a
             quantifier never reaches because an earlier value settles it. Otherwise they include
@@ -110,7 +110,7 @@ class System:
     # --- states ---
 
     def state(self, name: str) -> list[Sym]:
-        """A state of which nothing is known; its constants' names begin with `name`."""
+        """Create an unconstrained symbolic state whose constants' names begin with `name`."""
         values: list[Sym] = []
         for variable in self.model.variables:
             label, key = f"{name}.{variable.full_name}", variable.owner.key
@@ -123,7 +123,7 @@ class System:
         return values
 
     def typed(self, state: Sequence[Sym]) -> Expr:
-        """Whether every variable is within its type."""
+        """Build the formula that every variable of the state is within the bounds of its type."""
         parts = []
         for variable in self.model.variables:
             value, key = state[variable.position], variable.owner.key
@@ -138,9 +138,9 @@ class System:
         return every(parts)
 
     def within_capacities(self, state: Sequence[Sym]) -> Expr:
-        """The part of the types that `typed` leaves out: capacities of sets over many values.
+        """Build the formula that sets over large types keep their capacity, which `typed` omits.
 
-        Only a question about exceeding such a capacity needs it, and counting is costly.
+        Only a query about exceeding such a capacity needs it, and counting is costly.
         """
         parts = []
         for variable in self.model.variables:
@@ -154,7 +154,7 @@ class System:
         return every(parts)
 
     def initial(self, state: Sequence[Sym]) -> tuple[Expr, dict[FailureKind, Expr]]:
-        """Whether it is an initial state, and when `init` has no value for it."""
+        """Build the formula that the state is initial, and the conditions for errors in `init`."""
         frame = self.frame(state)
         parts = [
             self._first(variable, first, state[variable.position], frame)
@@ -191,11 +191,11 @@ class System:
         names: dict[str, Sym] | None = None,
         result: tuple[Expr, Sym] | None = None,
     ) -> Frame:
-        """What a term about a state or step is evaluated in."""
+        """Create the environment for evaluating expressions about a state or a step."""
         return frame_of(self.space, PathCondition(self.strict), state, names, after, result)
 
     def lines(self, parts: Sequence[Term], frame: Frame) -> Expr:
-        """Whether all lines hold and have a value, asked from the first to the last."""
+        """Build the formula that all lines are defined and true, evaluating them in order."""
         values = []
         with frame.reach.going_on():
             for part in parts:
@@ -205,11 +205,12 @@ class System:
         return both(*values, frame.reach.fine())
 
     def holds(self, parts: Sequence[Term], state: Sequence[Sym], assumed: bool = False) -> Expr:
-        """Whether the lines of an invariant hold in the state, every value being there.
+        """Build the formula that the lines of an invariant are defined and true in the state.
 
-        A quantifier ends at the element that settles it, but the formulas do not know which comes
-        first among values of any number. So this asks for a value at all of them, which may be
-        more than holds. What is `assumed` must say no more: it asks for one that settles.
+        A quantifier stops at the element that decides it, but over an unbounded domain the encoding
+        does not know which element comes first. So the formula requires the body to be defined for
+        all elements, which may be stronger than the invariant. An assumption must not be stronger:
+        with `assumed`, one deciding element is enough.
         """
         frame = frame_of(self.space, PathCondition(True, assumed=assumed), state)
         return self.lines(parts, frame)
@@ -217,7 +218,10 @@ class System:
     def step_holds(
         self, each: StepProperty, line: int | None, step: Transition, before: Sequence[Sym]
     ) -> Expr:
-        """Whether a step property holds of the step: of all lines, or of one and those before."""
+        """Build the formula that a step property holds for the step, up to and including `line`.
+
+        If `line` is None, the formula covers all lines.
+        """
         parts = each.parts if line is None else each.parts[: line + 1]
         return every(
             self._event_holds(each, event, parts, step, before)
@@ -247,12 +251,15 @@ class System:
     # --- steps ---
 
     def steps(self, state: Sequence[Sym]) -> Iterator[Transition]:
-        """Every choice of arguments at the state, and every evaluation that fails before that."""
+        """Yield the symbolic steps of all actions from the state, one per choice of arguments.
+
+        A runtime error while choosing the arguments also yields a step, which is never enabled.
+        """
         for action in self.model.actions:
             yield from self.steps_of(action, state)
 
     def steps_of(self, action: Action, state: Sequence[Sym]) -> Iterator[Transition]:
-        """Those of one action."""
+        """Yield the symbolic steps of one action from the state, one per choice of arguments."""
         frame = self.frame(state)
         if action.at_most is not None:
             assert action.counter is not None
@@ -338,7 +345,7 @@ def _failing(action: Action, frame: Frame, depth: int) -> Transition:
 
 
 def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
-    """As elsewhere, but a subset is one constant: each of its members may be in it or not."""
+    """List a parameter's alternatives, with one symbolic set for all subsets of a set."""
     if not isinstance(binder.domain, Subsets):
         return alternatives(binder, frame)
     whole = frame.value(binder.domain.of)
@@ -365,7 +372,7 @@ def _begins(variable: Variable, first: Initial, value: Sym, frame: Frame) -> Exp
 
 
 def in_domain(domain: Domain, variable: Variable, value: Sym, frame: Frame) -> Expr:
-    """Whether a variable's value is one of a domain's."""
+    """Build the formula that a variable's value belongs to the domain."""
     match domain:
         case Values(Universe(of)):
             return typed(of, value)

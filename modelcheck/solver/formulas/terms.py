@@ -1,8 +1,8 @@
-"""Terms as formulas: the meaning of `interpreter/terms.py`, of a state that is not known.
+"""Symbolic evaluation of expressions: the Z3 counterpart of `interpreter/terms.py`.
 
-Connectives, `if` and quantifiers evaluate as little as the language says, so a
-term has no value under the same conditions as everywhere; these conditions go
-to the `PathCondition` of the frame.
+Connectives, `if` and quantifiers short-circuit as the language specifies, so an expression is
+undefined under the same conditions as in the other engines. These conditions are recorded in the
+frame's `PathCondition`.
 """
 
 from __future__ import annotations
@@ -105,7 +105,10 @@ _Relation: TypeAlias = Equal | Compare | Arithmetic | ExtremeOfTwo
 
 
 def evaluate(term: Term, frame: Frame) -> Sym:
-    """The term's value; where it has none, any, and the frame's `reach` knows when."""
+    """Evaluate an expression to a symbolic value, recording runtime errors in `frame.reach`.
+
+    The value is arbitrary where the expression is undefined.
+    """
     poll()
     match term:
         case Truth() | Number():
@@ -158,7 +161,7 @@ def frame_of(
     after: Sequence[Sym] | None = None,
     result: tuple[Expr, Sym] | None = None,
 ) -> Frame:
-    """What a term about a state or step is evaluated in; see `Frame`."""
+    """Create the `Frame` for evaluating expressions symbolically in a state or a step."""
     return Frame(evaluate, space, reach, state, names or {}, after, result)
 
 
@@ -240,7 +243,7 @@ def _replace(term: Replace, frame: Frame) -> Sym:
     assert isinstance(union, Union)
     new: list[list[Sym] | None] = [None if f is None else list(f) for f in old.forms]
     for name, written in term.fields:
-        # A form without the field ends the evaluation before the value is asked for.
+        # A variant without the field fails before the new value is evaluated.
         for number, form in enumerate(union.forms):
             if form.position(name) is None:
                 frame.reach.fail("undefined", old.is_form(number))
@@ -309,7 +312,7 @@ def _relation(term: _Relation, frame: Frame) -> Sym:
 
 
 def _compare(operator: str, lefts: list[Any], rights: list[Any]) -> Expr:
-    """Lexicographic: the last pair decides with equality where the operator has it."""
+    """Build the lexicographic comparison of two lists of numbers."""
     if operator in (">", ">="):
         lefts, rights = rights, lefts
     result: Expr = operator in ("<=", ">=")

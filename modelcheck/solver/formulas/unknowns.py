@@ -78,7 +78,7 @@ from modelcheck.solver.formulas.symbols import (
 
 
 def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
-    """A value of which nothing is known: constants, or functions of `at`."""
+    """Create an unconstrained symbolic value of a type, from constants or functions of `at`."""
 
     def leaf(sort: Any, suffix: str = "") -> Any:
         return applied(name + suffix, sort, at)
@@ -129,7 +129,7 @@ def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
 
 
 def anything(type_: Type) -> Sym:
-    """A value where there is none, so that no matter which is right."""
+    """Create an arbitrary symbolic value of a type, as the result of an undefined expression."""
     if isinstance(type_, Nothing):
         raise Unsupported("an element of an empty literal")
     label = z3.FreshConst(TRUTH, "nothing").decl().name()
@@ -184,7 +184,7 @@ def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
 
 
 def unknown_entries(key: Type, item: Type, name: str, at: tuple[Any, ...] = ()) -> Entries:
-    """A map of which nothing is known."""
+    """Create an unconstrained symbolic map from `key` to `item`."""
     if is_small(key):
         return entries_of(
             key,
@@ -206,7 +206,7 @@ def unknown_entries(key: Type, item: Type, name: str, at: tuple[Any, ...] = ()) 
 def _predicate(
     element: Type, name: str, sort: Any, at: tuple[Any, ...], nothing: Expr
 ) -> Callable[[Sym], Expr]:
-    """A function of a value: for each of its shapes one of its scalars."""
+    """Create an uninterpreted function of a value, as one Z3 function for each of its shapes."""
 
     def ask(value: Sym) -> Expr:
         result: Expr = nothing
@@ -229,7 +229,7 @@ def _predicate(
 
 
 def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]]:
-    """Each shape that a value may have: when it has it, forms, scalars."""
+    """List each shape that a value may have, as its condition, variants and scalars."""
     if isinstance(sym, Collection):
         of, handle = _HANDLES.get(sym, (None, None))
         if of != type_:
@@ -256,7 +256,10 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tup
 
 
 def typed(type_: Type, sym: Sym) -> Expr:
-    """Whether every part of the value is within its type; capacities over tables included."""
+    """Build the formula that a symbolic value is within the bounds of its type.
+
+    Capacities of sets and bags are included only if they are encoded as tables.
+    """
     match type_:
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
@@ -314,18 +317,18 @@ def typed(type_: Type, sym: Sym) -> Expr:
 
 
 def has_unseen_capacity(type_: Type) -> bool:
-    """Whether `typed` overlooks an `up to`: that of a set or a bag over many values."""
+    """Return true if the type has a capacity that `typed` omits: a set or bag of many values."""
     inner = (each for each in types_in(type_) if isinstance(each, Set | Bag))
     return any(has_capacity(each) and not is_small(each.element) for each in inner)
 
 
 def either_typed(count: Expr, typed_: Expr) -> Expr:
-    """That what is there at all is within its type."""
+    """Build the formula that a bag element satisfies `typed_` unless its count is 0."""
     return implied(negated(equal(count, 0)), typed_)
 
 
 def typed_entries(key: Type, item: Type, sym: Entries) -> Expr:
-    """Whether every entry is within the item's type."""
+    """Build the formula that every entry of a symbolic map is within the type `item`."""
     if is_small(key):
         return every(typed(item, each) for each in sym.table.values())
     return every(

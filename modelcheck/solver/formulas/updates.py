@@ -1,8 +1,8 @@
-"""Statements as formulas: what a step writes, and the state after it.
+"""Symbolic execution of statements, which collects the writes of a step.
 
-As in `interpreter/statements.py` and `interpreter/next_state.py`: a block collects its writes in
-the old state, and all take effect at once. A `for` over values of any number is
-a write with variables of the solver, at every place that some of them hit.
+As in `interpreter/statements.py` and `interpreter/next_state.py`, a block computes its writes in
+the old state, and all take effect at once. A `for` over an unbounded domain gives one write with Z3
+variables, which applies at every place that some of their values select.
 """
 
 from __future__ import annotations
@@ -57,10 +57,11 @@ Into: TypeAlias = "str | tuple[Sym, Type]"
 
 @frozen(eq=False)
 class Write:
-    """
-    condition  when it is executed
-    variables  of the solver, for all of which it is executed; usually none
-    source     the type of what is written
+    """One conditional, symbolic update of a place by `:=`, `+=` or `-=`.
+
+    condition  the condition under which the update is executed
+    variables  the Z3 variables of enclosing loops, for all of whose values it is executed
+    source     the static type of the written value
     """
 
     condition: Expr
@@ -75,11 +76,11 @@ class Write:
 
 @define(eq=False)
 class Written:
-    """What the statements of a step have asked for so far.
+    """The writes, `lose` statements and returns collected so far in a symbolic step.
 
-    base   how much of the reach's path belongs to the guards
-    has_returned  when a `return` has been executed, with or without a value
-    outer  the conditions and variables of the quantifiers around
+    base   the number of leading entries of the path condition that belong to the guards
+    has_returned  the condition that a `return` has been executed, with or without a value
+    outer  the conditions and variables of the enclosing loops over unbounded domains
     """
 
     base: int
@@ -90,17 +91,18 @@ class Written:
     outer: list[tuple[Expr, tuple[Any, ...]]] = field(factory=list)
 
     def condition(self, frame: Frame) -> Expr:
-        """When what stands here is executed."""
+        """Build the condition under which the current statement is executed, given the guards."""
         path = frame.reach.path if self.outer else frame.reach.path[self.base :]
         return both(*(condition for condition, _ in self.outer), *path)
 
     @property
     def variables(self) -> tuple[Any, ...]:
+        """The Z3 variables of all enclosing `for` loops over unbounded domains."""
         return tuple(v for _, variables in self.outer for v in variables)
 
 
 def execute(statements: Sequence[Statement], frame: Frame, written: Written) -> None:
-    """The statements one after the other."""
+    """Execute statements symbolically in order, collecting their effects in `written`."""
     for statement in statements:
         _execute(statement, frame, written)
 
@@ -178,7 +180,7 @@ def _repeat(
 
 
 def _outside(frame: Frame, written: Written) -> Expr:
-    """What of the path a quantifier hides."""
+    """Return the part of the path condition that entering a quantifier hides."""
     path = frame.reach.path if written.outer else frame.reach.path[written.base :]
     return every(path)
 

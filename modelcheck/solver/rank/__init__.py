@@ -1,1 +1,1 @@
-"""Liveness by rank. The rule, and why it is sound, are in `model.rank`."""
+"""Proves liveness with ranking functions. `model/rank.py` has the rule and its soundness."""

@@ -1,4 +1,4 @@
-"""The conditions of a rank as questions: each asks for a state, or a step, that fails one."""
+"""Encodes the conditions of a ranking proof as queries for a violating state or step."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ State: TypeAlias = Sequence[Sym]
 
 @frozen(eq=False)
 class _Change:
-    """What happens to the rank from one state to another.
+    """Formulas for the change of the ranking function from one state to another.
 
     kept, lowered  for each level: whether the parts up to it stay as they are, or fall
     raised         for each part: whether it is the first that changes, and does not fall
@@ -63,14 +63,16 @@ class _Fair:
 
 
 class Conditions:
-    """The questions about one ranking, for any choice of the names that its line binds.
+    """Builds the solver queries for the conditions of one ranking function.
+
+    The queries cover every choice of the names that the liveness line binds.
 
     The encoding of steps may miss a runtime error, and so allow a step that is not taken. The proof
     may count on such a step all the same, since it also shows that no reachable step has an error.
     `system` has constants for the arguments of steps, and `possible` variables that a quantifier
     binds. `certain` is for expressions, which must be defined.
 
-    state  the one that all questions start from
+    state  the symbolic state from which all queries start
     """
 
     def __init__(self, proof: Proof, ranking: Ranking, assumed: Sequence[Invariant]) -> None:
@@ -88,7 +90,10 @@ class Conditions:
         self.owed = self._holds(ranking.owed, self.state)
 
     def question(self, condition: Condition, reliable: Reliable) -> Query | None:
-        """Whether the condition can fail; None if it plainly cannot. Raises Unsupported."""
+        """Build the query for a violation of the condition. Raises Unsupported.
+
+        Return None if the condition holds trivially.
+        """
         fails = self._fails(condition, reliable)
         if any(each is False for each in fails):
             return None
@@ -123,7 +128,7 @@ class Conditions:
         return [self.system.typed(state), *invariants]
 
     def _chosen(self) -> Iterator[Expr]:
-        """That the names of the line's `forall` have values of their domains."""
+        """Yield the constraints that put the names of the line's `forall` in their domains."""
         frame, binders = self.certain.frame(self.state), self.ranking.obligation.binders
         for binder in binders:
             if not (options := alternatives(binder, frame)):
@@ -133,13 +138,16 @@ class Conditions:
             frame.names[binder.name] = value
             yield accepted(binder, frame)
             bind_lets(binder, frame)
-        if frame.reach.failed and read_in(binders):  # other instances with an error are refused
+        if frame.reach.failed and read_in(binders):  # other instances with an error are rejected
             raise Unsupported("a `forall` that may have no value for an open set or map")
         self.names = frame.names
 
     @cached_property
     def _other(self) -> tuple[tuple[Sym, ...], Expr]:
-        """A second state, and that it is allowed and owes the goal. Parameters are the same."""
+        """A second state with equal parameters, and the formula that its goal is pending.
+
+        The formula also requires the state to satisfy its types and the assumed invariants.
+        """
         fresh = enumerate(self.system.state("t"))
         other = tuple(self.state[i] if i in self.proof.fixed else each for i, each in fresh)
         return other, both(*self._allowed(other), self._holds(self.ranking.owed, other))
@@ -147,7 +155,7 @@ class Conditions:
     def _holds(
         self, term: Term, state: State, after: State | None = None, bound: Sequence[Expr] = ()
     ) -> Expr:
-        """That the term has a value, and is true.
+        """Build the formula that the expression is defined and true.
 
         bound  the variables that the states depend on, and that a quantifier will bind
         """
@@ -206,9 +214,9 @@ class Conditions:
                     yield _Fair(step, instance, [either(reached, each) for each in lowered])
 
     def _helping(self, fair: str, later: bool) -> list[_Fair]:
-        """The steps that are certain in the first state, or in the second.
+        """List the steps of a fair action from the first state, or if `later` from the second.
 
-        Their `helps` say that the whole instance helps. A stuttering step does not help.
+        Their `helps` state that the whole fairness instance helps. A stuttering step does not help.
         """
         state = self._other[0] if later else self.state
         rivals = []
@@ -225,7 +233,7 @@ class Conditions:
         return found
 
     def _can_be_forced(self, step: Transition, state: State) -> Expr:
-        """That a step which lowers the rank or reaches the goal is not a stuttering step."""
+        """Build the formula that a step which makes progress is not a stuttering step."""
         read = walk((self.ranking.parts, self.ranking.reached))
         if not any(isinstance(each, Read) and each.variable.ghost for each in read):
             return True  # it has changed an ordinary variable, so the solver is spared a formula
@@ -236,7 +244,7 @@ class Conditions:
         return equals(without_ghosts(model, step.after), without_ghosts(model, state))
 
     def _all_help(self, one: _Fair, steps: Sequence[_Fair], level: int, state: State) -> Expr:
-        """That each of the steps helps, or is of another instance, or is a stuttering step."""
+        """Build the formula that every step of the fairness instance of `one` helps or stutters."""
         return every(
             for_all(
                 each.step.variables,
@@ -288,6 +296,6 @@ class Conditions:
 
 
 def _is_one_step(action: Action) -> bool:
-    """Whether a fairness instance has at most one step in a state."""
+    """Return true if each fairness instance of the action has at most one step in a state."""
     assert action.fairness is not None
     return len(action.fair_with) == 1 and len(set(action.fairness.per)) == len(action.binders)

@@ -1,4 +1,4 @@
-"""Asks the conditions of a rank, and finds out which fair actions are reliable."""
+"""Checks the conditions of a ranking proof, and finds the fair actions it can rely on."""
 
 from __future__ import annotations
 
@@ -30,12 +30,15 @@ from modelcheck.solver.rank.conditions import Conditions
 STUCK = Condition("stuck")
 
 _QUICK = 1.0
-"""Seconds for a question, before small instances are looked at. Some are expected to fail."""
+"""Seconds for a query before small instances are tried. Some queries are expected to fail."""
 
 
 @frozen(eq=False)
 class Example:
-    """A state of a finite instance in which a condition fails; the rest is as that has it."""
+    """A counterexample to a ranking condition: a state of a finite instance that violates it.
+
+    `proof`, `ranking` and `assumed` are those of the instance.
+    """
 
     sizes: Mapping[str, int]
     proof: Proof
@@ -46,10 +49,10 @@ class Example:
 
 @define(eq=False)
 class Prover:
-    """The work on one ranking.
+    """Proves one line of a liveness property with its ranking function, using the solver.
 
     assumed     invariants that are proved
-    answers     the last one to each condition that was asked, with the question
+    answers     the latest query and answer for each condition that was checked
     needed      the conditions that the proof rests on so far
     unreliable  for a fair action that may lower the rank as a whole: the condition that it fails,
                 or why the solver cannot count on it
@@ -70,7 +73,7 @@ class Prover:
     _tried: set[Hashable] = Factory(set)
 
     def failed_condition(self) -> Condition | None:
-        """The first condition that is not proved; None if there is none. Raises Unsupported."""
+        """Run the proof and return the first unproved condition, or None. Raises Unsupported."""
         actions, parts = self.proof.model.actions, len(self.ranking.parts)
         self._conditions[None] = Conditions(self.proof, self.ranking, self.assumed)
         first = [Condition(each.kind, i) for i, each in enumerate(self.ranking.demands)]
@@ -89,7 +92,7 @@ class Prover:
         return [each.name for each in self.proof.model.actions if each.at_most is None]
 
     def _first_unmet(self, all_: Sequence[Condition], *, quickly: bool = False) -> Condition | None:
-        """If there is none, the proof rests on them."""
+        """Return the first unproved condition. If there is none, record all of them as needed."""
         unmet = next((each for each in all_ if not self._is_met(each, quickly)), None)
         self.needed += all_ if unmet is None else ()
         return unmet
@@ -107,7 +110,7 @@ class Prover:
         return answer.status == "unsat"
 
     def _rely(self, level: int) -> None:
-        """Note the fair actions that are reliable at the level."""
+        """Record the fair actions that are reliable at the level."""
         for action in self.proof.model.actions:
             if action.fairness is not None and action.name == action.fair_with[0]:
                 try:
@@ -131,7 +134,7 @@ class Prover:
         return self._first_unmet(steps)
 
     def _has_finitely_many_instances(self, action: Action) -> bool:
-        """Whether a run has finitely many choices of the action's arguments after `per`.
+        """Return true if a run has finitely many choices of the arguments after `per`.
 
         Otherwise the action may be enabled again and again, but never twice with the same
         arguments, and strong fairness would force no step.
@@ -141,14 +144,14 @@ class Prover:
             return True  # then a run has finitely many states
         return not any(is_unbounded(action.binders[i].type) for i in action.fairness.per)
 
-    # --- what came of it ---
+    # --- results ---
 
     def proved(self) -> Iterator[tuple[Query, Answer]]:
-        """The questions that the proof rests on."""
+        """Yield the queries on which the proof rests, with their answers."""
         return (self.answers[each] for each in self.needed if each in self.answers)
 
     def example(self, condition: Condition) -> Example | None:
-        """A small state of the smallest instance in which the condition fails."""
+        """Find a counterexample to the condition in the smallest finite instance, or None."""
         key = condition, self.reliable
         if self._examples.get(key) is None and (key, self._status(condition)) not in self._tried:
             self._tried.add((key, self._status(condition)))
@@ -162,7 +165,7 @@ class Prover:
         return self.answers[condition][1].status if condition in self.answers else None
 
     def _candidates(self, condition: Condition) -> Iterator[tuple[dict[str, int], Proof]]:
-        """The small instances; then, if the solver has a counterexample, some that fit that."""
+        """Yield the small instances, then instances that fit the solver's own counterexample."""
         small = list(scopes(self.proof, self.instances))
         yield from small
         if self._status(condition) != "sat":
@@ -205,7 +208,10 @@ class Prover:
 
 
 def query(asked: Query, answer: Answer, *, refuted: bool = False) -> QueryResult:
-    """As a report has it. An answer that is no proof is `refuted` by an example, or unknown."""
+    """Convert a query and its answer into a `QueryResult` for the report.
+
+    An answer other than "unsat" counts as a counterexample if `refuted`, and otherwise as unknown.
+    """
     if answer.status == "unsat" or refuted:
         return QueryResult(
             asked.about,
