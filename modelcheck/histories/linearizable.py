@@ -1,28 +1,26 @@
 """Decides linearizability by subset construction over the orders of operations.
 
-A *configuration* is one way: the object's state, which operations have taken
-effect and with what answer, and which abandoned ones have not. `Possible` is the
-set of all configurations that agree with the calls and returns so far, as in
-Lowe, "Testing for linearizability", 2017, for all orders at once: a subset
-construction. A call adds an operation that has not taken effect. If none is left
-that explains all returns, the operations so far cannot be put in one order.
+A *configuration* is one possible explanation of the history: the object's state, which operations
+have taken effect and with what result, and which abandoned ones have not. `Possible` is the set of
+all configurations that agree with the calls and returns so far. This follows Lowe, "Testing for
+linearizability", 2017, but tracks all orders at once, as a subset construction. A call adds an
+operation that has not taken effect. If no configuration explains all returns, the operations so far
+cannot be put in a sequential order.
 
-The claims differ in what a return does. If operations take effect between call
-and return, it keeps the configurations in which the caller's operation has, with
-that answer. If only each caller's own order counts, it also keeps those in which
-it has not: there the operation still has to, with that answer, after those of
-the same caller before it and before those that come after it. So each caller has
-a queue; for the stronger claim it is never longer than the open operation.
+The two claims differ in how they treat a return. Linearizability keeps the configurations in which
+the caller's operation has taken effect with the returned result. Sequential consistency also keeps
+those in which it has not: there it must still take effect with that result, in its caller's program
+order. Each caller therefore has a queue of operations; for linearizability, the queue holds only
+the open operation.
 
-An abandoned operation comes after those that its caller had called before, and
-nothing has to come after it: its caller is gone, and the next of that name is
-another.
+An abandoned operation comes after its caller's earlier operations, and nothing has to come after
+it: that caller is gone, and the next caller of the same name is a different one.
 
-Three reductions keep equal futures in one set. Arguments of what has taken effect
-in every configuration no longer matter. A configuration with an abandoned
-operation to spare can do all that the same one without it can. So can one that
-has put behind it some operations that have returned and write nothing, compared
-with one that still owes them; in both cases the latter is left out.
+Three reductions merge sets that have the same future. First, the arguments of an operation that has
+taken effect in every configuration are dropped. Second, a configuration with a spare abandoned
+operation subsumes the same configuration without it. Third, a configuration in which some returned
+read-only operations have taken effect subsumes one in which they are still pending. Subsumed
+configurations are removed.
 """
 
 from __future__ import annotations
@@ -42,14 +40,14 @@ from modelcheck.model.values import State, Value
 T = TypeVar("T")
 
 _NO_ANSWER: Answer = (0, 0)
-"""No operation gives it."""
+"""A result that no operation can return."""
 
 
 class Call(NamedTuple):
-    """An operation in its caller's queue.
+    """One called operation in a caller's queue, with its arguments and result.
 
     arguments  None when it has taken effect in every configuration
-    answer     what it returned; None: nothing yet, or its caller is gone
+    answer     its result; None if it has not returned, or was abandoned
     """
 
     operation: int
@@ -58,10 +56,10 @@ class Call(NamedTuple):
 
 
 class Lane(NamedTuple):
-    """What a caller has called, in its order, unless it has taken effect everywhere.
+    """One caller's queue of operations, in call order, that may still have to take effect.
 
-    is_open  whether the last of the queue is open: where no more than `is_open` are left,
-             all that has returned is done. The queue is empty where no configuration is left
+    is_open  true if the last operation has not returned. If at most `is_open` operations are left,
+             all returned ones have taken effect. The queue is empty if no configuration is left
     """
 
     caller: Caller
@@ -70,13 +68,13 @@ class Lane(NamedTuple):
 
 
 Progress: TypeAlias = "int | Answer"
-"""How many of a queue's last operations have not taken effect, or what the open one answers."""
+"""The number of a queue's last operations yet to take effect, or the open one's result."""
 
 
 class Configuration(NamedTuple):
-    """One way in which things may have gone.
+    """One possible explanation of a history: the object's state and each caller's progress.
 
-    progress  of each lane; the first operation that is left has returned or is open
+    progress  one entry per lane; the first operation that is left has returned or is open
     adrift    abandoned operations that may take effect at any time, ascending, with repeats
     """
 
@@ -86,39 +84,48 @@ class Configuration(NamedTuple):
 
 
 class Possible(NamedTuple):
-    """All that may have happened to one object; `lanes` by their callers, ascending."""
+    """All configurations of one object that are consistent with the calls and returns so far.
+
+    `lanes` is sorted by caller.
+    """
 
     lanes: tuple[Lane, ...]
     configurations: frozenset[Configuration]
 
     def has_open(self, caller: Caller) -> bool:
-        """Whether the caller has an operation of this object open."""
+        """Return true if the caller has an operation on this object that has not returned."""
         return any(lane.is_open and lane.caller == caller for lane in self.lanes)
 
     def explaining(self) -> Iterator[Configuration]:
-        """The configurations in which all that has returned has taken effect."""
+        """Yield the configurations in which every returned operation has taken effect."""
         return (each for each in self.configurations if _explains(self.lanes, each))
 
 
 class Orders:
-    """Follows one claim's object. Events are those of callers that may take them."""
+    """Tracks the possible sequential orders of one object's operations, event by event.
+
+    Each event must be legal for its caller: a return, for example, needs an open operation.
+    """
 
     def __init__(self, claim: Claim) -> None:
         self.object = claim.object
         self.effects = Effects(claim)
         self.in_time = isinstance(claim, Linearizable)
-        """Whether operations take effect before they return."""
+        """True for linearizability, where operations must take effect before they return."""
         self._writes = [self.effects.object.writes(i) for i in range(len(self.object.operations))]
 
     def first(self) -> Possible:
-        """Before the first event."""
+        """Return the object's possible configurations before any operation is called."""
         states = self.effects.object.first()
         return Possible((), frozenset(Configuration(state, (), ()) for state in states))
 
     # --- events ---
 
     def called(self, before: Possible, event: Called) -> Possible:
-        """Raises Failed where the evaluation of an operation does."""
+        """Return the possible configurations after an operation is called.
+
+        Raises Failed if evaluating an operation raises a runtime error.
+        """
         caller = event.caller
         if not before.configurations:
             lanes = (*before.lanes, Lane(caller, (), True))
@@ -140,7 +147,10 @@ class Orders:
         return self._closed((*before.lanes[:at], lane, *before.lanes[after:]), found)
 
     def returned(self, before: Possible, event: Returned, type_: Type | None) -> Possible:
-        """`type_` is that of the value, if there is one."""
+        """Return the possible configurations after an operation returns.
+
+        `type_` is the type of the returned value, if there is one.
+        """
         at = _place(before, event.caller)
         lane = before.lanes[at]
         if not before.configurations:
@@ -165,7 +175,7 @@ class Orders:
         return self._settled((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
 
     def _as_answer(self, call: Call, answer: Answer, type_: Type | None) -> Answer:
-        """In the form of the operation's result, which may be a T? for a T, or a bag for a set."""
+        """Convert a returned value to the operation's result type: T to T?, or a set to a bag."""
         result = self.object.operations[call.operation].result
         if result is None or type_ is None or agree(result, type_):
             return answer
@@ -174,12 +184,15 @@ class Orders:
         return (answer,) if agree(result, Option(type_)) else _NO_ANSWER
 
     def abandoned(self, before: Possible, event: Abandoned) -> Possible:
-        """From here on it may take effect at any time after those before it, or never."""
+        """Return the possible configurations after a caller abandons its open operation.
+
+        The operation may then take effect at any time after the caller's earlier ones, or never.
+        """
         at = _place(before, event.caller)
         lane = before.lanes[at]
         if not before.configurations:
             return Possible(_without(before.lanes, at), frozenset())
-        # What changes nothing and answers nobody may as well never happen.
+        # An abandoned read-only operation has no observable effect, so it can be dropped.
         matters = self._writes[lane.queue[-1].operation]
         lane = Lane(lane.caller, lane.queue if matters else lane.queue[:-1], False)
 
@@ -195,7 +208,7 @@ class Orders:
     def renamed(
         self, old: Possible, kinds: Sequence[Type], name: Callable[[Member], int]
     ) -> Possible:
-        """What the same events would have led to, had the members had other names.
+        """Apply a symmetry renaming of sort members to a set of possible configurations.
 
         kinds  the types of callers
         """
@@ -238,7 +251,7 @@ class Orders:
     # --- operations take effect ---
 
     def _closed(self, lanes: tuple[Lane, ...], configurations: Iterable[Configuration]) -> Possible:
-        """With all configurations to which operations that may take effect now lead."""
+        """Return the closure of the configurations under operations taking effect."""
         found = set(configurations)
         todo = list(found)
         while todo:
@@ -269,15 +282,15 @@ class Orders:
             if effect is not None:
                 yield Configuration(effect[0], here.progress, _without(here.adrift, at))
 
-    # --- one form for one future ---
+    # --- normalisation ---
 
     def _settled(
         self, lanes: tuple[Lane, ...], configurations: Iterable[Configuration]
     ) -> Possible:
-        """One form for all sets that have the same future, as far as the reductions see it."""
+        """Normalise a set of configurations by the reductions in the module's docstring."""
         kept = self._undominated(lanes, frozenset(configurations))
         if not any(_explains(lanes, each) for each in kept):
-            # What was not explained once is a violation, whatever may explain it later.
+            # A history without an explanation stays a violation, whatever events follow.
             open_ = tuple(Lane(lane.caller, (), True) for lane in lanes if lane.is_open)
             return Possible(open_, frozenset())
         needed, short = [], []
@@ -299,7 +312,7 @@ class Orders:
     def _undominated(
         self, lanes: tuple[Lane, ...], configurations: frozenset[Configuration]
     ) -> frozenset[Configuration]:
-        """Without those of which another one can do all that they can."""
+        """Remove the configurations that another one subsumes."""
         if not any(each.adrift or self._owes(lanes, each) for each in configurations):
             return configurations
         alike: dict[tuple[object, object], list[Configuration]] = {}
@@ -316,7 +329,7 @@ class Orders:
         return not self.in_time and not _explains(lanes, here)
 
     def _to_write(self, lanes: tuple[Lane, ...], here: Configuration) -> tuple[Progress, ...]:
-        """The progress when what comes first, has returned and writes nothing is done."""
+        """Return the progress after skipping each queue's leading returned read-only operations."""
         if not self._owes(lanes, here):
             return here.progress
         after = []
@@ -332,12 +345,12 @@ class Orders:
 
 
 def _left(progress: Progress) -> int:
-    """How many of a queue have not taken effect."""
+    """Return the number of a queue's operations that have not taken effect."""
     return progress if isinstance(progress, int) else 0
 
 
 def _explains(lanes: tuple[Lane, ...], here: Configuration) -> bool:
-    """Whether all that has returned has taken effect."""
+    """Return true if every returned operation has taken effect in the configuration."""
     for lane, left in zip(lanes, here.progress, strict=True):
         if isinstance(left, int) and left > lane.is_open:
             return False
@@ -357,7 +370,7 @@ def _place(possible: Possible, caller: Caller) -> int:
 
 
 def _released(lane: Lane, at: int, left: int, here: Configuration) -> Configuration:
-    """Abandoned operations that nothing holds back any more go adrift."""
+    """Move abandoned operations whose predecessors have all taken effect to `adrift`."""
     adrift = here.adrift
     while left > lane.is_open and lane.queue[-left].answer is None:
         operation, arguments, _ = lane.queue[-left]
@@ -368,7 +381,7 @@ def _released(lane: Lane, at: int, left: int, here: Configuration) -> Configurat
 
 
 def _can_do_all(one: Configuration, other: Configuration) -> bool:
-    """Of two that have the same left to write."""
+    """Return true if `one` subsumes `other`, given equal states and equal pending writes."""
     if not _has_all(one.adrift, other.adrift):
         return False
     return one.progress == other.progress or all(
@@ -377,5 +390,5 @@ def _can_do_all(one: Configuration, other: Configuration) -> bool:
 
 
 def _has_all(many: tuple[object, ...], few: tuple[object, ...]) -> bool:
-    """Whether the one bag holds the other."""
+    """Return true if the multiset `many` includes the multiset `few`."""
     return len(few) <= len(many) and all(few.count(each) <= many.count(each) for each in few)

@@ -1,15 +1,15 @@
 """Numbers the histories of calls and returns, so that a state can hold one.
 
-A *history* is for each claim all that may have happened to its object
-(`histories/linearizable.py`). Histories are numbered as they come up, so that a state has one word
-for its own. The lowest bits of a number say which claims are violated in it; 0 is the history
-without an event. Numbers depend on the order of a search: nothing that is printed or
-compared may depend on their order.
+A *history* holds, for each claim, the possible configurations of its object
+(`histories/linearizable.py`). Histories are numbered as they are discovered, so a state needs only
+one word for its history. The lowest bits of the number say which claims are violated, and 0 is the
+empty history. Numbers depend on the order of the search, so nothing that is printed or compared may
+depend on their order.
 
-Cost: of an event, one evaluation for each configuration and each operation that
-may take effect in it; it is remembered. Of linearizability there are at most as
-many configurations as the object has states, times the answers of open
-operations; of sequential consistency, times what each caller has yet to do.
+Cost: an event takes one evaluation per configuration and operation that may take effect in it, and
+the result is cached. For linearizability, the number of configurations is at most the object's
+states times the possible results of open operations. For sequential consistency, it is further
+multiplied by the operations that each caller has pending.
 """
 
 from __future__ import annotations
@@ -33,41 +33,41 @@ from modelcheck.model.types import INT, Int, Range, Sort, Type, identity
 from modelcheck.model.values import show
 
 BITS = 32
-"""Of a number; a history takes some hundred bytes, so nobody has more."""
+"""The width of a history number. A history takes hundreds of bytes, so memory runs out first."""
 
 BEGIN = 0
-"""The history without an event."""
+"""The number of the empty history."""
 
 _CONFIGURATION_BYTES = 300
 _ANSWER_BYTES = 400
-"""About what one takes, measured; with what is around it."""
+"""The measured approximate sizes of a configuration and of a cached result, with overhead."""
 
 
 def show_caller(type_: Type, caller: Caller) -> str:
-    """`c1`; a number with its type, `Client 0`."""
+    """Format an operation's caller for display: `c1`, or `Client 0` for a named number type."""
     shown = show(type_, caller.value)
     declared = type_.declared if isinstance(type_, Range | Int) else None
     return shown if declared is None else f"{declared.name} {shown}"
 
 
 class Renaming(NamedTuple):
-    """For each of some sorts, the new numbers of its members."""
+    """A symmetry permutation: for each of the listed sorts, the new numbers of its members."""
 
     sorts: tuple[Sort, ...]
     numbers: tuple[Any, ...]
 
     def name(self, member: Member) -> int:
-        """The new number of any member."""
+        """Return a sort member's number after the renaming; unlisted sorts are unchanged."""
         sort, old = member
         return int(self.numbers[self.sorts.index(sort)][old]) if sort in self.sorts else old
 
 
 HistoryQuery: TypeAlias = tuple[int, Event | Renaming]
-"""What follows the history of this number, with this event?"""
+"""A request for the successor of a history: its number, and an event or a renaming."""
 
 
 class Tracker:
-    """The histories of a model, by number. It may be asked by several threads.
+    """Numbers a model's call histories, and caches the transitions between them. It is thread-safe.
 
     kinds  the types of callers and answers, in the order of their numbers
     """
@@ -89,7 +89,10 @@ class Tracker:
     # --- names ---
 
     def kind(self, type_: Type) -> int:
-        """The number of a type. Bounds make no difference, and the name of a range does."""
+        """Return the number that identifies a caller's or result's type in history events.
+
+        Integer types are distinguished by their declared names, not by their bounds.
+        """
         if isinstance(type_, Range | Int):
             type_ = evolve(INT, declared=type_.declared)
         with self._lock:
@@ -100,53 +103,56 @@ class Tracker:
             return known.index(identity(type_))
 
     def position(self, claim: str, operation: str) -> tuple[int, int]:
-        """Of an operation that a call names."""
+        """Return the indices of the named consistency claim and of its named operation."""
         number = next(i for i, each in enumerate(self.claims) if each.name == claim)
         operations = self.claims[number].object.operations
         return number, next(i for i, each in enumerate(operations) if each.name == operation)
 
     def shown(self, caller: Caller) -> str:
-        """The caller for people: `c1`"""
+        """Format an operation's caller for display, such as `c1`."""
         return show_caller(self.kinds[caller.kind], caller)
 
     # --- histories ---
 
     def history(self, number: int) -> tuple[Possible, ...]:
-        """For each claim, all that may have happened."""
+        """Return the history with the given number: the possible configurations for each claim."""
         return self._histories[number >> len(self.claims)]
 
     def is_violated(self, number: int, claim: int) -> bool:
-        """Whether a claim is violated in the history."""
+        """Return true if the history with the given number violates the consistency claim."""
         return bool(number >> claim & 1)
 
     def holder(self, number: int, caller: Caller) -> int | None:
-        """The claim of whose object the caller has an operation open."""
+        """Return the claim on whose object the caller has an open operation, or None."""
         return _holder(self.history(number), caller)
 
     @property
     def count(self) -> int:
-        """How many histories have come up."""
+        """The number of distinct histories discovered so far."""
         return len(self._histories)
 
     @property
     def questions(self) -> list[HistoryQuery]:
-        """Those that have been answered."""
+        """The history transitions that have been computed so far, as (number, event) pairs."""
         return list(self._known)
 
     @property
     def bytes(self) -> int:
-        """About how much memory the histories take."""
+        """An estimate of the memory that the histories take, in bytes."""
         return self._configurations * _CONFIGURATION_BYTES + len(self._known) * _ANSWER_BYTES
 
     def after(self, number: int, event: Event) -> int:
-        """The history after one more event. Raises Failed."""
+        """Return the number of the history that follows history `number` and `event`.
+
+        Raises Failed.
+        """
         known = self.answer(number, event)
         if isinstance(known, Failure):
             raise Failed(known)
         return known
 
     def answer(self, number: int, event: Event | Renaming) -> int | Failure:
-        """The history after one more event or a renaming, or why there is none."""
+        """Return the number of the history after an event or a renaming, or the runtime error."""
         key = (number, event)
         known = self._known.get(key)
         if known is None:
@@ -156,13 +162,19 @@ class Tracker:
         return known
 
     def origins(self, start: int) -> list[Any]:
-        """What has led to each history but the first, from the `start`th on, as JSON has it."""
+        """Return, as JSON data, the transition that first produced each history.
+
+        The list leaves out the empty history, and the first `start` histories after it.
+        """
         return [
             [number, type(event).__name__, _plain(event)] for number, event in self._origins[start:]
         ]
 
     def repeat(self, origins: list[Any]) -> None:
-        """Number more histories as another tracker has: see `with_new_history`."""
+        """Replay another tracker's `origins`, so that histories get the same numbers here.
+
+        See `with_new_history`.
+        """
         for number, name, fields in _tuples(origins):
             count = self.count
             self.answer(number, _event(name, fields))
@@ -221,7 +233,7 @@ class Tracker:
 
 
 def _holder(history: tuple[Possible, ...], caller: Caller) -> int | None:
-    """The object of which the caller has an operation open."""
+    """Return the position of the claim on whose object the caller has an open operation."""
     return next((i for i, each in enumerate(history) if each.has_open(caller)), None)
 
 
@@ -246,8 +258,11 @@ def _tuples(data: Any) -> Any:
 
 
 def with_new_history(model: Model) -> Model:
-    """The same model with a tracker of its own. Once the same code is written for it, an event
-    means what it does in any other process: writing gives the types their numbers."""
+    """Return a copy of the model that gets a fresh history tracker.
+
+    Lowering assigns the type numbers, so once the copy has been lowered to the same code, its
+    events mean the same as in any other process.
+    """
     return evolve(model, history=model.history and History(model.history.claims))
 
 
@@ -256,7 +271,7 @@ _TRACKERS_LOCK = threading.Lock()
 
 
 def tracker_of(history: History) -> Tracker:
-    """The one tracker of these claims: all who search a model agree on its numbers."""
+    """Return the shared tracker for a model's history, so that all engines agree on numbers."""
     with _TRACKERS_LOCK:
         if history not in _TRACKERS:
             _TRACKERS[history] = Tracker(history.claims)

@@ -1,4 +1,4 @@
-"""What the operations of a sequential object do, one at a time."""
+"""Executes the operations of a sequential object, the specification for linearizability."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ from modelcheck.model.values import State, Value
 from modelcheck.model.visit import walk
 
 Effect: TypeAlias = "tuple[State, Answer] | None"
-"""The state after an operation, and its answer; None where it cannot take effect."""
+"""The state after an operation and its result; None if the operation is not enabled."""
 
 
 class Sequential:
-    """An object with the meanings of its operations built."""
+    """An interpreter for a sequential object, against which concurrent histories are checked."""
 
     def __init__(self, declared: SequentialObject) -> None:
         self.declared = declared
@@ -39,15 +39,18 @@ class Sequential:
         self._initial = [_first_values(each, evaluators) for each in declared.initial]
 
     def first(self) -> Iterator[State]:
-        """The states in which the object may begin."""
+        """Yield the sequential object's initial states."""
         return product(*self._initial)
 
     def apply(self, operation: int, arguments: tuple[Value, ...], state: State) -> Effect:
-        """Raises Failed."""
+        """Execute an operation on the object; return the new state and result, or None if disabled.
+
+        Raises Failed.
+        """
         return self._operations[operation].at(state, arguments)
 
     def writes(self, operation: int) -> bool:
-        """Whether the operation has an update at all."""
+        """Return true if the operation's body contains a statement that changes the state."""
         body = self.declared.operations[operation].body
         return any(isinstance(each, Assign | Change | Lose) for each in walk(body))
 
@@ -63,6 +66,7 @@ class _Operation:
             self.fits = bounds_checker(operation.result, what, "would be", operation.span)
 
     def at(self, state: State, arguments: tuple[Value, ...]) -> Effect:
+        """Execute the operation; return the new state and result, or None if it is disabled."""
         frame = Frame(state, dict(zip(self.names, arguments, strict=True)))
         if not all(guard(frame) for guard in self.guards):
             return None
@@ -85,7 +89,7 @@ def _first_values(first: Initial, evaluators: Evaluators) -> list[Value]:
 
 
 class Effects:
-    """What the operations of a claim's object do, remembered. One thread at a time."""
+    """A cache of the results of a sequential object's operations. It is not thread-safe."""
 
     def __init__(self, claim: Claim) -> None:
         self.object = Sequential(claim.object)
@@ -93,7 +97,10 @@ class Effects:
         self._known: dict[tuple[int, tuple[Value, ...], State], Effect | Failure] = {}
 
     def of(self, operation: int, arguments: tuple[Value, ...], state: State) -> Effect:
-        """Of an operation in a state of the object. Raises Failed."""
+        """Return an operation's new state and result, cached; None if it is disabled.
+
+        Raises Failed.
+        """
         key = (operation, arguments, state)
         if key not in self._known:
             try:
@@ -108,7 +115,7 @@ class Effects:
 
 
 def _as_called(failed: Failed, operation: str, claim: str) -> Failure:
-    """A failure inside an operation, as one of the step whose call or return led to it."""
+    """Attribute a runtime error inside an operation to the step that called or returned."""
     failure = failed.failure
     message = f"{failure.reason}, in `{operation}` of `{claim}`"
     return evolve(failure, reason=message, span=None, other=None)

@@ -1,1 +1,1 @@
-"""Evaluates terms and statements in plain Python, on one state at a time."""
+"""Evaluates expressions and statements in plain Python, on one state at a time."""

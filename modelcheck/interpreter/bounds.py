@@ -1,4 +1,4 @@
-"""Whether a value fits the type it is put into, and the clause that says why not."""
+"""Checks that values fit their types, and builds the range and capacity errors if not."""
 
 from __future__ import annotations
 
@@ -21,13 +21,15 @@ BoundsChecker: TypeAlias = Callable[[Value], None]
 Fits: TypeAlias = Callable[[Type, Value], bool]
 
 _FITTING = 4096
-"""So many values that fit are remembered for each place in the text."""
+"""The size of the cache of checked values, per location in the source."""
 
 
 def bounds_checker(type_: Type, what: str, verb: str, span: Span | None) -> BoundsChecker | None:
-    """What raises Failed for a value outside the type; None if no value can be outside.
+    """Build a function that raises Failed for a value outside a type's bounds.
 
-    The clause begins with `what` and `verb`: "`token` of `Write`", "would be".
+    Returns None if every value fits.
+
+    The error message begins with `what` and `verb`: "`token` of `Write`", "would be".
     """
     if always_fits(type_):
         return None
@@ -49,14 +51,14 @@ def bounds_checker(type_: Type, what: str, verb: str, span: Span | None) -> Boun
 
 
 def fit_test() -> Fits:
-    """Whether a value fits a type, for one place in the text: it remembers its answers."""
+    """Build a memoized predicate that is true if a value fits a type's bounds."""
     return lru_cache(_FITTING)(lambda type_, value: misfit(type_, value) is None)
 
 
 def misfit_failure(
     type_: Type, value: Value, what: str, verb: str, span: Span | None
 ) -> Failure | None:
-    """The range or capacity failure of a value that leaves the type, None if it fits."""
+    """Return the range or capacity error for a value outside its type, or None if it fits."""
     found = misfit(type_, value)
     if found is None:
         return None

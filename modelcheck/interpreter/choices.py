@@ -1,8 +1,8 @@
-"""Domains, binders, and the terms that go through choices.
+"""Evaluates the domains of bound variables, and quantifiers and comprehensions over them.
 
-`choices` of binders walks all ways to choose, first binder slowest: for each it
-puts the names into the frame and yields. A binder's name is followed by its
-`where`, the names its pattern binds, and the next binder.
+`choices` enumerates all values of a list of binders, with the first binder varying slowest. For
+each choice it binds the names in the frame and yields. After binding a name it evaluates the
+binder's `where`, then binds the names of its pattern, then moves to the next binder.
 """
 
 from __future__ import annotations
@@ -38,12 +38,12 @@ _FEW_VALUES = 32
 
 
 def domain_values(domain: Domain, of: Of, *, occurrences: bool = False) -> Evaluator:
-    """What a domain goes through, in its order: an iterable that may be used only once.
+    """Build an evaluator that gives a domain's values in order, as a single-use iterable.
 
-    Every loop over a model's choices uses this, so here evaluation can be stopped: the meaning and
-    the iterable raise OutOfTime.
+    Every loop over a model's choices uses this, so it is where evaluation can be stopped: both the
+    evaluator and the iterable raise OutOfTime.
 
-    occurrences  whether equal elements of a bag or sequence come as often as they are there
+    occurrences  if true, repeated elements of a bag or sequence are yielded once per occurrence
     """
     values_of = _domain_values(domain, of, occurrences)
 
@@ -85,7 +85,7 @@ def subsets(members: tuple[Value, ...]) -> Iterator[tuple[Value, ...]]:
 
 
 def choices(binders: Sequence[Binder], of: Of, *, occurrences: bool = False) -> Choices:
-    """All choices of the binders, in order; each is in the frame's names while it is yielded."""
+    """Build a generator function that binds each combination of the binders' values in a frame."""
     walk: Choices | None = None
     for binder in reversed(binders):
         walk = _choices_of_one(binder, walk, of, occurrences)
@@ -115,7 +115,10 @@ def _choices_of_one(binder: Binder, rest: Choices | None, of: Of, occurrences: b
 
 
 def acceptance(binder: Binder, of: Of) -> Evaluator | None:
-    """Whether `where` accepts the binder's name, and binds what its pattern binds; None: always."""
+    """Build an evaluator that tests a binder's `where` and binds its pattern's names.
+
+    Returns None if the binder has neither.
+    """
     where = None if binder.where is None else of(binder.where)
     lets = [(name, of(value)) for name, value in binder.lets]
     if where is None and not lets:
@@ -133,11 +136,11 @@ def acceptance(binder: Binder, of: Of) -> Evaluator | None:
     return accept
 
 
-# --- terms over choices ------------------------------------------------------------
+# --- quantified expressions ------------------------------------------------------------
 
 
 def quantified_evaluator(term: Quantified, of: Of) -> Evaluator:
-    """The meaning of a quantifier, count, sum, comprehension or `the`."""
+    """Build the evaluator of a quantifier, count, sum, comprehension or `the`."""
     match term:
         case Forall():
             refuted = decider(term.binders, of(term.body), False, of)
@@ -161,9 +164,12 @@ def _each(walk: Choices, body: Evaluator, frame: Frame) -> Iterable[Any]:
 
 
 def decider(binders: Sequence[Binder], body: Evaluator, deciding: bool, of: Of) -> Evaluator:
-    """Whether the body is `deciding` for some choice; the first such choice stays in the frame.
+    """Build an evaluator that is true if `body` equals `deciding` for some choice of the binders.
 
-    Members have no order: one without a value is an error only if no other one decides.
+    The first such choice stays bound in the frame.
+
+    The members of a sort have no order, so a member for which the body is undefined causes an error
+    only if no other member decides the result.
     """
     if not binders:
         return body if deciding else lambda frame: not body(frame)

@@ -1,4 +1,4 @@
-"""The meanings of terms over sets, bags, sequences and maps.
+"""Evaluates expressions over sets, bags, sequences and maps.
 
 Sets and bags are kept ascending, so every result that might not be is sorted.
 """
@@ -42,7 +42,7 @@ Container: TypeAlias = _Literal | _Question | _Sequence
 
 
 def container_evaluator(term: Container, of: Of) -> Evaluator:
-    """The meaning of a term that makes, asks or takes apart a collection."""
+    """Build the evaluator of an expression that constructs, queries or indexes a collection."""
     match term:
         case SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
             return _literal(term, of)

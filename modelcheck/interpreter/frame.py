@@ -1,4 +1,4 @@
-"""What a term is evaluated in, and how an evaluation without a value ends."""
+"""The interpreter's evaluation environment, and its exception for runtime errors."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ from modelcheck.source import Span
 
 @define(eq=False)
 class Frame:
-    """
+    """The environment in which an expression is evaluated: the state and the bound names.
+
     state   the state that variables are read in
     names   the bound names; flat, since names are unique in scope
     after   the state after the step, None where there is no step
@@ -29,14 +30,14 @@ class Frame:
     result: tuple[Value, ...] = ()
 
 
-# `Any` and not `Value`: that a value has the form of its term's type is the resolver's
-# promise, and spelling it out in casts would bury the meaning.
+# `Any` and not `Value`: the resolver guarantees that a value matches its expression's type,
+# and repeating that in casts would obscure the semantics.
 Evaluator: TypeAlias = Callable[[Frame], Any]
 Of: TypeAlias = Callable[[Term], Evaluator]
 
 
 class Failed(Exception):
-    """An evaluation that has no value, or a step that cannot be taken."""
+    """The exception that carries a model's runtime error out of the interpreter."""
 
     def __init__(self, failure: Failure) -> None:
         super().__init__(failure.reason)
@@ -44,12 +45,15 @@ class Failed(Exception):
 
 
 def undefined(reason: str, span: Span | None) -> Failed:
-    """To be raised where a term has no value."""
+    """Return the exception to raise for an expression whose value is undefined."""
     return Failed(Failure("undefined", reason, span))
 
 
 def slot(key: Type, index: Value, index_type: Type, span: Span | None) -> int:
-    """The position of an index among the values of a key's type; undefined if it is none."""
+    """Return the position of `index` among the values of the type `key`.
+
+    Raises Failed if it is not one of them.
+    """
     position = key_positions(key).get(index)
     if position is not None:
         return position
@@ -57,5 +61,5 @@ def slot(key: Type, index: Value, index_type: Type, span: Span | None) -> int:
 
 
 def no_key(key: Type, index: Value, index_type: Type, span: Span | None) -> Failed:
-    """To be raised for an index that is none of the values of a key's type."""
+    """Return the exception to raise for an index that is not a value of the key type."""
     return undefined(no_key_message(key, index, index_type), span)

@@ -1,7 +1,7 @@
-"""Markers in a step: `call`, `return`, `abandon`, as events of the history.
+"""Executes the `call`, `return` and `abandon` markers, which add events to the call history.
 
-Each changes the history at once, in the order of the text; the step's updates
-happen in any case together.
+Each marker changes the history immediately, in source order, whereas the step's updates all take
+effect together.
 """
 
 from __future__ import annotations
@@ -26,22 +26,35 @@ Marker: TypeAlias = CallOperation | ReturnOperation | AbandonOperation
 
 
 class Tracker(Protocol):
-    """What markers need of `histories.numbering`, which itself runs statements."""
+    """The interface through which markers update the history of operation calls and returns.
+
+    `histories/numbering.py` implements it, and cannot be imported here because it runs statements
+    itself.
+    """
 
     claims: tuple[Claim, ...]
 
-    def kind(self, type_: Type) -> int: ...
-    def position(self, claim: str, operation: str) -> tuple[int, int]: ...
-    def holder(self, number: int, caller: Caller) -> int | None: ...
-    def after(self, number: int, event: Event) -> int: ...
+    def kind(self, type_: Type) -> int:
+        """Return the number that identifies a caller's or result's type in history events."""
+
+    def position(self, claim: str, operation: str) -> tuple[int, int]:
+        """Return the indices of the named consistency claim and of its named operation."""
+
+    def holder(self, number: int, caller: Caller) -> int | None:
+        """Return the claim on whose object the caller has an open operation, or None."""
+
+    def after(self, number: int, event: Event) -> int:
+        """Return the number of the history that follows history `number` and `event`."""
 
 
 def marker_execution(
     statement: Marker, of: Of, tracker: Tracker | None, returned: set[int]
 ) -> Execution:
-    """What the marker does; without a tracker only what a step returns is kept.
+    """Build the function that executes a `call`, `return` or `abandon` marker.
 
-    returned  gets the position of each claim of whose object an operation returns
+    Without a tracker, only the step's return value is recorded.
+
+    returned  collects the position of each claim on whose object an operation returns
     """
     match statement:
         case ReturnOperation():
@@ -118,7 +131,10 @@ def _abandon(statement: AbandonOperation, of: Of, tracker: Tracker) -> Execution
 def _follow(
     event: Event, span: Span | None, tracker: Tracker, frame: Frame, written: Written
 ) -> int:
-    """The history goes on; the number of what it was before. Raises Failed, with the place."""
+    """Extend the step's history by an event, and return the previous history's number.
+
+    Raises Failed, located at `span`.
+    """
     before = written.history
     if before is None:
         before = frame.state[-1]  # type: ignore[assignment]

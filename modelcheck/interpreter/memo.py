@@ -1,4 +1,4 @@
-"""Values that are computed once for all states that agree in what they depend on.
+"""Memoizes expression values across states that agree on the variables that are read.
 
 A step changes few variables, so most `let`s and invariants have the value they had before it.
 """
@@ -14,11 +14,14 @@ from modelcheck.model.terms import Call, Function, Next, Read, Result, Term
 from modelcheck.model.visit import walk
 
 _MOST = 20_000
-"""So many values of one term are kept."""
+"""The maximum number of cached values per expression."""
 
 
 class MemoizingEvaluators(Evaluators):
-    """The same meanings. Failures are not remembered, nor is what speaks of a step."""
+    """Evaluators that cache the values of functions and of state properties.
+
+    Runtime errors are not cached, nor are expressions that refer to a step.
+    """
 
     def __init__(self) -> None:
         super().__init__()
@@ -28,12 +31,15 @@ class MemoizingEvaluators(Evaluators):
         return self._remembered(super()._build_function(function), function.body)
 
     def of_state(self, term: Term) -> Evaluator:
-        """The meaning of a term without free names."""
+        """Build a memoizing evaluator for an expression without free names."""
         meaning = self._remembered(self.of(term), term)
         return lambda frame: meaning(Frame(frame.state, {}, frame.after, frame.result))
 
     def _remembered(self, meaning: Evaluator, term: Term) -> Evaluator:
-        """For frames that have the term's free names, in one order, and no others."""
+        """Wrap an evaluator in a cache keyed by the variables read and the bound names.
+
+        Frames must bind exactly the expression's free names, always in the same order.
+        """
         reads = self._read_by(term)
         if None in reads:
             return meaning
@@ -52,7 +58,7 @@ class MemoizingEvaluators(Evaluators):
         return remembered
 
     def _read_by(self, term: Term) -> set[int | None]:
-        """The positions of the variables that it may read; None stands for the step."""
+        """Return the positions of the variables that `term` may read; None stands for the step."""
         if id(term) not in self._reads:
             reads: set[int | None] = set()
             for each in walk(term, called=False):

@@ -1,14 +1,12 @@
-"""The next state from the old one and what a step writes.
+"""Computes the next state from the old state and the writes of a step.
 
-All writes count from the old state, with the volatile variables of whoever is
-lost reset first. Writes to one place combine: numbers and bags add up, a set
-loses all that is removed and then gains all that is added. A second write that
-does not combine is `two-writes`. What is written is judged at the end, on the
-values after the step.
+All writes are relative to the old state, after the volatile variables of lost owners have been
+reset. Writes to one place combine: numbers and bags add up, and a set first loses everything that
+is removed and then gains everything that is added. A second write that does not combine is the
+runtime error `two-writes`. Bounds are checked last, on the values after the step.
 
-The first failure in this order is the step's: a place that is not there or a
-second write, write by write in the order of execution; then a value that does
-not fit, place by place in the order of their first writes.
+A step reports its first runtime error in this order: a missing place or a conflicting write, in the
+order of execution; then a value out of bounds, in the order of each place's first write.
 """
 
 from __future__ import annotations
@@ -33,15 +31,15 @@ from modelcheck.model.variables import Owner
 from modelcheck.source import Span
 
 Step: TypeAlias = "str | tuple[Value, Type]"
-"""Into a value: by the name of a field, or by a key or index (and how to show it)."""
+"""One step of a path into a value: a field name, or a key or index with its type."""
 
 
 class Write(NamedTuple):
-    """One update as it was executed.
+    """One executed update statement: its target, its operator and the evaluated value.
 
-    member, slot  of a variable of an `each` group, and its position there
+    member, slot  for a variable of an `each` group, the member and its position in the group
     path          fields and keys into the variable's value
-    value         by the operator: the new value, or what is added or removed
+    value         the new value for `:=`, or else the value to add or remove
     fits          None if the place's type has no bounds that a value could leave
     """
 
@@ -63,12 +61,12 @@ class _Target(NamedTuple):
     path: tuple[int, ...]
 
     def covers(self, other: _Target) -> bool:
-        """Whether the other place is this one, or inside it."""
+        """Return true if the other place equals this one or is nested inside it."""
         return self[:2] == other[:2] and other.path[: len(self.path)] == self.path
 
 
 def write_all(base: State, writes: Sequence[Write]) -> State:
-    """The state in which all writes have happened. Raises Failed."""
+    """Apply all writes of a step to a state, and return the new state. Raises Failed."""
     groups: dict[_Target, list[Write]] = {}
     for write in writes:
         target, _ = _resolve(base, write)
@@ -84,7 +82,7 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
             _put(after, target, _combined(_get(base, target), group))
     for group in groups.values():
         if group[0].fits is not None:
-            # An assignment around this one may have put another form there.
+            # An assignment around this one may have put another variant there.
             now, type_ = _resolve(after, group[0])
             _judge(type_, _get(after, now), group[0])
     return tuple(after)
@@ -94,7 +92,7 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
 
 
 def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
-    """Where the place is, and its type: a field's is that of the form which the value has."""
+    """Return a write's target and its type; a field's type depends on the current variant."""
     variable = write.place.variable
     if not write.path:
         return _Target(variable.position, write.slot, ()), variable.type
@@ -110,7 +108,7 @@ def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
 
 
 def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -> tuple[int, Type]:
-    """Where one step of a path leads: the index in Python's tuple, and the type there."""
+    """Follow one step of a path into a value; return the tuple index and the type there."""
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(at, AtField)
         form = type_.forms[value[0]]
@@ -150,7 +148,7 @@ def _replaced(whole: Any, path: tuple[int, ...], value: Any) -> Any:
 
 
 def place_name(write: Write) -> str:
-    """A written place as a trace names it: `n1.role`, `store.value`, `network.acks[n1]`."""
+    """Return the display name of a write's target: `n1.role`, `network.acks[n1]`."""
     variable = write.place.variable
     owner = variable.owner.name
     if write.member is not None and variable.owner.key is not None:
@@ -180,7 +178,7 @@ def _combinable(first: Write, at: _Target, second: Write, where: _Target) -> Non
 
 
 def _agree(outer: Write, inner: Write) -> bool:
-    """Whether the value assigned to a place has, inside, the value assigned there."""
+    """Return true if the outer assignment's value contains the inner assignment's value."""
     type_, value, covered = outer.place.type, outer.value, len(outer.path)
     try:
         for at, step in zip(inner.place.path[covered:], inner.path[covered:], strict=True):
@@ -220,7 +218,7 @@ def _judge(type_: Type, value: Any, write: Write) -> None:
 
 
 def reset(state: State, position: int, slots: Sequence[int] | None, initial: Value) -> State:
-    """The state with a variable back at its initial value; `slots`: only these members."""
+    """Return the state with one variable set to `initial`; `slots` limits this to some members."""
     old: Any = state[position]
     new = initial
     if slots is not None:
@@ -230,9 +228,9 @@ def reset(state: State, position: int, slots: Sequence[int] | None, initial: Val
 
 @define(eq=False)
 class Written:
-    """What the statements of a step have asked for so far.
+    """The effects that a step's statements have collected, before they are applied to the state.
 
-    touched   the owner (and member) of each write, the first of them being the process
+    touched   the owner (and member) of each write; the first determines the acting process
     lost      owners, and members (None: all), whose volatile variables are reset
     returned  what the step's operation returned, and where
     events    calls, returns and abandoned operations, in order

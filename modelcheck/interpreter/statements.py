@@ -1,8 +1,7 @@
-"""What the statements of a step do: guards decide, updates write.
+"""Executes the statements of a step: evaluates its guards, and collects its writes.
 
-Executing a block evaluates its terms in the old state, in the order of the
-text, and collects what the step writes; nothing changes yet. `interpreter/next_state.py` turns
-the collection into the next state.
+Executing a block evaluates its expressions in the old state, in source order, and collects the
+writes without applying them. `interpreter/next_state.py` turns them into the next state.
 """
 
 from __future__ import annotations
@@ -40,10 +39,10 @@ from modelcheck.source import Span
 
 
 class Statements:
-    """The executions of the statements of one model, each built once.
+    """Compiles a model's statements to Python closures that collect a step's writes.
 
-    tracker   of the histories of calls and returns; None if nobody asks for them
-    returned  positions of the claims of whose objects an operation has returned
+    tracker   tracks the histories of calls and returns; None if they are not needed
+    returned  the positions of the claims on whose objects an operation has returned
     """
 
     def __init__(self, evaluators: Evaluators, tracker: Tracker | None = None) -> None:
@@ -52,7 +51,7 @@ class Statements:
         self._effects: dict[int, tuple[Effect, Execution]] = {}
 
     def block(self, statements: Sequence[Statement]) -> Execution:
-        """The statements one after the other."""
+        """Build a function that executes the statements in order."""
         executions = [self._build(statement) for statement in statements]
 
         def execute(frame: Frame, written: Written) -> None:
@@ -126,7 +125,7 @@ class Statements:
 
 
 def guard_evaluator(statement: Statement, evaluators: Evaluators) -> Evaluator:
-    """A guard's condition; a `let` between guards binds, and lets pass."""
+    """Build the evaluator of a guard; a `let` between guards binds its name and is true."""
     match statement:
         case Guard():
             return evaluators.of(statement.condition)

@@ -1,13 +1,12 @@
-"""The meaning of a term: a function from frames to values.
+"""Compiles expressions to evaluators: Python functions from a frame to a value.
 
-Denotational: a term's meaning is put together from the meanings of its parts,
-once, and then applied to as many frames as there are states. Connectives, `if`
-and quantifiers stop early, left to right and in domain order; everything else
-evaluates all its parts from left to right. A term without a value raises
+An expression's evaluator is composed once from those of its operands, and then applied to a frame
+for each state. Connectives, `if` and quantifiers short-circuit, from left to right and in domain
+order; everything else evaluates all operands from left to right. An undefined expression raises
 `Failed`.
 
-This file has reading, unions, connectives and numbers; `containers` and
-`choices` have the rest.
+This file covers variables, unions, connectives and numbers. `interpreter/containers.py` and
+`interpreter/choices.py` cover the rest.
 """
 
 from __future__ import annotations
@@ -82,9 +81,9 @@ from modelcheck.model.values import NONE, key_positions, values_of
 
 
 class Evaluators:
-    """The meanings of the terms and functions of one model, each built once.
+    """Builds and caches the evaluators of one model's expressions and functions.
 
-    Keyed by identity: to compare two terms is to walk them.
+    The cache is keyed by identity, because comparing two expressions would traverse both.
     """
 
     def __init__(self) -> None:
@@ -92,15 +91,15 @@ class Evaluators:
         self._calls: dict[int, tuple[Function, Evaluator]] = {}
 
     def of(self, term: Term) -> Evaluator:
-        """The term's meaning."""
+        """Return the evaluator of an expression, building it on first use."""
         known = self._terms.get(id(term))
         if known is None:
-            # The term is kept beside its meaning, so that no other can get its id.
+            # Keep the expression alive with its evaluator, so that its id is not reused.
             known = self._terms[id(term)] = (term, self._build(term))
         return known[1]
 
     def of_function(self, function: Function) -> Evaluator:
-        """The meaning of a function's body, in a frame that has its parameters."""
+        """Return the evaluator of a function's body, for a frame that binds its parameters."""
         known = self._calls.get(id(function))
         if known is None:
             known = self._calls[id(function)] = (function, self._build_function(function))
@@ -312,7 +311,10 @@ def _make(term: Make, of: Of) -> Evaluator:
 
 
 def field_checker(form: Form, name: str, value: Term) -> BoundsChecker | None:
-    """What judges the value put into a form's field; None if the form has no such field."""
+    """Build the bounds check for a value assigned to a variant's field.
+
+    Returns None if the variant has no such field, or if every value fits.
+    """
     index = form.position(name)
     if index is None:
         return None
@@ -334,7 +336,7 @@ def _item(term: Item, of: Of) -> Evaluator:
 
 
 def position_in(union: Union, name: str) -> list[int | None]:
-    """For each form of a union, where its field `name` is in a value; None if it has none."""
+    """Return, for each variant of a union, the tuple index of its field `name`, or None."""
 
     def place(form: Form) -> int | None:
         index = form.position(name)

@@ -1,1 +1,1 @@
-"""The slow engine: a plain search in Python, against which the others are tested."""
+"""The reference engine: a slow, plain Python search against which the others are tested."""

@@ -1,4 +1,4 @@
-"""The referee: a check in, an outcome out, by the slow and obvious way."""
+"""The entry point of the reference engine, which runs one check by a plain Python search."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def check(
     until: Sequence[str] = (),
     deadline: Deadline | None = None,
 ) -> Outcome:
-    """What a search of the check's model finds.
+    """Run a check with the reference engine, and return its outcome.
 
     keep_going  search everything, even when all that the check lists is decided
     progress    called now and then with the counts so far; it may end the search

@@ -1,10 +1,9 @@
-"""Fair components: where a run can stay for ever without being unfair.
+"""Finds fair components: sets of states in which a fair run can stay for ever.
 
-A fairness instance is a fair action with values for the arguments it is asked
-for. It is enabled in a state, and taken on an edge, only by steps that change
-more than ghosts (see `model.stuttering`). A run is unfair if from some point
-on an instance is never taken although it is always enabled (weak) or enabled
-again and again (strong).
+A fairness instance is a fair action with values for its `per` arguments. Only steps that change
+more than ghost variables enable or take it (see `model/stuttering.py`). A run is unfair if from
+some point on an instance is never taken although it is always enabled (weak fairness) or infinitely
+often enabled (strong fairness).
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from modelcheck.results.lasso import FairInstance, Taken
 
 @frozen(eq=False)
 class FairGraph:
-    """A whole graph with fairness.
+    """A complete state graph whose edges are labelled with fairness instances.
 
     edges    for each state its steps, sorted, each with the number of the instance that takes it
     enabled  for each state the numbers of the instances enabled there
@@ -33,16 +32,16 @@ class FairGraph:
     enabled: Sequence[frozenset[int]]
 
     def steps(self, state: int) -> Sequence[Taken]:
-        """See Fair."""
+        """Return a state's outgoing edges, sorted, each with its fairness instance or None."""
         return self.edges[state]
 
     def enabled_in(self, state: int) -> frozenset[int]:
-        """See Fair."""
+        """Return the numbers of the fairness instances that are enabled in a state."""
         return self.enabled[state]
 
 
 def with_fairness(graph: Graph, model: Model) -> FairGraph:
-    """The graph with the fairness of the model's actions."""
+    """Label a state graph's edges with the fairness instances of the model's actions."""
     numbers: dict[FairInstance, int] = {}
     edges = []
     for source, steps in polling(enumerate(graph.edges)):
@@ -73,7 +72,7 @@ def fair_components(fair: FairGraph, states: Iterable[int]) -> list[list[int]]:
     """The largest strongly connected sets among the states in which a run can stay fairly.
 
     After Emerson and Lei 1987: a component that starves a weak instance starves it in
-    every part; one that starves a strong instance may be fair where that is not enabled.
+    every subset; one that starves a strong instance may be fair where that is not enabled.
     """
     found = []
     waiting = [sorted(states)]
@@ -92,7 +91,11 @@ def fair_components(fair: FairGraph, states: Iterable[int]) -> list[list[int]]:
 
 
 def starved(fair: FairGraph, component: Sequence[int]) -> tuple[set[int], set[int]]:
-    """The weak and strong instances that a run through all of the component does not take."""
+    """Return the weak and the strong fairness instances that a component treats unfairly.
+
+    No edge inside it takes them, although they are enabled in all of its states (weak) or in some
+    (strong).
+    """
     inside = set(component)
     taken = {i for s in component for edge, i in fair.edges[s] if edge.target in inside}
     always = frozenset.intersection(*(fair.enabled[state] for state in component))

@@ -1,4 +1,4 @@
-"""Whether one given lasso violates a liveness property. Fairness is a separate question."""
+"""Checks whether one given lasso violates a liveness property, without regard to fairness."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from modelcheck.results.trace import Trace
 
 
 def lasso_violates(semantics: Semantics, trace: Trace, liveness: Liveness) -> bool:
-    """Whether the run that repeats the trace's loop for ever violates a line of the property.
+    """Return true if the run that repeats the trace's loop for ever violates the property.
 
     A line that is undefined in a state of the trace does not count as violated.
     Cost: each line is evaluated in each state, for each choice of its `forall` variables.

@@ -1,10 +1,10 @@
 """Checks liveness under fairness on the complete graph.
 
-Slow and obvious: for every obligation, and every choice of its binders, first
-whether it *blocks* (the goal is owed and no path of actions leads to it), and
-if none does, whether it *livelocks* (some fair run never gets there).
-Stuttering is always possible, so a state in which nothing fair is enabled is
-enough for a livelock.
+This is the slow and obvious algorithm. For every obligation and every choice of its bound
+variables, it first tests whether the obligation *blocks*: the goal is pending, and no fault-free
+path leads to it. If none blocks, it tests whether one *livelocks*: some fair run never reaches the
+goal. Stuttering is always possible, so a state in which no fair action is enabled is enough for a
+livelock.
 """
 
 from __future__ import annotations
@@ -34,14 +34,14 @@ from modelcheck.results.trace import Trace
 
 
 class NoValue(Exception):
-    """A predicate of an obligation has no value in some state; the error is noted."""
+    """A liveness predicate is undefined in some state; the runtime error has been recorded."""
 
 
 @frozen(eq=False)
 class View:
-    """The states as the obligations see them: the model's own, or mapped to an abstract one.
+    """The states on which liveness is evaluated: the model's own, or their refinement images.
 
-    of     the meanings of the obligations' terms
+    of     builds the evaluators of the obligations' expressions
     where  the property that is evaluated, for runtime errors
     """
 
@@ -60,16 +60,20 @@ class _Claim:
     goal: Sequence[bool]
 
     def owed(self, run: Exploration) -> PendingGraph:
-        """The graph of what it owes; made when it is needed, since there may be many claims."""
+        """Build the product graph that tracks where this claim is pending.
+
+        It is built on demand, since there may be many claims.
+        """
         return owed_graph(run.graph, self.obligation, self.premise, self.goal)
 
     def broken(self, verdict: Verdict, steps: int, trace: Trace) -> Broken:
+        """Return a violation of this claim with the given verdict and trace."""
         assert verdict is Verdict.BLOCKS or verdict is Verdict.LIVELOCKS
         return Broken(verdict, steps, trace, self.obligation, self.binding)
 
 
 def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> PropertyResult:
-    """The finding for a liveness property."""
+    """Check one liveness property on the explored graph, and return its result."""
     if run.outside:
         why_open = Undecided.CONSTRAINED
     if why_open is not None:
@@ -84,7 +88,7 @@ def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) ->
 
 
 def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View) -> Broken | None:
-    """The obligation that blocks soonest; if none blocks, the one that livelocks soonest.
+    """Return the liveness violation to report: the nearest block, else the nearest livelock.
 
     Raises NoValue.
     """
@@ -100,7 +104,10 @@ def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View
 
 
 def _claims(run: Exploration, obligation: Obligation, view: View) -> Iterator[_Claim | None]:
-    """The obligation for every choice of its binders; None, and an error, where it is undefined."""
+    """Yield a claim for each choice of the obligation's bound variables.
+
+    Where a predicate is undefined, record the runtime error and yield None.
+    """
     nowhere = Frame((), {})
     for _ in choices(obligation.binders, view.of)(nowhere):
         names = dict(nowhere.names)
@@ -116,7 +123,7 @@ def _claims(run: Exploration, obligation: Obligation, view: View) -> Iterator[_C
 
 
 def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) -> list[bool] | None:
-    """The predicate's value in every state; None, and an error, if it has none somewhere."""
+    """Evaluate a predicate in every state; if undefined anywhere, record that and return None."""
     holds, graph = view.of(term), run.graph
     truth: list[bool] = []
     for number, state in polling(enumerate(view.states)):
@@ -131,7 +138,7 @@ def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) ->
 
 
 def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
-    """Whether the goal is owed somewhere from where no path of actions leads to it."""
+    """Return a violation if the goal is pending in a state from which it cannot be reached."""
     open_ = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
     if len(open_) == len(run.graph.states):
         return None
@@ -151,12 +158,12 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
 
 
 def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
-    """Whether a fair run can owe the goal for ever."""
+    """Return a violation if a fair run can leave the goal pending for ever."""
     owed = claim.owed(run)
     fair = with_fairness(owed.graph, run.semantics.model)
     must_visit = None
     if claim.obligation.kind == "eventually always":
-        # Not to settle on the goal is to leave it again and again.
+        # The property fails if the goal is false infinitely often.
         must_visit = frozenset(n for n, base in enumerate(owed.base) if not claim.goal[base])
         components = [
             component

@@ -1,8 +1,8 @@
 """The product of the state graph with a pending obligation.
 
-`p ~> q` needs one bit beside the state: set where p holds and q does not,
-cleared where q holds. `eventually g` needs one too: not yet. The other two
-forms can be told from the state alone.
+`p ~> q` needs one extra bit per state, which is set where p holds and q does not, and cleared where
+q holds. `eventually g` needs one too, which is set until g has held. For the other two kinds of
+obligation, the state alone is enough.
 """
 
 from __future__ import annotations
@@ -17,10 +17,11 @@ from modelcheck.results.graph import Graph
 
 @frozen(eq=False)
 class PendingGraph:
-    """
+    """The product of the state graph with a bit that says whether a liveness goal is pending.
+
     graph  the model's graph, with a state once for each value of the bit it is reached with
-    base   for each state of it the number in the model's own graph
-    owed   for each whether the goal is owed there (and therefore does not hold)
+    base   for each state of the product, its number in the model's own graph
+    owed   for each state of the product, whether the goal is pending there
     """
 
     graph: Graph
@@ -31,7 +32,10 @@ class PendingGraph:
 def owed_graph(
     graph: Graph, obligation: Obligation, premise: Sequence[bool], goal: Sequence[bool]
 ) -> PendingGraph:
-    """For the values of the premise and the goal in each state of the graph."""
+    """Build the product graph that tracks where a liveness obligation is pending.
+
+    `premise` and `goal` give the values of its predicates in each state of `graph`.
+    """
     match obligation.kind:
         case "always eventually":
             return PendingGraph(graph, range(len(goal)), [not met for met in goal])
@@ -46,7 +50,7 @@ def owed_graph(
 
 
 def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:
-    """The states with a bit: `first` before the run, then by `arrive(bit, state)`."""
+    """Build the product with a bit that starts as `first` and is updated by `arrive`."""
     product, base, owed = Graph(), list[int](), list[bool]()
     numbers: dict[tuple[int, bool], int] = {}
 

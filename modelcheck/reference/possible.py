@@ -1,4 +1,4 @@
-"""`always possible P`: from every reachable state, actions alone can lead to P."""
+"""Checks `always possible P`: from every reachable state, some fault-free path leads to P."""
 
 from __future__ import annotations
 
@@ -19,9 +19,11 @@ from modelcheck.results.reasons import Reason, Undecided, in_property
 def check_always_possible(
     run: Exploration, each: AlwaysPossible, why_open: Reason | None
 ) -> PropertyResult:
-    """The finding; where it fails, the shortest trace to a state from which P is out of reach.
+    """Check an `always possible P` property on the explored graph, and return its result.
 
-    Beyond a constraint nothing is known: it may be possible there, so that it holds is left open.
+    A failure comes with the shortest trace to a state from which P is unreachable. P may be
+    reachable through states outside the constraint, so if there are any, a property that does not
+    fail is undecided.
     """
     if why_open is not None:
         return PropertyResult(each.name, "always possible", Verdict.UNDECIDED, reason=why_open)

@@ -1,4 +1,7 @@
-"""The conditions of a rank, judged in one state of a finite instance. See `model.rank`."""
+"""Checks the conditions of a ranking function in one state of a finite instance.
+
+See `model/rank.py` for the conditions.
+"""
 
 from __future__ import annotations
 
@@ -16,15 +19,15 @@ from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.rank import FailedCondition
 
 Helper: TypeAlias = tuple[str, tuple[Value, ...]]
-"""A fairness instance: the action that stands for it, and the arguments after `per`."""
+"""A fairness instance: the name of its representative action, and its `per` arguments."""
 
 
 @frozen
 class Breach:
-    """How a condition fails in a state.
+    """A violation of one of a ranking function's proof conditions in a concrete state.
 
-    step     with which, if it is about steps
-    helpers  the fair actions that help there, reliable or not
+    step     the violating step, if the condition is about steps
+    helpers  the fair actions that make progress in that state, reliable or not
     """
 
     failed_condition: FailedCondition
@@ -33,21 +36,25 @@ class Breach:
 
 
 class RankChecker:
-    """Of a ranking, given which fair actions are reliable.
+    """Evaluates a ranking function's proof conditions in concrete states.
 
-    names  the choice of what its line binds that is being judged
+    names     the current values of the obligation's bound variables
+    reliable  the fair actions that the proof relies on, each with its level
     """
 
     def __init__(self, semantics: Semantics, ranking: Ranking, reliable: Reliable) -> None:
         self.semantics, self.ranking, self.reliable = semantics, ranking, reliable
         self.names: dict[str, Value] = {}
         self.choices = choices(ranking.obligation.binders, semantics.evaluators.of)
-        # The meanings of terms are kept by identity.
+        # Evaluators are cached by the identity of an expression, so build each expression once.
         self.owed, self.reached, self.changes = ranking.owed, ranking.reached, ranking.changes
         self.demands, self.false = ranking.demands, Not(ranking.obligation.goal)
 
     def breach(self, condition: Condition, state: State) -> Breach | None:
-        """None if the condition is met in the state. Whether that is initial is not asked."""
+        """Return how a ranking condition is violated in a state, or None if it holds there.
+
+        The state need not be initial.
+        """
         for _ in self.choices(frame := Frame(state, {})):
             self.names = dict(frame.names)
             if (found := self._for_choice(condition, state)) is not None:
@@ -88,7 +95,7 @@ class RankChecker:
                         yield self._breach(condition, state, step, None, taken)
 
     def _first_change(self, state: State, after: State) -> tuple[int, bool]:
-        """How many parts stay as they are, and whether the next one falls."""
+        """Return the index of the first rank component that changes, and true if it decreases."""
         for part, terms in enumerate(self.changes):
             no_rise, no_fall = (self._holds(each, state, after) for each in terms)
             if not (no_rise and no_fall):
@@ -96,7 +103,7 @@ class RankChecker:
         return len(self.changes), False
 
     def _helping(self, state: State, level: int) -> dict[Helper, Instance]:
-        """The fairness instances that help, each with one of its steps."""
+        """Return the fairness instances whose steps all make progress, each with one such step."""
         steps: dict[Helper, list[Instance]] = {}
         for step in self.semantics.progress_steps(state):
             fairness = step.action.fairness
@@ -115,7 +122,7 @@ class RankChecker:
         return self._holds(self.reached, step.after) or (falls and part < level)
 
     def _is_due(self, most: int, state: State) -> bool:
-        """Whether some level up to this one is due."""
+        """Return true if a reliable fair action makes progress at some level up to `most`."""
         reliable = (each for each in self.reliable if each[1] <= most)
         return any(name == fair for fair, j in reliable for name, _ in self._helping(state, j))
 

@@ -1,9 +1,9 @@
-"""Whether a model, seen through a mapping, behaves as an abstract one allows.
+"""Checks `refines` in the reference engine, by mapping each state to the abstract model.
 
-Every initial state must be seen as an initial state there, and every step as a
-step of some action or fault there, or as no change. The abstract file's fault
-budgets do not count: the mapping says nothing about their counters. An instance
-there that has no value, or leaves a type, is no step.
+Every initial state must map to an abstract initial state. Every step must map to a step of an
+abstract action or fault, or to no change. The abstract model's fault budgets are ignored, because
+the mapping does not define their counters. An abstract action instance that raises a runtime error
+is not a step.
 """
 
 from __future__ import annotations
@@ -43,7 +43,10 @@ from modelcheck.results.trace import Trace
 
 
 def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None) -> PropertyResult:
-    """The finding; where it fails, the shortest trace, with the states as mapped."""
+    """Check a refinement on the explored graph, and return its result.
+
+    A failure comes with the shortest trace, including its mapped states.
+    """
     abstract = Semantics(without_budgets(each.abstract))
     mapped = _map_all(run, each)
     if mapped is None:
@@ -68,7 +71,7 @@ def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None
 
 
 def _map_all(run: Exploration, each: Refinement) -> list[State] | None:
-    """Every state as the abstract model sees it; None, and an error, where a term has no value."""
+    """Map every state; if the mapping is undefined anywhere, record that and return None."""
     mapped, complete = [], True
     for number, state in enumerate(run.graph.states):
         try:
@@ -81,7 +84,10 @@ def _map_all(run: Exploration, each: Refinement) -> list[State] | None:
 
 
 def map_state(semantics: Semantics, each: Refinement, state: State) -> State:
-    """The state as the abstract model sees it. Raises Failed where a term has no value."""
+    """Apply a refinement mapping to a state, giving the abstract model's state.
+
+    Raises Failed if the mapping is undefined.
+    """
     variables = each.abstract.variables
     pairs = zip(variables, each.mapping, strict=True)
     return tuple(_entry(semantics, v, name, term, state) for v, (name, term) in pairs)
@@ -90,7 +96,7 @@ def map_state(semantics: Semantics, each: Refinement, state: State) -> State:
 def _entry(
     semantics: Semantics, variable: Variable, name: str | None, term: Term, state: State
 ) -> Value:
-    """The value of an abstract variable, or of every member's."""
+    """Evaluate the mapping of one abstract variable; for a group, once per member."""
     key = variable.owner.key
     if key is None:
         return semantics.evaluate(term, state)
@@ -99,7 +105,7 @@ def _entry(
 
 
 def mapped_misfit(abstract: Model, state: State) -> MappedOutside | None:
-    """Why a mapped state is no state of the abstract model, None if it is one."""
+    """Return why a mapped state does not fit the abstract model's types, or None if it fits."""
     for variable, value in zip(abstract.variables, state, strict=True):
         key = variable.owner.key
         copies: Any = [value] if key is None else value
@@ -130,7 +136,7 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
             misfits[state] = mapped_misfit(model, state)
         if misfits[state] is not None:
             targets.add(depth, Target(number, reason=misfits[state]))
-            continue  # what it does next is not asked
+            continue  # an ill-typed abstract state has no steps to compare with
         if depth == 0 and not starts.has(state):
             targets.add(0, Target(number, reason=NotInitial(model.name)))
         for edge in graph.edges[number]:
@@ -149,12 +155,12 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
 
 @frozen(eq=False)
 class _Initial:
-    """The abstract model's initial states, asked one by one and never listed: they may be many."""
+    """A membership test for the abstract model's initial states, which may be too many to list."""
 
     abstract: Semantics
 
     def has(self, state: State) -> bool:
-        """Whether a state, whose values fit their types, is initial."""
+        """Return true if a state, whose values fit their types, is an abstract initial state."""
         model, nowhere = self.abstract.model, Frame((), {})
         for variable, begins, entry in zip(model.variables, model.initial, state, strict=True):
             first = self._first_values(begins, nowhere)
@@ -180,7 +186,7 @@ class _Initial:
 def _judge_its_liveness(
     run: Exploration, each: Refinement, abstract: Semantics, mapped: Sequence[State]
 ) -> PropertyResult:
-    """The abstract model's liveness properties, on the runs of this one under its fairness."""
+    """Check the abstract liveness properties on the concrete model's fair runs."""
     if run.outside:
         return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
     broken: list[tuple[str, Broken]] = []

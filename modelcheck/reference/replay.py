@@ -1,4 +1,4 @@
-"""Whether a trace is a run of a model, asked of the semantics step by step."""
+"""Validates a trace by replaying it step by step against the reference semantics."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ from modelcheck.results.trace import Step, Trace
 
 
 def replay(model: Model, trace: Trace) -> str | None:
-    """None if the trace is a run of the model; else why not: "step 3, `send`, leads elsewhere".
+    """Return None if the trace is a run of the model, or else a message that says why not.
 
-    The last step may be one that cannot be taken: then it must be enabled, and fail.
+    An example is "step 3, `send`, leads elsewhere". The last step may lack a state after it; it
+    must then be enabled and raise a runtime error.
     """
     semantics = Semantics(model)
     if not trace.states:
@@ -33,9 +34,10 @@ def replay(model: Model, trace: Trace) -> str | None:
 
 
 def retraced(model: Model, trace: Trace) -> Trace:
-    """A run of the model, with the states that its steps lead to in this process.
+    """Recompute a trace's states by replaying its steps in this process.
 
-    A state has only the number of its history of calls, and each process has its own numbers.
+    A state holds only the number of its call history, and each operating system process numbers
+    histories differently.
     """
     semantics, states = Semantics(model), [trace.states[0]]
     for step in trace.steps[: len(trace.states) - 1]:
@@ -46,7 +48,10 @@ def retraced(model: Model, trace: Trace) -> Trace:
 
 
 def with_own_histories(outcome: Outcome) -> Outcome:
-    """An outcome whose traces have other numbers for histories than its model: see `retraced`."""
+    """Return the outcome with its traces replayed to use this process's history numbers.
+
+    See `retraced`.
+    """
     model = outcome.check.model
     if model.history is None:
         return outcome

@@ -1,8 +1,8 @@
 """Checks invariants, step properties and deadlock during the search.
 
-Invariants and `reachable` in every state, step properties on every step, and,
-whatever a check names, deadlock and the four errors. Only the nearest places
-are kept.
+Invariants and `reachable` are evaluated in every state, and step properties on every step. Deadlock
+and runtime errors are always checked, whatever the check lists. Only the violations at the least
+depth are kept.
 """
 
 from __future__ import annotations
@@ -37,23 +37,27 @@ from modelcheck.results.reasons import IN_CONSTRAINT, IN_STOPS, Evaluated, Where
 
 @define(eq=False)
 class Errors:
-    """Where each kind of runtime error was found; `probed` is that of the model."""
+    """The nearest occurrences of each kind of runtime error; `probed` is `Model.probed`."""
 
     kinds: dict[str, Targets]
     probed: Probed = ()
 
     @classmethod
     def none(cls, probed: Probed = ()) -> Errors:
+        """Create an empty collection of runtime errors."""
         return cls({kind: Targets() for kind in ERROR_KINDS}, probed)
 
     def add(self, depth: int, target: Target) -> None:
-        """A target that has a failure, at a state of this depth."""
+        """Record the runtime error of `target`, whose state is at `depth`."""
         assert target.failure is not None
         failure = self.as_reported(target.failure)
         self.kinds[failure.kind].add(depth, evolve(target, failure=failure))
 
     def as_reported(self, failure: Failure) -> Failure:
-        """The failure with the kind under which it is counted; only a probe changes that."""
+        """Return the runtime error with the kind under which it is reported.
+
+        The kind differs only for an overflow of a type in `probed`.
+        """
         if failure.overflow is None:
             return failure
         kind = reported_kind(failure.kind, failure.overflow.place_type, self.probed)
@@ -68,7 +72,7 @@ class Errors:
         where: Where,
         step: Edge | None = None,
     ) -> bool | None:
-        """Whether it holds in the frame; None, and an error at the state or step, if undefined."""
+        """Evaluate a predicate in a frame; if it is undefined, record the error and return None."""
         try:
             return bool(holds(frame))
         except Failed as failed:
@@ -77,11 +81,11 @@ class Errors:
 
 
 class Safety:
-    """The answers so far.
+    """Checks safety properties during the reference search, and collects the nearest violations.
 
     violated   for each invariant and step property, by name, where it is violated
     witnessed  for each `reachable`, where it is satisfied
-    unclear    names of properties that have no value somewhere
+    unclear    the names of the properties that are undefined in some state or step
     """
 
     def __init__(self, semantics: Semantics) -> None:
@@ -121,10 +125,10 @@ class Safety:
                 targets = self.violated[each.name] = Targets()
                 self._of_states.append((each.name, _has_order(each, semantics), targets, False))
             case _:
-                pass  # judged on the whole graph
+                pass  # checked later, on the whole graph
 
     def _judging(self, action: str) -> list[tuple[StepProperty, Event | None, Evaluator, Targets]]:
-        """The step properties that speak of the action's steps, with the event that names it."""
+        """Return the step properties that apply to an action, each with its matching event."""
         return [
             (each, event, holds, targets)
             for each, holds, targets in self._of_steps
@@ -133,11 +137,14 @@ class Safety:
         ]
 
     def is_found(self, name: str) -> bool:
-        """Whether something was seen that decides a property, `deadlock` or an error."""
+        """Return true if a violation or witness was seen for the named property or error."""
         return self.steps(name) is not None
 
     def steps(self, name: str) -> int | None:
-        """How far away the nearest of it is; None if nothing was seen."""
+        """Return the distance to the nearest violation or witness for `name`, or None.
+
+        `name` is a property, a kind of runtime error, or `deadlock`.
+        """
         if name == "deadlock":
             return self.deadlocks.steps
         if name in self.errors.kinds:
@@ -148,14 +155,14 @@ class Safety:
     # --- seen by the search ---
 
     def see_constraint(self, graph: Graph, number: int) -> bool:
-        """Whether a state is within the constraint. Where that is undefined, it is an error."""
+        """Return true if a state satisfies the constraint; record an error if that is undefined."""
         if self._constraint is None:
             return True
         frame = Frame(graph.states[number], {})
         return self.errors.ask(self._constraint, frame, graph, number, IN_CONSTRAINT) is True
 
     def see_state(self, graph: Graph, number: int) -> None:
-        """A state that was just discovered."""
+        """Check the state properties in a newly discovered state."""
         frame, depth = Frame(graph.states[number], {}), graph.depths[number]
         for name, holds, targets, wanted in self._of_states:
             answer = self.errors.ask(holds, frame, graph, number, in_property(name))
@@ -165,7 +172,7 @@ class Safety:
                 targets.add(depth, Target(number))
 
     def see_step(self, graph: Graph, source: int, name: str, edge: Edge) -> None:
-        """A step that was taken, of the action `name`."""
+        """Check the step properties on a step of the action `name`."""
         for each, event, holds, targets in self._steps_of[name]:
             if each.reads_result and not edge.result:
                 continue
@@ -177,7 +184,7 @@ class Safety:
                 targets.add(graph.depths[source], Target(source, edge))
 
     def see_failure(self, graph: Graph, source: int, instance: Instance, action: int) -> None:
-        """An instance that cannot be taken, or of which it is not known whether it is enabled."""
+        """Record the runtime error that an action instance raised in its guards or updates."""
         step, where = None, None
         if instance.enabled:
             fault = int(instance.action.fault)
@@ -195,7 +202,7 @@ class Safety:
         self.errors.add(graph.depths[source], Target(source, step, instance.failure, where))
 
     def see_rest(self, graph: Graph, number: int) -> None:
-        """A state without a step of an action that changes anything."""
+        """Record a deadlock in a state that no action changes, unless `stops` holds there."""
         if self._stops is not None:
             frame = Frame(graph.states[number], {})
             answer = self.errors.ask(self._stops, frame, graph, number, IN_STOPS)
@@ -205,7 +212,7 @@ class Safety:
 
 
 def step_frame(before: State, edge: Edge, after: State, event: Event | None) -> Frame:
-    """What a property of a step is evaluated in."""
+    """Build the frame for evaluating a step property: both states, and the step's arguments."""
     names: dict[str, Value] = {}
     if event is not None:
         for name, argument in zip(event.names, edge.arguments, strict=True):
@@ -215,7 +222,7 @@ def step_frame(before: State, edge: Edge, after: State, event: Event | None) -> 
 
 
 def _has_order(each: Claim, semantics: Semantics) -> Evaluator:
-    """Whether the operations so far can be put in an order."""
+    """Build an evaluator that is true if the history so far satisfies the consistency claim."""
     tracker = semantics.tracker
     assert tracker is not None, "a model with a claim has a history"
     number = [claim.name for claim in tracker.claims].index(each.name)
@@ -223,13 +230,13 @@ def _has_order(each: Claim, semantics: Semantics) -> Evaluator:
 
 
 def _in_state(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
-    """As `all_of`, for lines that speak of one state."""
+    """Build a memoizing evaluator for the conjunction of a state property's lines."""
     evaluators = [semantics.evaluators.of_state(part) for part in parts]
     return lambda frame: all(holds(frame) for holds in evaluators)
 
 
 def all_of(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
-    """Whether all lines of a property hold, asked from the first to the last."""
+    """Build an evaluator for the conjunction of a property's lines, evaluated in order."""
     evaluators = [semantics.evaluators.of(part) for part in parts]
     if len(evaluators) == 1:
         return evaluators[0]
@@ -237,7 +244,7 @@ def all_of(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
 
 
 def first_violated(parts: Sequence[Term], semantics: Semantics, frame: Frame) -> Term | None:
-    """The first of the lines that is false; None if they are all true, or there is only one."""
+    """Return a property's first false line; None if all are true or it has only one line."""
     if len(parts) == 1:
         return None
     return next((part for part in parts if not semantics.evaluators.of(part)(frame)), None)

@@ -1,8 +1,8 @@
-"""Breadth first, level by level, over the semantics.
+"""The reference engine's breadth-first search, which builds the state graph level by level.
 
-A level is all states of one depth. It is expanded as a whole: states are judged
-when they are discovered, steps while their level is expanded. Between levels
-the search asks whether it may end.
+A level is the set of states at one depth, and is expanded as a whole. States are checked when they
+are discovered, and steps while their level is expanded. Between levels the search tests whether it
+may stop.
 """
 
 from __future__ import annotations
@@ -28,15 +28,15 @@ from modelcheck.results.progress import Progress, Reports, Snapshot
 
 @define(eq=False)
 class Exploration:
-    """What a search has seen.
+    """The result of a reference search: the state graph, its counts and its safety violations.
 
-    depth       how many levels have states within the constraint
-    outside     how many of the graph's states violate it
-    unchecked   how many were found, but a limit came before they were checked: 0 or 1. Such a
-                state is not `inside`, and counts nowhere
-    no_initial  states of which `init` does not say whether they are initial, and why
+    depth       the number of levels that have states within the constraint
+    outside     the number of the graph's states that violate the constraint
+    unchecked   the number of states (0 or 1) found but not checked before a limit was reached. Such
+                a state is not `inside`, and is in no count
+    no_initial  candidate initial states in which `init` raised a runtime error, with that error
     complete    every state was expanded
-    limits      the limits that stopped it, as clauses
+    limits      the limits that stopped the search
     """
 
     semantics: Semantics
@@ -55,11 +55,12 @@ class Exploration:
 
     @property
     def distinct(self) -> int:
+        """The number of distinct checked states that satisfy the constraint."""
         return len(self.graph.states) - self.outside - self.unchecked
 
     @property
     def stats(self) -> Stats:
-        """The counts so far."""
+        """The search's counts of states and steps so far, and its elapsed time."""
         names = (action.name for action in self.semantics.model.actions)
         return Stats(
             self.distinct,
@@ -78,9 +79,9 @@ def explore(
     progress: Progress | None = None,
     deadline: Deadline | None = None,
 ) -> Exploration:
-    """The states reachable within the limits, judged; up to the level in which `decided` says so.
+    """Search the reachable states breadth first within the limits, checking safety properties.
 
-    decided   asked after every level: whether all that was asked for is known
+    decided   called after every level; the search stops if it returns true
     deadline  replaces `limits.seconds`, if the time began to run before this search
 
     A limit may end it in the middle of a state. That state has only some of its edges, and is not
@@ -119,7 +120,7 @@ class _Search:
         self.positions = {action.name: i for i, action in enumerate(model.actions)}
 
     def run(self) -> None:
-        """Level by level, until everything is known or a limit is met."""
+        """Expand level after level until the search is complete, decided or at a limit."""
         if not self._begin():
             return
         depth, level = 0, range(len(self.found.graph.states))
@@ -136,7 +137,7 @@ class _Search:
             depth, level = depth + 1, range(level.stop, len(self.found.graph.states))
 
     def _begin(self) -> bool:
-        """Whether there was room and time for all initial states: there may be too many."""
+        """Add the initial states to the graph; return false if a limit was reached first."""
         semantics, most = self.found.semantics, self.limits.states
         for state in semantics.combinations():
             if self._must_end():
@@ -163,7 +164,7 @@ class _Search:
             self.found.limits += (Stop(StopReason.DEPTH, steps),)
 
     def _expand_level(self, level: range, depth: int) -> bool:
-        """Whether there was time to expand the whole level."""
+        """Expand every state of a level; return false if the search had to stop first."""
         for number in level:
             self.expanded = number - level.start
             if self._must_end():
@@ -173,7 +174,7 @@ class _Search:
         return True
 
     def _must_end(self) -> bool:
-        """Whether time is up, or whoever waits has had enough."""
+        """Return true, and record the reason, if the search is interrupted or out of time."""
         if self.deadline.is_over():
             self.found.limits += (self.deadline.reason,)
             return True
@@ -192,7 +193,7 @@ class _Search:
         )
 
     def _expand(self, number: int, depth: int) -> None:
-        """All steps from a state."""
+        """Add all steps from a state to the graph, and check them."""
         found, graph = self.found, self.found.graph
         state, edges = graph.states[number], graph.edges[number]
         if found.at_limits and (reached := found.semantics.limits_at(state)):
@@ -231,7 +232,7 @@ class _Search:
             raise OutOfTime
 
     def _discover(self, state: State, depth: int) -> int:
-        """The state's number; it is judged if it is new."""
+        """Return a state's number, adding and checking the state if it is new."""
         known = self.numbers.get(state)
         if known is not None:
             return known

@@ -1,13 +1,12 @@
-"""THE meaning of a model: its initial states, and the steps from any state.
+"""The reference semantics of a model: its initial states, and the steps from any state.
 
-Slow and obvious on purpose. Whatever another engine says about a model, this
-file and the ones it stands on (in `interpreter/`) decide who
-is right.
+The code is deliberately slow and obvious. If engines disagree about a model, this file and
+`interpreter/` define the right answer.
 
-A step of an action is a choice of arguments for which every `where` and every
-guard holds: then the instance is *enabled*. Its updates give the next state, or
-a failure: then it is reported and not taken. An evaluation that fails before
-the last guard has decided is reported too, but that instance is not enabled.
+An instance of an action is a choice of arguments. It is *enabled* if every `where` and every guard
+holds. Its updates then give the next state, or a runtime error, in which case the step is reported
+and not taken. A runtime error before the last guard has been decided is reported too, but that
+instance is not enabled.
 """
 
 from __future__ import annotations
@@ -40,12 +39,12 @@ from modelcheck.results.trace import Process, Step
 
 
 class Instance(NamedTuple):
-    """An action with arguments at a state.
+    """An action with concrete arguments, and the result of executing it in one state.
 
     after    the next state; None if the step cannot be taken
-    failure  why it cannot, or why it is not known whether it is enabled
-    enabled  False only where evaluation failed before the last guard had decided; `arguments`
-             are then those that had been chosen
+    failure  the runtime error in its updates, or in its parameters or guards
+    enabled  False only where evaluation failed before the last guard had decided; `arguments` are
+             then those that had been chosen
     """
 
     action: Action
@@ -59,7 +58,7 @@ class Instance(NamedTuple):
 
 
 class Semantics:
-    """A model with the meanings of its terms built."""
+    """An interpreter for one model, which computes initial states and successors in Python."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
@@ -78,7 +77,11 @@ class Semantics:
     # --- states ---
 
     def initial_states(self) -> Iterator[tuple[State, Failure | None]]:
-        """The initial states, ascending; with a failure where `init` has no value: not initial."""
+        """Yield the initial states in ascending order, each paired with None.
+
+        A candidate in which `init` is undefined is not initial, and is yielded with its runtime
+        error.
+        """
         for state in self.combinations():
             try:
                 if self.is_initial(state):
@@ -87,7 +90,7 @@ class Semantics:
                 yield state, failed.failure
 
     def combinations(self) -> Iterator[State]:
-        """Every combination of first values, ascending: what `init` filters, one at a time."""
+        """Yield every candidate initial state in ascending order, before `init` filters them."""
         counters = tuple(0 for _ in self.model.counters)
         history = () if self.tracker is None else (BEGIN,)
         owners = [variable.owner for variable in self.model.variables]
@@ -101,7 +104,7 @@ class Semantics:
             yield self.solved((*entries, *counters, *history))
 
     def solved(self, state: State) -> State:
-        """With the variables that the model's equations give."""
+        """Return the state with the variables that `init` equations determine filled in."""
         for each in self.model.equations:
             variable, key = each.variable, each.variable.owner.key
             for member in [None] if key is None else key_positions(key):
@@ -113,7 +116,10 @@ class Semantics:
         return state
 
     def choices(self) -> list[tuple[Variable, int | None, list[Value]]]:
-        """What may begin with several values: the variable, its member's position, the values."""
+        """List the variables that have several initial values, as (variable, member, values).
+
+        `member` is a position in the variable's group, or None if it has no group.
+        """
         return [
             (variable, member, values)
             for variable, values in zip(self.model.variables, self._initial, strict=True)
@@ -122,7 +128,7 @@ class Semantics:
         ]
 
     def choices_in(self, state: Sequence[Any]) -> list[int]:
-        """For each of these which value the state has; -1 for none of them."""
+        """Return, for each entry of `choices`, the index of the state's value, or -1 if absent."""
         had = (
             (state[v.position] if n is None else state[v.position][n], values)
             for v, n, values in self.choices()
@@ -130,7 +136,7 @@ class Semantics:
         return [values.index(value) if value in values else -1 for value, values in had]
 
     def initial_state(self, chosen: Sequence[int]) -> State | None:
-        """The initial state with these choices; None if there is none."""
+        """Return the initial state given by a value index per entry of `choices`, or None."""
         state, choices = next(self.combinations(), None), self.choices()
         if state is None or len(chosen) != len(choices):
             return None
@@ -146,11 +152,11 @@ class Semantics:
         return None
 
     def is_initial(self, state: State) -> bool:
-        """Whether `init` lets the combination pass. Raises Failed."""
+        """Return true if a candidate initial state satisfies `init`. Raises Failed."""
         return all(accept(Frame(state, {})) for accept in self._filters)
 
     def is_within_constraint(self, state: State) -> bool:
-        """Whether a run may continue from the state: the constraint, if any, is true in it.
+        """Return true if the state satisfies the model's constraint, or there is none.
 
         A state in which the constraint is false or undefined is still checked against the
         properties, but it has no steps. `successors` does not ask this; its callers must.
@@ -163,7 +169,7 @@ class Semantics:
             return False
 
     def _first_values(self, variable: Variable, first: Initial) -> list[Value]:
-        """Every value that the variable, or one member's, can have at first, ascending."""
+        """Return the possible initial values of a variable (for one member), ascending."""
         if any(each.variable == variable for each in self.model.equations):
             return [least_value(variable.type)]
         if first.value is not None:
@@ -174,12 +180,15 @@ class Semantics:
     # --- steps ---
 
     def successors(self, state: State) -> Iterator[Instance]:
-        """Every enabled instance and every failed evaluation, by action, then by arguments."""
+        """Yield a state's enabled action instances, and those whose guards raise an error.
+
+        They are ordered by action, then by arguments.
+        """
         for steps in self._actions:
             yield from steps.at(state)
 
     def steps_of(self, action: str, state: State) -> Iterator[Instance]:
-        """Those of `successors` that belong to the action with this name."""
+        """Yield the instances of the named action in a state, as `successors` would."""
         for steps in self._actions:
             if steps.action.name == action:
                 yield from steps.at(state)
@@ -191,25 +200,25 @@ class Semantics:
                 yield each
 
     def prevents_deadlock(self, state: State, instance: Instance) -> bool:
-        """Whether the state is no deadlock because of this instance, one of its successors."""
+        """Return true if this instance, one of the state's successors, rules out a deadlock."""
         if instance.action.fault:
             return False
         # A runtime error is reported as such, and not as a deadlock too.
         return instance.after is None or not is_stuttering(self.model, state, instance.after)
 
     def limits_at(self, state: State) -> set[str]:
-        """The limits that hold back a step which every `when` allows."""
+        """Return the `limit` guards that disable a step in this state that `when` would allow."""
         return {limit for steps in self._actions for limit in steps.limits_at(state)}
 
     def events(self, state: State, step: Step) -> list[Event]:
-        """The calls and returns of a step of a run, in their order."""
+        """Return the operation calls and returns that one step of a trace performs, in order."""
         for steps in self._actions:
             if steps.action.name == step.action.name:
                 return steps.events(state, step.arguments)
         raise KeyError(step.action.name)
 
     def after(self, state: State, written: Written) -> State:
-        """The state after the writes, before fault counters move. Raises Failed."""
+        """Apply a step's writes to a state, without updating fault counters. Raises Failed."""
         for owner, member in written.lost:
             state = self._forget(state, owner, member)
         state = write_all(state, written.writes)
@@ -227,14 +236,14 @@ class Semantics:
     # --- names ---
 
     def process(self, owner: str, member: Value | None = None) -> Process:
-        """The one object for this process."""
+        """Return the interned `Process` for an owner and, in a group, one of its members."""
         key = (owner, member)
         if key not in self._processes:
             self._processes[key] = Process(owner, member)
         return self._processes[key]
 
     def evaluate(self, term: Term, state: State, names: dict[str, Value] | None = None) -> Value:
-        """The value of a term that speaks of one state. Raises Failed."""
+        """Evaluate an expression in one state, with the given bound names. Raises Failed."""
         value: Value = self.evaluators.of(term)(Frame(state, dict(names or {})))
         return value
 
@@ -247,7 +256,7 @@ def _slots(owner: Owner, member: Value | None) -> Sequence[int] | None:
 
 
 class _Steps:
-    """One action's steps: its header, its guards, its updates."""
+    """The evaluators of one action: its parameters, guards and updates."""
 
     def __init__(self, action: Action, semantics: Semantics) -> None:
         self.action = action
@@ -266,7 +275,7 @@ class _Steps:
         self.members: Container[Value] = key_positions(keys[self.lane]) if self.lane in keys else ()
 
     def at(self, state: State) -> Iterator[Instance]:
-        """The action's instances at a state."""
+        """Yield the action's instances that are enabled in a state, or raise in a guard."""
         if self._is_spent(state):
             return
         frame = Frame(state, {})
@@ -284,7 +293,7 @@ class _Steps:
                 yield self._failed(arguments, failure)
 
     def limits_at(self, state: State) -> Iterator[str]:
-        """Of each choice the first guard that is false, if it is a limit."""
+        """Yield, for each choice of arguments, the first false guard if that is a `limit`."""
         if not any(self.limits) or self._is_spent(state):
             return
         for _, failure in self._choose(frame := Frame(state, {}), 0):
@@ -299,7 +308,7 @@ class _Steps:
         return self.action.at_most is not None and state[self.action.counter] >= self.action.at_most
 
     def events(self, state: State, arguments: tuple[Value, ...]) -> list[Event]:
-        """What happens to operations in the enabled instance with these arguments."""
+        """Return the calls and returns performed by the enabled instance with these arguments."""
         frame, written = Frame(state, {}), Written()
         for (name, _, accept), value in zip(self.header, arguments, strict=True):
             frame.names[name] = value
@@ -318,9 +327,11 @@ class _Steps:
         return None
 
     def _choose(self, frame: Frame, depth: int) -> Iterator[tuple[int, Failure | None]]:
-        """All choices of the header from binder `depth` on: how many names are bound, or a failure.
+        """Bind the parameters from position `depth` on, yielding once per choice.
 
-        As `choices`, except that a failure ends only the choice it belongs to.
+        Each item is the number of bound parameters, and a runtime error or None.
+
+        Unlike in `choices`, a runtime error ends only the choice that raised it.
         """
         if depth == len(self.header):
             yield depth, None
@@ -344,7 +355,7 @@ class _Steps:
                 yield from self._choose(frame, depth + 1)
 
     def _step(self, frame: Frame, arguments: tuple[Value, ...]) -> Instance:
-        """The enabled instance whose arguments are in the frame."""
+        """Execute the updates of the enabled instance whose arguments are in the frame."""
         written = Written()
         after, failure = None, None
         try:
@@ -359,7 +370,7 @@ class _Steps:
         )
 
     def _counted(self, after: State) -> State:
-        """The state in which a bounded fault has taken one step more."""
+        """Increment this fault's counter in the state, if the fault has a budget."""
         counter = self.action.counter
         if counter is None:
             return after
@@ -370,7 +381,7 @@ class _Steps:
         return Instance(self.action, arguments, process, None, (), failure, enabled=False)
 
     def _process(self, arguments: tuple[Value, ...], written: Written) -> Process:
-        """Who acts: an argument that indexes a group, else the owner of the first write."""
+        """Return the acting process: an argument that indexes a group, else the first written."""
         position = self.action.process
         if position is not None and position < len(arguments):
             member: Value | None = arguments[position]
@@ -384,6 +395,6 @@ class _Steps:
 
 
 def without_budgets(model: Model) -> Model:
-    """The model with unbounded faults, and so without their counters in its states."""
+    """Return the model with its fault budgets, and their counters in the state, removed."""
     actions = tuple(evolve(action, at_most=None, counter=None) for action in model.actions)
     return evolve(model, actions=actions)

@@ -1,13 +1,12 @@
-"""Chooses one of the shortest traces.
+"""Chooses the canonical shortest trace to a target in the reference engine's graph.
 
-Among the shortest paths to any of the targets: the fewest changes of the acting
-process, then the fewest faults, then the least initial state, then step by step
-the earliest action in the file with the least arguments. It depends on the
-graph alone, not on the order in which the search met its edges.
+Ties between shortest paths are broken by the fewest context switches, then the fewest faults, then
+the least initial state, then step by step the earliest action in the file with the least arguments.
+The choice depends only on the graph, not on the order in which edges were found.
 
-Backwards along shortest paths, level by level, every state learns for each
-process that may act there what the rest of the way costs if that process acts
-next; then the trace walks forward, taking the least of the cheapest steps.
+Going backwards level by level, every state on a shortest path gets the cost of the remaining path
+for each process that may act next. The trace is then built forwards, taking the least of the
+cheapest steps.
 """
 
 from __future__ import annotations
@@ -23,10 +22,10 @@ from modelcheck.results.graph import NOT_TAKEN, Edge, Graph
 from modelcheck.results.trace import Process, Step, Trace
 
 Cost: TypeAlias = tuple[int, int]
-"""Changes of the acting process, and faults."""
+"""The cost of a path: its numbers of context switches and of faults."""
 
 Costs: TypeAlias = dict[Process | None, Cost]
-"""By the process that acts next, None at the end of the way: the cost from here."""
+"""The remaining cost from a state, by the process that acts next; None at the path's end."""
 
 
 @frozen(eq=False)
@@ -42,7 +41,7 @@ class Path:
 
 
 def shortest_path(graph: Graph, targets: Targets) -> Path:
-    """The canonical one of the shortest paths from an initial state to one of the targets."""
+    """Return the canonical shortest path from an initial state to one of the targets."""
     steps = targets.steps
     assert steps is not None and targets.nearest, "there is a target"
     ends: dict[int, Target] = {}
@@ -62,7 +61,7 @@ _Steps: TypeAlias = dict[int, list[tuple[Edge, Target]]]
 def _costs(
     graph: Graph, levels: Sequence[range], ends: dict[int, Target], last_steps: _Steps
 ) -> dict[int, Costs]:
-    """For every state on a shortest path to a target."""
+    """Compute the remaining costs of every state on a shortest path to a target."""
     costs: dict[int, Costs] = {state: {None: (0, 0)} for state in ends}
     for state, final in last_steps.items():
         for edge, _ in final:
@@ -84,7 +83,7 @@ def _offer(costs: dict[int, Costs], state: int, edge: Edge, rest: Cost) -> None:
 
 
 def _rest(costs: Costs, acted: Process | None) -> Cost:
-    """The least cost from a state to which a step of `acted` has led; None: no step."""
+    """Return the least remaining cost after a step by `acted`; None means no previous step."""
     return min(
         (changes + (acted is not None and process is not None and process != acted), faults)
         for process, (changes, faults) in costs.items()
@@ -141,7 +140,7 @@ def _price(edge: Edge, acted: Process | None) -> Cost:
 
 
 def trace_of(graph: Graph, path: Path, actions: Sequence[Action], loop: int | None = None) -> Trace:
-    """The path as a trace of the model whose actions these are."""
+    """Convert a path in the state graph to a trace of states and named steps."""
     return Trace(
         tuple(graph.states[state] for state in path.states),
         tuple(step_of(edge, actions) for edge in path.edges),
@@ -150,5 +149,5 @@ def trace_of(graph: Graph, path: Path, actions: Sequence[Action], loop: int | No
 
 
 def step_of(edge: Edge, actions: Sequence[Action]) -> Step:
-    """The edge as a step of a trace."""
+    """Convert an edge of the state graph to a step of a trace."""
     return Step(actions[edge.action], edge.arguments, edge.process, edge.result)

@@ -12,10 +12,10 @@ from modelcheck.results.reasons import Reason
 
 @frozen(eq=False)
 class Target:
-    """A state of a graph, or a step from it.
+    """The end point of a trace: a state of the graph, or a step from that state.
 
     step     the step with which a trace ends; None where it ends in the state
-    failure  for the four errors
+    failure  the runtime error that occurs there, if any
     reason   what the trace does not show: where the error happened, or why a refinement fails
     """
 
@@ -27,13 +27,16 @@ class Target:
 
 @define(eq=False)
 class Targets:
-    """The nearest of the targets that were added; all of them are `steps` away."""
+    """A collection of trace targets that keeps only those nearest to the initial states.
+
+    All of them are `steps` steps away.
+    """
 
     steps: int | None = None
     nearest: list[Target] = Factory(list)
 
     def add(self, depth: int, target: Target) -> None:
-        """A target whose state has this depth."""
+        """Add a trace target whose state is at `depth`, unless a nearer one is known."""
         steps = depth if target.step is None else depth + 1
         if self.steps is None or steps < self.steps:
             self.steps, self.nearest = steps, []

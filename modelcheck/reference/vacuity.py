@@ -1,9 +1,9 @@
-"""Notes for each line of a property whether its condition ever held.
+"""Detects vacuous properties: records for each line whether its condition ever held.
 
-`forall n: A implies B` says nothing if A is never true, `forall m in inbox: B`
-nothing if the inbox is always empty, `step P on a(x)` nothing if `a` never
-happens, and `p ~> q` nothing without p. Where B is true everywhere, A says
-nothing. `antecedent` has the questions; here they are asked of a graph.
+`forall n: A implies B` is vacuous if A is never true, `forall m in inbox: B` if the inbox is always
+empty, `step P on a(x)` if `a` never happens, and `p ~> q` if p never holds. If B is true
+everywhere, A is unnecessary. `analysis/antecedent.py` derives the conditions to test, and this
+module evaluates them on a graph.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _Frames: TypeAlias = Callable[[], Iterable[Frame]]
 
 
 def coverage_of(run: Exploration, each: Property) -> tuple[Coverage, ...]:
-    """For each line of the property, what came up of it in the states and steps seen."""
+    """Return, for each line of a property, whether the explored states and steps exercised it."""
 
     def frames() -> Iterator[Frame]:
         return _steps(run, each) if isinstance(each, StepProperty) else _states(run)
@@ -39,14 +39,14 @@ def _said(run: Exploration, line: Line, frames: _Frames) -> Coverage:
         triggered = _ever(run, line.triggered, True, frames)
     elif line.chosen is not None:
         triggered = chosen
-    else:  # it speaks wherever it is judged: of a step, if there is one
+    else:  # an unconditional line is triggered by any state or step that it applies to
         triggered = next((True for _ in frames()), False)
     needed = line.stronger is None or _ever(run, line.stronger, False, frames)
     return Coverage(chosen, triggered, needed)
 
 
 def _ever(run: Exploration, term: Term, wanted: bool, frames: _Frames) -> bool:
-    """Whether it had the wanted value somewhere; to have none is not to be true."""
+    """Return true if the expression has the value `wanted` in some frame; undefined is false."""
     holds = run.semantics.evaluators.of(term)
     for frame in polling(frames()):
         try:
@@ -63,7 +63,7 @@ def _states(run: Exploration) -> Iterator[Frame]:
 
 
 def _steps(run: Exploration, each: StepProperty) -> Iterator[Frame]:
-    """The steps that the property speaks of."""
+    """Yield a frame for each step that the step property applies to."""
     events: dict[int, list[Event | None]] = {}
     for number, action in enumerate(run.semantics.model.actions):
         named = [e for e in each.events or () if e.action == action.name]

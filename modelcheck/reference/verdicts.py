@@ -1,4 +1,4 @@
-"""From what a search has seen to one finding for each property and error."""
+"""Derives the result of each property and runtime error from a reference search."""
 
 from __future__ import annotations
 
@@ -40,20 +40,24 @@ from modelcheck.results.trace import Trace
 
 @frozen(eq=False)
 class Case:
-    """A search that has ended.
+    """A finished reference search, with the reason why it is incomplete, if it is.
 
-    why_open  why what was not found is not known to be absent; None if everything was searched
+    why_open  why the absence of a violation proves nothing; None if the search was exhaustive
     """
 
     run: Exploration
     why_open: Reason | None
 
     def trace(self, path: Path) -> Trace:
+        """Convert a path in the search's graph to a trace."""
         return trace_of(self.run.graph, path, self.run.semantics.model.actions)
 
 
 def find_all(case: Case) -> tuple[PropertyResult, ...]:
-    """A finding for every property, for deadlock, and for the runtime errors. Raises OutOfTime."""
+    """Return a result for every property, for deadlock, and for each kind of runtime error.
+
+    Raises OutOfTime.
+    """
     return tuple(find(case) for _, _, find in _finders(case))
 
 
@@ -69,9 +73,10 @@ def _finders(case: Case) -> Iterator[tuple[str, PropertyKind, Callable[[Case], P
 def find_in_time(
     case: Case, deadline: Deadline
 ) -> tuple[tuple[PropertyResult, ...], tuple[Stop, ...]]:
-    """As `find_all`, but where `poll` raises, the finding is undecided or lacks its trace.
+    """Return a result for every property and error, tolerating an expired time limit.
 
-    The second result is then the reason of the time limit, as `Outcome.limits` has it.
+    Unlike in `find_all`, a result that runs out of time is undecided or lacks its trace. The second
+    value then holds the time limit, as `Outcome.limits` lists it.
     """
     found: list[PropertyResult] = []
     cut: tuple[Stop, ...] = ()
@@ -87,7 +92,7 @@ def find_in_time(
 
 
 def _without_time(case: Case, name: str, kind: PropertyKind) -> PropertyResult:
-    """What the search itself has seen, without a trace."""
+    """Return the result that the search itself established, without building a trace."""
     steps = None
     if kind not in ("always possible", "liveness", "refines"):
         steps = case.run.safety.steps(name)

@@ -1,1 +1,1 @@
-"""One search on several machines."""
+"""Distributes one breadth-first search over the machines of a cluster."""

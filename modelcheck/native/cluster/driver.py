@@ -1,12 +1,13 @@
-"""A search that begins on this machine, and is handed over to a cluster when it becomes large.
+"""The driver of a distributed search, which starts locally and moves to a cluster when large.
 
-This machine keeps the levels that it has found. The parts get the last of them as their level 1,
-all others together as their level 0, and find the rest. The driver says when a level begins and
-ends, and sums what the parts report. So verdicts and counts are those of one machine.
+A *part* is the share of the states that one machine owns. The driver keeps the levels that it found
+itself. The parts receive the last of these as their level 1 and all earlier ones together as their
+level 0, and search the rest. The driver starts and ends each level and sums the parts' reports, so
+verdicts and counts equal those of a search on one machine.
 
-After a loss all parts begin anew: they read what the checkpoint has, and search the rest again.
-That takes as long as for the lost part alone, and nothing of before can linger, such as the
-memory of what was sent to it. The machines may be others than before, and more or fewer.
+When a machine is lost, all parts restart: they read the levels in the checkpoint and search the
+rest again. That takes no longer than recovering the lost part alone, and leaves no stale data, such
+as a cache of the states already sent to it. The set of machines may change at a restart.
 """
 
 from __future__ import annotations
@@ -46,37 +47,41 @@ from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
 T = TypeVar("T")
 
 MOST_LOSSES = 10
-"""Without a new level in between."""
+"""The number of machine losses, with no level finished in between, that ends the search."""
 
 GRACE_SECONDS = 1.0
-"""When the search is to end, how long it waits for a part that does not answer."""
+"""How long a search that must end still waits for a part that does not respond."""
 
 UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
-"""A part with so many times its share shows that the learned bits were the wrong ones."""
+"""A part that exceeds its share of the states by this factor triggers a repartition."""
 
 _LOST = Stop(StopReason.MACHINE_LOST)
 _STATES_TO_TELL = 10_000
 _PACKETS_A_TURN = 32
 _TABLE_BYTES = 9
-"""For each state, at least."""
+"""A lower bound on the hash table's bytes per state."""
 
 _log = logging.getLogger(__name__)
 
 
 class _Ended(Exception):
-    """A limit was met, which is in `cut`."""
+    """The search reached a limit, which is recorded in `cut`."""
 
 
 class _Uneven(Exception):
-    """The states must be divided anew."""
+    """The parts are so unbalanced that the states must be repartitioned."""
 
 
 class ClusterSearch(Search):
-    """Raises NoCluster. Its `Explored` may need it for traces: close it after these.
+    """A breadth-first search that starts on this machine and continues on a cluster.
+
+    The `Explored` that it returns may need the cluster to build traces, so close the search only
+    after that. Raises NoCluster.
 
     cluster    an exchange, or the address of a Ray cluster
-    hand_over  states in a level with which the cluster takes over; it also does if memory is short
-    how        as for `Search`
+    hand_over  the level size, in states, at which the cluster takes over; it also takes over if
+               local memory runs out
+    how        the remaining arguments of `Search`
     """
 
     def __init__(self, prepared: Prepared, cluster: Exchange | str, hand_over: int, *how: Any):
@@ -84,9 +89,9 @@ class ClusterSearch(Search):
         self.code, self.hand_over, self.model = Code(prepared), hand_over, prepared.lowered.model
         self.first = 0
         self.reason: Reason | None = None
-        """See `Elsewhere`. While everything is here, `first` is 0."""
+        """See `Elsewhere`. `first` is 0 as long as all levels are on this machine."""
         self.records: list[Record] = []
-        """Of the levels that the parts have found."""
+        """One record for each level that the parts have finished."""
         self._handed: Counts | None = None
         self._outgrown = self._ready = self._over = self._cut_short = self._lost = False
         self._learns, self._given_up_at = True, inf
@@ -96,16 +101,18 @@ class ClusterSearch(Search):
         self._reports: Sequence[Report] = ()
         self._ends: list[int] = []
         self._before: Sequence[Report] = ()
-        """The reports of when the last level ended."""
+        """The parts' reports at the end of the last finished level."""
         self._set_up_at = self._starting = 0.0
         super().__init__(prepared.program, *how)
 
     def close(self) -> None:
+        """Stop the cluster's workers and the local threads."""
         self.exchange.close()
         super().close()
 
     @property
     def finished(self) -> int:
+        """The number of finished levels, on this machine and on the cluster together."""
         return self.first + len(self.records) if self.first else len(self.levels)
 
     def _prepare(self) -> None:
@@ -133,14 +140,14 @@ class ClusterSearch(Search):
         return True
 
     def _forget_level(self) -> None:
-        """What was found of the next level does not count."""
+        """Discard the events seen in the unfinished level, which the cluster searches again."""
         begun, self.between_levels = self.finished - 1, True
         self.first_hit[:] = [NEVER if each == begun else each for each in self.first_hit]
 
     # --- the parts ---
 
     def _surviving(self, work: Callable[[], T]) -> T:
-        """The result of some work of the parts, whatever is lost meanwhile. Raises _Ended."""
+        """Return the result of `work`, restarting the parts after each loss. Raises _Ended."""
         losses = 0
         while True:
             try:
@@ -172,7 +179,7 @@ class ClusterSearch(Search):
         return f"all go on from depth {kept - 1}"
 
     def _set_up(self) -> None:
-        """New parts, with all the levels that have ended."""
+        """Start new parts, and load all finished levels into them."""
         assert self._handed is not None
         folder = None if self.checkpoint is None else self.checkpoint.folder
         make = partial(Part, self.code, self.limits.memory, folder)
@@ -209,12 +216,12 @@ class ClusterSearch(Search):
 
     @property
     def _shares(self) -> list[float]:
-        """Of the states, by the memory of each machine."""
+        """The fraction of the states that each part should own, in proportion to its memory."""
         memories = [max(1, memory) for _, memory in self._sizes]
         return [each / sum(memories) for each in memories]
 
     def _level(self, depth: int, before: Counts) -> Record:
-        """Have the parts read or find the level of a depth."""
+        """Have the parts search the level at `depth`, or read it from the checkpoint."""
         if self._is_uneven(UNEVEN):
             raise _Uneven
         if (record := self._read(depth)) is not None:
@@ -238,7 +245,10 @@ class ClusterSearch(Search):
         return record
 
     def _read(self, depth: int) -> Record | None:
-        """A level from the checkpoint. Small ones that were written together are searched."""
+        """Have the parts load a level from the checkpoint; return None if it must be searched.
+
+        A record that holds several small levels is never loaded.
+        """
         checkpoint, parts = self.checkpoint, len(self._names)
         if checkpoint is None or not (record := checkpoint.at(depth)) or len(record.sizes) > 1:
             return None
@@ -256,7 +266,7 @@ class ClusterSearch(Search):
         return record
 
     def _work(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
-        """Turns, until all parts have done what the first tells them."""
+        """Call `method` on all parts, then run further turns until every part is done."""
         while True:
             if self._must_end():
                 raise _Ended
@@ -266,7 +276,7 @@ class ClusterSearch(Search):
             method, arguments = "go_on", [()] * len(arguments)
 
     def _end_level_of_parts(self, save: int | None = None) -> int:
-        """How many states it has."""
+        """End the current level on all parts, and return its number of states."""
         self._turn("end_level", [(save,)] * len(self._names))
         before, self._before = self._before, self._reports
         return sum(each.inserted for each in self._before) - sum(each.inserted for each in before)
@@ -299,7 +309,11 @@ class ClusterSearch(Search):
         return self.exchange.call(method, [arguments] * len(self._names), self._waiting)
 
     def _waiting(self) -> None:
-        """Parts that are ready get some time to finish their turn: a trace needs their states."""
+        """Give up waiting for the parts if the search must end.
+
+        Parts that are set up get a grace period to finish their turn, because a trace needs their
+        states.
+        """
         if not self._is_to_end():
             return
         self._given_up_at = min(self._given_up_at, time.monotonic() + GRACE_SECONDS)
@@ -310,13 +324,13 @@ class ClusterSearch(Search):
         return self._ending() is not None or self._is_over()
 
     def _give_up(self) -> NoReturn:
-        """Stop waiting for the parts. Nothing of the level that they were expanding counts."""
+        """Stop waiting for the parts, and discard the level that they were expanding."""
         self._must_end()
         self._ready, self.between_levels = False, True
         raise _Ended
 
     def _answer(self, question: Any) -> Any:
-        """Histories get their numbers here, for all parts."""
+        """Answer a part's history query, so that all parts use the same history numbers."""
         assert self.model.history is not None
         return histories_of(self.model.history).follow(question)
 
@@ -329,7 +343,7 @@ class ClusterSearch(Search):
         return None if self._over and self._ready else super()._ending()
 
     def _so_far(self) -> Counts:
-        """With what the parts have found of the next level."""
+        """Return the counts, including the states that the parts found in the unfinished level."""
         if self.between_levels:
             return self.exact
         return self.exact + _sum(self._reports) - _sum(self._before)
@@ -410,7 +424,10 @@ class ClusterSearch(Search):
         )
 
     def _gather(self) -> bool:
-        """Bring all levels here, for the properties of the whole graph; else note why not."""
+        """Copy all levels to this machine, to check the properties that need the whole graph.
+
+        On failure, return false and set `reason`.
+        """
         store = self._store
         if self.limits.memory is None:  # a part may have taken what was free
             room = store.bytes + int(SHARE * available_memory())
@@ -431,9 +448,13 @@ class ClusterSearch(Search):
             self.cut = ()
         return True
 
-    # --- see `Elsewhere`. These raise StatesLost ---
+    # --- the `Elsewhere` protocol ---
 
     def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
+        """Have the parts mark the states of a level that lie on a shortest path to the goal.
+
+        Raises StatesLost, OutOfTime.
+        """
         tests = ["" if each is None else each.refinement for each in (goal.state, goal.step)]
         own = evolve(goal, steps=self._level_of_parts(goal.steps), state=None, step=None)
         is_over = current_condition()
@@ -445,6 +466,10 @@ class ClusterSearch(Search):
             raise
 
     def refine(self, name: str, depth: int, steps: bool, is_over: Callable[[], bool]) -> list[Seen]:
+        """Have the parts check a refinement on the level at `depth`, and return their results.
+
+        Raises StatesLost, OutOfTime.
+        """
         found, piece = list[Seen](), 0
         while not is_over():
             parts = self._set_up_at
@@ -452,7 +477,7 @@ class ClusterSearch(Search):
                 is_over, "refine", name, self._level_of_parts(depth), steps, piece
             )
             found += filter(None, seen)
-            if self._set_up_at != parts:  # new parts have other pieces
+            if self._set_up_at != parts:  # restarted parts divide the level differently
                 piece = 0
             elif any(seen):
                 piece += 1
@@ -464,10 +489,10 @@ class ClusterSearch(Search):
         return depth - self.first + 2
 
     def _afterwards(self, is_over: Callable[[], bool], method: str, *arguments: Any) -> list[Any]:
-        """A call of all parts when the search has ended."""
+        """Call a method on all parts after the search has ended. Raises StatesLost."""
 
         def work() -> list[Any]:
-            if self._cut_short and self.between_levels:  # a part of a level cannot be found again
+            if self._cut_short and self.between_levels:  # a partial level is not reproducible
                 raise _Ended
             return self._call(method, *arguments)
 

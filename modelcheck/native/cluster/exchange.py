@@ -1,4 +1,4 @@
-"""Calls workers, and moves data between them. It knows nothing of states."""
+"""The transport of a distributed search: remote calls, and data transfer between workers."""
 
 from __future__ import annotations
 
@@ -8,15 +8,18 @@ from typing import Any, Protocol, TypeAlias
 from modelcheck.lazy_attrs import frozen
 
 Tick: TypeAlias = Callable[[], object]
-"""Called about ten times a second while the caller waits. What it raises ends the wait."""
+"""A callback run about ten times a second during a wait. An exception from it ends the wait."""
 
 
 class Lost(Exception):
-    """A worker or its machine is gone. No worker is of use until `start` is called again."""
+    """A cluster worker or its machine was lost.
+
+    No worker is usable until `start` is called again.
+    """
 
 
 class NoCluster(Exception):
-    """The cluster cannot be used: why, and what would help."""
+    """The error raised when the cluster cannot be used, with a reason and hints for the user."""
 
     def __init__(self, reason: str, *help: str) -> None:
         super().__init__(reason, *help)
@@ -25,12 +28,12 @@ class NoCluster(Exception):
 
 @frozen
 class Place:
-    """What a worker is told of where it runs.
+    """A cluster worker's number, its resources, and its channel to the driver.
 
-    number   its own, below `workers`
-    threads  the processors that it may use
-    memory   the bytes that it may take
-    ask      puts a question to the `answer` of `start`, and waits; any thread may call it
+    number   the worker's index, below `workers`
+    threads  the number of processors that it may use
+    memory   the number of bytes that it may allocate
+    ask      sends a query to the `answer` callback of `start` and waits for the reply; thread-safe
     """
 
     number: int
@@ -41,31 +44,34 @@ class Place:
 
 
 class Exchange(Protocol):
-    """Workers, one for each machine. Arguments and results must be fit for `pickle`.
+    """The interface for calling a cluster's workers, one per machine.
 
-    Every method raises Lost, NoCluster, and what a worker or `tick` raises.
+    Arguments and results must be picklable.
+
+    Every method raises Lost, NoCluster, and any exception raised by a worker or by `tick`.
     """
 
     def start(
         self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
     ) -> Sequence[str]:
-        """End all workers, and make new ones; the names of their machines.
+        """Replace all workers by new ones built with `make`; return their machines' names.
 
-        answer  runs in this process, perhaps in another thread, while a call is waited for
+        answer  handles the workers' queries in this process, possibly in another thread, while a
+                call is in progress
         """
 
     def call(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
-        """The results of a method of all workers, each with its own arguments."""
+        """Call a method on every worker, each with its own arguments, and return the results."""
 
     def turn(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
-        """As `call`, and data goes from worker to worker without passing this process.
+        """Call a method on every worker, and pass data directly from worker to worker.
 
-        The method first takes a list of what each worker sent to this one in the turn before.
-        It returns its result, and a list of what it sends to each.
+        The method's first argument lists what each worker sent to this one in the previous turn. It
+        returns its result, and a list of what to send to each worker.
         """
 
     def close(self) -> None:
-        """End all workers. `start` may follow."""
+        """Stop all workers. `start` may be called again afterwards."""
 
 
 class InProcess:
@@ -79,6 +85,7 @@ class InProcess:
     def start(
         self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
     ) -> Sequence[str]:
+        """Replace all workers by new objects in this process, and return their names."""
         self.close()
         for number in range(self._count):
             place = Place(number, self._count, self._threads, self._memory, answer)
@@ -87,6 +94,7 @@ class InProcess:
         return [f"part {number}" for number in range(self._count)]
 
     def call(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        """Call a method on each worker in sequence, and return the results."""
         results = []
         for worker, own in zip(self._workers, arguments, strict=True):
             tick()
@@ -94,11 +102,13 @@ class InProcess:
         return results
 
     def turn(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        """Call a method on each worker with its incoming data, and queue the data it sends."""
         with_mail = [(mail, *own) for mail, own in zip(self._mail, arguments, strict=True)]
         results, sent = zip(*self.call(method, with_mail, tick), strict=True)
         self._mail = [list(each) for each in zip(*sent, strict=True)]
         return list(results)
 
     def close(self) -> None:
+        """Close and discard all workers."""
         while self._workers:
             self._workers.pop().close()

@@ -1,8 +1,9 @@
-"""Decides which part owns a state.
+"""Partitions the states of a distributed search among the machines (the parts).
 
-Some bits of a state choose one of 4,096 buckets, and each bucket has an owner. If all bits choose,
-the parts are even, and nearly every step leads to another part. A few bits that steps seldom change
-keep most successors at home. They are learned from a sample of states, and may turn out wrong.
+Some bits of a state are hashed to one of 4,096 buckets, and each bucket has an owner. Hashing all
+bits balances the parts, but then nearly every step leads to another part. Hashing a few bits that
+steps rarely change keeps most successors local. These bits are learned from a sample of states, and
+may turn out to balance badly.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from modelcheck.native.threads import stoppable
 ALL_BITS = -1
 
 _GROUPS_A_PART = 8
-"""States that agree in the chosen bits stay together. A part is to get so many groups at least."""
+"""The minimum number of groups per part. States that agree in the hashed bits form a group."""
 _SAMPLE_A_GROUP = 32
 _LEAST_SAMPLE, _MOST_SAMPLE_BITS = 1 << 12, 1 << 26
 _STEPPED, _MOST_STEPS = 512, 1 << 13
@@ -32,16 +33,20 @@ _NOBODY = -1
 
 @frozen
 class Owners:
-    """Of each bucket, its part.
+    """The assignment of states to cluster machines: a hash mask, and the owner of each bucket.
 
-    mask  the bits of a state that choose its bucket
+    mask   the bits of a state that determine its bucket
+    parts  for each bucket, the number of the part that owns it
     """
 
     mask: int
     parts: Sequence[int]
 
     def outbox(self, own: int, store: Store, enough: int, capacity: int) -> Struct:
-        """The kernel's `Outbox` for a thread of a part. Raises OutOfMemory."""
+        """Allocate a thread's kernel `Outbox`, which buffers states owned by other machines.
+
+        Raises OutOfMemory.
+        """
         shape, box = store.shape, struct("Outbox", own=own, enough=enough, capacity=capacity)
         box.point("mask", state_words(self.mask % (1 << 64 * shape.words), shape.words))
         table = (ctypes.c_uint32 * C.BUCKETS)(*self.parts)
@@ -52,16 +57,18 @@ class Owners:
 
 
 def by_all_bits(shares: Sequence[float]) -> Owners:
-    """Each part gets its share of the states, whatever they are."""
+    """Partition the states by a hash of all their bits, giving each machine its share."""
     return Owners(ALL_BITS, _dealt([1.0] * C.BUCKETS, shares))
 
 
 def learned(
     store: Store, ranges: Sequence[Range], shares: Sequence[float], polls: bool = False
 ) -> Owners:
-    """By few bits, if the states of these ranges show some that would do. Takes about 0.1 s.
+    """Partition the states by a few bits that steps rarely change, chosen from a sample.
 
-    polls  whether a step may take long: see `stoppable`. Then it raises OutOfTime
+    Falls back to all bits if the states in `ranges` show no suitable ones. Takes about 0.1 s.
+
+    polls  true if a step may take long (see `stoppable`); the function may then raise OutOfTime
     """
     groups, bits = round(_GROUPS_A_PART / min(shares)), store.shape.bits
     size = min(max(_LEAST_SAMPLE, _SAMPLE_A_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
@@ -76,7 +83,7 @@ def learned(
     bucket, words = store.program.native.function("bucket", 2), store.shape.words
     chooses, *arrays = (state_words(code, words) for code in (mask, *states))
     seen = Counter(bucket(ctypes.addressof(each), ctypes.addressof(chooses)) for each in arrays)
-    unseen = len(states) / C.BUCKETS / 4  # or else these would all go to one part
+    unseen = len(states) / C.BUCKETS / 4  # with weight 0, they would all go to one part
     return Owners(mask, _dealt([seen[each] + unseen for each in range(C.BUCKETS)], shares))
 
 
@@ -90,7 +97,10 @@ def _code(store: Store, index: int) -> int:
 
 
 def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
-    """For steps from these states, the bits that they change. A thread that owns nothing steps."""
+    """Return, for each step from the given states, the mask of the bits that it changes.
+
+    The steps are taken by a thread that owns no state, so every successor lands in its outbox.
+    """
     worker, size = Worker(store.c, store.shape), 8 * store.shape.words
     box = Owners(0, [0] * C.BUCKETS).outbox(_NOBODY, store, _NOBODY, _MOST_STEPS)
     worker.c.outbox, changes = box.address, list[int]()
@@ -109,14 +119,17 @@ def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
 
 
 def _columns(codes: Sequence[int], bits: int) -> list[int]:
-    """For each bit, the set of the codes that have it, as the bits of a number."""
+    """Transpose a bit matrix: for each bit, return the bitset of the codes that have it set."""
     text = "".join(format(code, f"0{bits}b") for code in codes)
     return [int("0" + text[bits - 1 - bit :: bits], 2) for bit in range(bits)]
 
 
 def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: int) -> int:
-    """Bits that split the states into small groups. Each is the one that splits most for the
-    steps that it sends elsewhere. `ones` and `changes` are columns, of states and of steps."""
+    """Greedily choose a mask of bits that splits the sampled states into small groups.
+
+    Each bit chosen separates the most pairs of states per step that it sends to another part.
+    `ones` and `changes` are the `_columns` of the states and of the steps.
+    """
     mask, crossing, large = 0, 0, [(1 << states) - 1]
 
     def worth(bit: int) -> float:
@@ -136,7 +149,7 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
 
 
 def _dealt(weights: Sequence[float], shares: Sequence[float]) -> list[int]:
-    """The heaviest bucket first, each to the part that has least for its share."""
+    """Assign buckets to parts, heaviest first, each to the least loaded part for its share."""
     parts, loads = [0] * len(weights), [(0.0, part) for part in range(len(shares))]
     for bucket in sorted(range(len(weights)), key=lambda each: -weights[each]):
         load, part = loads[0]

@@ -1,8 +1,8 @@
-"""One machine's part of the states, and what it does when the driver calls.
+"""The worker of a distributed search: one machine's part of the states, and its operations.
 
-Work comes in turns. In a turn a part inserts what the others have sent, and then works until it
-is done, its outboxes are full, or half a second has passed. It answers with a report, and with
-packets for each other part. A part knows nothing of how these travel.
+Work proceeds in turns. In a turn, a part inserts the states that the others have sent, and then
+works until it is done, its outboxes are full, or half a second has passed. It returns a report, and
+packets for each other part. The transport is left to `native/cluster/exchange.py`.
 """
 
 from __future__ import annotations
@@ -53,17 +53,20 @@ from modelcheck.results.progress import NOTHING, Reports
 TURN_SECONDS = 0.5
 OUTBOX_WORDS = 1 << 19
 _OUTBOX_SHARE = 1 / 64
-"""Of a part's memory, at most."""
+"""The largest fraction of a part's memory that its outboxes initially take."""
 PIECE_STATES = 1 << 18
-"""For each thread, what one call of `refine` looks at."""
+"""The number of states per thread that one call of `refine` checks."""
 _MANY_STATES = 200_000
 
 Mail: TypeAlias = Sequence[Sequence[bytes]]
-"""Packets from each part, or for each."""
+"""Packets of states, indexed by the part that sent them or that is to receive them."""
 
 
 class Code:
-    """A model's code for the parts. In another process it is compiled anew: processors differ."""
+    """A model's compiled search code, in a form that can be sent to cluster workers.
+
+    Unpickling compiles the model again, because the machines' processors may differ.
+    """
 
     def __init__(self, prepared: Prepared) -> None:
         self.prepared, self.is_copy = prepared, False
@@ -71,6 +74,7 @@ class Code:
         self.stepper = cache(self._stepper)
 
     def refinement(self, name: str) -> Refinement:
+        """Return the model's refinement property with the given name."""
         (found,) = (each for each in self.model.properties if each.name == name)
         assert isinstance(found, Refinement)
         return found
@@ -98,18 +102,18 @@ class Code:
 
 @frozen
 class Report:
-    """Where a part stands after a turn.
+    """The status and counters that a cluster worker returns to the driver after a turn.
 
-    done      it has nothing left to do of what it was told
-    full      its memory has run out
-    counts    all its own
+    done      true if the part has finished the work that it was given
+    full      true if its memory has run out
+    counts    the counts of this part alone
     inserted  its stored states, those outside the constraint included
     hits      the events that it has seen
-    frontier  its states of the level that is being expanded, of which it has `expanded` some
-    bytes     that it has allocated
-    sent      bytes, to all others together
-    busy      seconds that it has worked
-    saved     of a level that has just ended: where it was written, or why that failed
+    frontier  its states in the level being expanded; `expanded` of them are done
+    bytes     the memory that it has allocated
+    sent      the bytes that it has sent to all other parts
+    busy      the seconds that it has worked
+    saved     for a level that has just ended: where it was written, or why writing failed
     """
 
     done: bool
@@ -126,10 +130,12 @@ class Report:
 
 
 class Part(Searcher):
-    """The methods with `mail` are turns. Raises OutOfMemory, NoCluster, NoCheckpoint.
+    """A cluster worker, which stores and expands the states that one machine owns.
 
-    memory  a limit in bytes beside that of its place
-    folder  of the checkpoint
+    Each method that takes `mail` runs one turn. Raises OutOfMemory, NoCluster, NoCheckpoint.
+
+    memory  a limit in bytes, in addition to that of `place`
+    folder  the checkpoint's folder, if there is one
     """
 
     def __init__(self, code: Code, memory: int | None, folder: Path | None, place: Place) -> None:
@@ -152,11 +158,11 @@ class Part(Searcher):
         super().__init__(code.prepared.program, place.threads, budget)
 
     def describe(self) -> tuple[int, int]:
-        """Its threads, and the bytes that it may take."""
+        """Return this worker's number of threads and its memory budget in bytes."""
         return self.pool.size, self.budget
 
     def own(self, owners: Owners) -> None:
-        """Make an empty store for the states that are this part's."""
+        """Allocate an empty store and the outboxes for the given partition of the states."""
         self.open()
         store = self._store
         words = min(OUTBOX_WORDS, int(self.budget * _OUTBOX_SHARE) // 8 // self.pool.size)
@@ -171,22 +177,22 @@ class Part(Searcher):
     # --- turns ---
 
     def expand(self, mail: Mail) -> tuple[Report, Mail]:
-        """Begin to step its states of the last level."""
+        """Start expanding this worker's states of the last level, and run one turn."""
         self._work = self._expanding()
         return self.go_on(mail)
 
     def load(self, mail: Mail, packets: Iterable[bytes]) -> tuple[Report, Mail]:
-        """Begin to add states to the next level, whoever owns them."""
+        """Start adding packed states to the next level, forwarding those that other workers own."""
         self._work = self._absorbing(packets)
         return self.go_on(mail)
 
     def read(self, mail: Mail, depth: int, extents: Sequence[Extent]) -> tuple[Report, Mail]:
-        """The same from the checkpoint."""
+        """Start adding states from the checkpoint to the next level, and run one turn."""
         assert self.folder is not None
         return self.load(mail, read_packets(self.folder, depth, extents))
 
     def go_on(self, mail: Mail) -> tuple[Report, Mail]:
-        """With what it has begun."""
+        """Run one turn: insert the received states, continue the work, return states to send."""
         began = time.monotonic()
         if self._receive(mail):
             self._turn_ends = time.monotonic() + TURN_SECONDS
@@ -197,7 +203,10 @@ class Part(Searcher):
         return self._report(began), sent
 
     def end_level(self, mail: Mail, save: int | None) -> tuple[Report, Mail]:
-        """All parts are done, so the level is whole. Write it, if `save` gives its depth."""
+        """Finish the current level once all workers are done.
+
+        If `save` is given, write the level to the checkpoint under that depth.
+        """
         began, saved = time.monotonic(), None
         if self._receive(mail):
             self._place_level()
@@ -220,7 +229,7 @@ class Part(Searcher):
         return mail
 
     def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
-        """The packets of an outbox, each with the part that it is for."""
+        """Drain an outbox into packets, each paired with the number of the receiving part."""
         packer, ends = self.packers.own, allocate(self.place.workers)
         states = allocate(box.count * packer.words)
         start, stride = ctypes.addressof(states), 8 * packer.words
@@ -256,7 +265,7 @@ class Part(Searcher):
         )
 
     def _make_room(self) -> None:
-        """An outbox grows if the successors of one state do not fit."""
+        """Grow the store, and any outbox that the successors of a single state have filled."""
         size = 8 * self.program.shape.words
         for box in (each for each in self._outboxes if each.count == each.capacity):
             self._store.reserve(2 * box.capacity * size)
@@ -275,21 +284,24 @@ class Part(Searcher):
     # --- other calls. A part counts its levels from 0: see `driver` ---
 
     def damage(self, depth: int, extents: Sequence[Extent]) -> str | None:
-        """See `checkpoint.damage`."""
+        """Return a message if the given checkpoint extents are missing or corrupt, else None."""
         assert self.folder is not None
         return damage(self.folder, depth, extents)
 
     def cut_level(self) -> None:
-        """The search ends within a level."""
+        """Record that the search stopped in the middle of the current level."""
         self._place_level()
         self.levels.cut(self._store.inserted, min(self.job.cursor, self.job.total))
 
     def packets(self, level: int) -> list[bytes]:
-        """Its states of a level."""
+        """Return this worker's states of one level, packed for transfer."""
         return list(self._packed(level, level + 1))
 
     def refine(self, name: str, level: int, steps: bool, piece: int) -> Seen | None:
-        """See `RefinementChecker.level`; None if its states of the level have no such piece."""
+        """Check a refinement on one piece of this worker's states of a level.
+
+        Returns None if `piece` is past the last one. See `RefinementChecker.level`.
+        """
         size = self.pool.size * PIECE_STATES
         first = self.levels.within(level) + piece * size
         end = min(first + size, self.levels.within(level + 1))
@@ -306,7 +318,11 @@ class Part(Searcher):
     def mark(
         self, goal: Goal, tests: Sequence[str], after: Marked, least: bool, mappings: Sequence[str]
     ) -> Marked:
-        """See `Elsewhere`. `tests` name the refinements of the goal's two, where it has them."""
+        """Mark this worker's states of a level that lie on a shortest path to the goal.
+
+        Native tests cannot be pickled, so `tests` names the refinements from which the goal's state
+        test and step test are rebuilt; "" stands for no test. See `Elsewhere`.
+        """
         state, step = (name and self._checker(name).goal(0) for name in tests)
         goal = evolve(goal, state=state.state if state else None, step=step.step if step else None)
         stepper = self.code.stepper(self._level, tuple(mappings))
@@ -317,7 +333,7 @@ class Part(Searcher):
 
     @property
     def _level(self) -> int:
-        """How much code is optimised that goes over all its states."""
+        """The optimisation level for code that runs over all of this part's states."""
         return FOR_LONG_SEARCHES if self.levels.states > _MANY_STATES else AT_ONCE
 
     def _checker(self, name: str) -> RefinementChecker:
@@ -333,6 +349,7 @@ class Part(Searcher):
             self._histories.raise_if_broken()
 
     def close(self) -> None:
+        """Stop this worker's threads and free its store."""
         super().close()
         if self.store is not None:
             self.store.close()

@@ -1,6 +1,7 @@
-"""The process that talks to Ray. It serves `ray_exchange`, over a socket as its standard input.
+"""The child process that connects to Ray and serves the requests of `RayExchange`.
 
-Arguments, results and the errors of workers pass as pickles. So every error here is one of Ray.
+Its standard input is the socket to the parent. Arguments, results and the workers' exceptions pass
+through as pickles, so every exception raised here comes from Ray.
 """
 
 from __future__ import annotations
@@ -25,9 +26,9 @@ from ray.util.scheduling_strategies import NodeAffinitySchedulingStrategy
 from modelcheck.native.cluster.exchange import Lost, NoCluster
 
 _LARGE = 100_000
-"""Bytes from which an argument goes through the object store."""
+"""The size in bytes from which an argument is passed through Ray's object store."""
 _MEMORY_MARGIN = 0.05
-"""Of a machine's memory, what stays free below the point where Ray kills workers."""
+"""The fraction of a machine's memory kept free below the threshold where Ray kills workers."""
 _HOW_TO_START = (
     "Kubernetes: start a RayCluster with KubeRay, and run modelcheck in its head pod",
     "Slurm: srun ray symmetric-run --address HEAD:6379 --min-nodes N -- modelcheck check ...",
@@ -38,7 +39,10 @@ _SAME_VERSIONS = "install the same Python and the same modelcheck[cluster] on ev
 
 
 class ModelcheckActor:
-    """Holds a worker. Ray sends this class to the nodes, where modelcheck may be missing."""
+    """The Ray actor that hosts one worker.
+
+    Ray sends this class to the nodes, where modelcheck may be missing.
+    """
 
     def __init__(self) -> None:
         self._asking = threading.Lock()
@@ -46,7 +50,7 @@ class ModelcheckActor:
         self._answers: SimpleQueue[bytes] = SimpleQueue()
 
     def survey(self) -> tuple[str | None, float]:
-        """The digest of the code here, and the bytes that the machine can give."""
+        """Return the digest of this node's modelcheck (None if missing) and its usable bytes."""
         try:
             from modelcheck.cache import code_digest
             from modelcheck.native.memory import available_memory
@@ -57,6 +61,7 @@ class ModelcheckActor:
         return code_digest(), available_memory() - kept_free
 
     def make(self, place: tuple[int, int, int, int], make: bytes) -> bytes:
+        """Create the worker from a pickled factory, and return the pickled outcome."""
         from modelcheck.native.cluster.exchange import Place
 
         def work() -> None:
@@ -65,10 +70,14 @@ class ModelcheckActor:
         return _outcome(work)
 
     def call(self, method: str, *arguments: bytes) -> bytes:
+        """Call a method of the worker with pickled arguments, and return the pickled outcome."""
         return _outcome(lambda: getattr(self._worker, method)(*map(pickle.loads, arguments)))
 
     def turn(self, method: str, workers: int, own: int, *given: bytes) -> tuple[bytes, ...]:
-        """The outcome, and a buffer for each worker. Given are `own` arguments, then buffers."""
+        """Run one turn of the worker; return the pickled outcome and a buffer for each worker.
+
+        `given` holds `own` pickled arguments, followed by the buffers received.
+        """
         sent = [b""] * workers
 
         def work() -> object:
@@ -79,7 +88,10 @@ class ModelcheckActor:
         return _outcome(work), *sent
 
     def next_question(self, answer: bytes | None) -> bytes:
-        """Takes the answer to the last one. The driver always has one such call waiting."""
+        """Deliver the answer to the worker's last query, and wait for its next query.
+
+        The driver always keeps one such call pending.
+        """
         if answer is not None:
             self._answers.put(answer)
         return self._questions.get()
@@ -91,7 +103,7 @@ class ModelcheckActor:
 
 
 def _outcome(work: Callable[[], object]) -> bytes:
-    """The pickle of a result and None, or of None and an error."""
+    """Run `work`, and return the pickle of `(result, None)` or of `(None, exception)`."""
     try:
         return pickle.dumps((work(), None))
     except BaseException as error:
@@ -105,7 +117,10 @@ def _outcome(work: Callable[[], object]) -> bytes:
 
 
 class Driver:
-    """The public methods are the requests of `ray_exchange`. They raise Lost and NoCluster."""
+    """Manages the Ray actors on behalf of `RayExchange`.
+
+    Each public method serves one kind of request, and may raise Lost or NoCluster.
+    """
 
     def __init__(self, pipe: Connection) -> None:
         self._pipe = pipe
@@ -117,6 +132,7 @@ class Driver:
         self._done: SimpleQueue[tuple[int, bool, Future[Any]]] = SimpleQueue()
 
     def connect(self, address: str, runtime_env: dict[str, Any], seconds: float) -> None:
+        """Connect to the Ray cluster at `address`, giving up after `seconds`."""
         if tuple(map(int, ray.__version__.split(".")[:2])) < (2, 61):
             raise NoCluster(f"Ray {ray.__version__} is older than 2.61", _SAME_VERSIONS)
         absent = NoCluster("no Ray cluster runs on this machine", *_HOW_TO_START)
@@ -125,7 +141,7 @@ class Driver:
                 f"no Ray cluster answers at {address}, or this machine is none of its nodes",
                 "run modelcheck on the cluster's head; `ray status` tells whether that runs",
             )
-        # Ray would try for minutes. Who gets the error ends this process.
+        # Ray would try for minutes. The parent kills this process when it gets the error.
         timer = threading.Timer(seconds, self._pipe.send, [("error", absent)])
         timer.start()
         try:
@@ -151,7 +167,7 @@ class Driver:
             timer.cancel()
 
     def start(self, digest: str, seconds: float) -> list[str]:
-        """An actor on each node; their names."""
+        """Start an actor on each node that has processors, and return the nodes' names."""
         self.close()
         nodes = _nodes(seconds)
         hosts = [node["NodeManagerHostname"] for node in nodes]
@@ -181,7 +197,7 @@ class Driver:
         return self._names
 
     def run(self, kind: str, method: str, arguments: list[list[bytes]]) -> list[bytes]:
-        """The outcomes of `make`, `call` or `turn` of all actors."""
+        """Run `make`, `call` or `turn` on all actors, and return their pickled outcomes."""
         count = len(self._actors)
         if not count:
             raise Lost("the workers have ended")
@@ -206,6 +222,7 @@ class Driver:
         return self._gather(calls)
 
     def close(self) -> None:
+        """Kill all actors, and discard their pending messages."""
         while self._actors:
             ray.kill(self._actors.pop())
         self._names, self._places, self._mail, self._done = [], [], [], SimpleQueue()
@@ -214,11 +231,11 @@ class Driver:
         self._watch(number, self._actors[number].next_question.remote(answer), asks=True)
 
     def _watch(self, number: int, call: Any, *, asks: bool) -> None:
-        done = self._done  # `close` makes another: what ended actors still say is not heard
+        done = self._done  # `close` replaces the queue, so replies of killed actors are ignored
         call.future().add_done_callback(lambda future: done.put((number, asks, future)))
 
     def _gather(self, calls: list[Any], seconds: float | None = None) -> list[Any]:
-        """The results of a call of each actor. Meanwhile their questions are passed on."""
+        """Wait for one call per actor and return the results, relaying the actors' queries."""
         for number, call in enumerate(calls):
             self._watch(number, call, asks=False)
         results: dict[int, Any] = {}
@@ -255,7 +272,7 @@ def _nodes(seconds: float) -> list[dict[str, Any]]:
 
 
 def _explained(error: BaseException, name: str) -> BaseException:
-    """Lost for an error of Ray, met on the machine of this name; any other error as it is."""
+    """Convert a Ray error on the named machine to Lost; return any other error unchanged."""
     cause = error.cause if isinstance(error, exceptions.RayTaskError) else error
     if isinstance(cause, exceptions.OutOfMemoryError):
         return Lost(f"Ray ended the worker on {name}, because memory ran short")

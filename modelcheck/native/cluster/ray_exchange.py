@@ -27,30 +27,31 @@ if find_spec("ray") is None:
     raise ModuleNotFoundError("No module named 'ray'", name="ray")
 
 CONNECT_SECONDS = 10.0
-"""How long the head has to answer."""
+"""The timeout for connecting to the cluster's head."""
 START_SECONDS = 60.0
-"""How long to wait for a node with processors, and for those that another job holds."""
+"""The timeout for a node with processors to appear, and for busy processors to become free."""
 _TICK_SECONDS = 0.1
 
 
 class RayExchange:
-    """One worker on each node that has processors. See `Exchange`.
+    """An `Exchange` that runs one worker on each node of a Ray cluster that has processors.
 
     address  HOST:PORT, or `auto`: the cluster of this program's own `ray.init`, or else that of
              RAY_ADDRESS, or else the one that runs on this machine. Raises NoCluster
 
-    What a worker raises comes when all have ended the call. What `tick` or `answer` raises comes at
-    once, and ends all workers. `answer` runs in the thread that waits.
+    A worker's exception is raised once all workers have finished the call. An exception from `tick`
+    or `answer` is raised at once, and stops all workers. `answer` runs in the waiting thread.
     """
 
     def __init__(self, address: str) -> None:
-        _cluster(address)  # a wrong one is refused before any search
+        _cluster(address)  # rejects a malformed address before any search
         self._address = address
         self._driver: _Driver | None = None
 
     def start(
         self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
     ) -> Sequence[str]:
+        """Connect to Ray if needed, start new workers, and return their machines' names."""
         self.close()
         self._answer = answer
         address, runtime_env = _cluster(self._address)
@@ -67,12 +68,15 @@ class RayExchange:
         return names
 
     def call(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        """Call a method on every Ray worker, each with its own arguments; return the results."""
         return self._run("call", method, arguments, tick)
 
     def turn(self, method: str, arguments: Sequence[tuple[Any, ...]], tick: Tick) -> list[Any]:
+        """Call a method on every Ray worker, passing data directly from worker to worker."""
         return self._run("turn", method, arguments, tick)
 
     def close(self) -> None:
+        """Stop all workers, and keep the connection to Ray for the next search."""
         driver, self._driver = self._driver, None
         if driver is not None:
             with suppress(OSError):
@@ -89,7 +93,7 @@ class RayExchange:
         return list(map(_result, self._request(tick, "run", kind, method, packed)))
 
     def _request(self, tick: Tick, name: str, *arguments: object) -> Any:
-        """The result of a method of `ray_driver.Driver`."""
+        """Call a method of `ray_driver.Driver` in the child process, and return its result."""
         driver = self._driver
         if driver is None or driver.pipe.closed:
             raise Lost("the workers have ended")
@@ -114,7 +118,7 @@ class RayExchange:
 
 
 class _Driver:
-    """The child process. Ray ends the workers when it ends."""
+    """A handle on the child process that talks to Ray. Ray stops the workers when it exits."""
 
     def __init__(self, address: str) -> None:
         self.address = address
@@ -122,7 +126,7 @@ class _Driver:
             "PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path)),
             "RAY_ADDRESS": address,
             "RAY_USAGE_STATS_ENABLED": "0",
-            # Or else Ray reads 127.0.0.1 as the address that this machine has in the network.
+            # Otherwise Ray reads 127.0.0.1 as the address that this machine has in the network.
             "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0",
         }
         environment.setdefault("RAY_gcs_rpc_server_reconnect_timeout_s", "20")  # for a lost head
@@ -140,10 +144,12 @@ class _Driver:
             )
 
     def send(self, message: object) -> None:
-        with suppress(OSError):  # `receive` will tell
+        """Send a message to the child process, ignoring a broken pipe."""
+        with suppress(OSError):  # `receive` reports the broken pipe
             self.pipe.send(message)
 
     def receive(self) -> Any:
+        """Wait for the child process's next message. Raises NoCluster if it has exited."""
         try:
             return self.pipe.recv()
         except (EOFError, OSError):
@@ -153,6 +159,7 @@ class _Driver:
             ) from None
 
     def end(self) -> None:
+        """Kill the child process, and wait for it to exit."""
         self.pipe.close()
         self.process.kill()
         self.process.wait()
@@ -164,7 +171,7 @@ _idle: dict[str, _Driver] = {}
 
 @atexit.register
 def disconnect() -> None:
-    """End the connections that are not in use. The next `start` connects anew."""
+    """Close the idle connections to Ray clusters. The next `start` connects again."""
     while _idle:
         _idle.popitem()[1].end()
 

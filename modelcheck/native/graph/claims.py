@@ -1,4 +1,4 @@
-"""Claims: the lines of liveness properties, each for one choice of its names."""
+"""Instantiates liveness properties: one claim per line and choice of its bound variables."""
 
 from __future__ import annotations
 
@@ -19,11 +19,12 @@ from modelcheck.native.symmetry import Symmetry
 
 @frozen(eq=False)
 class BoundObligation:
-    """An obligation for one choice of its binders.
+    """A claim: one line of a liveness property, with values for its bound variables.
 
-    line           its position in the property
-    first          the position of the first predicate of that line, for any choice
-    goal, premise  positions among the predicates; a premise only for "leads to"
+    line           the line's position in the property
+    first          the index of the line's first predicate, which is the same for every choice of
+                   values
+    goal, premise  indices into the list of predicates; only "leads to" has a premise
     """
 
     line: int
@@ -35,13 +36,15 @@ class BoundObligation:
 
 
 class Choices(Protocol):
-    """The choices of an obligation's binders, whose domains read no state.
+    """A callback that enumerates the values of a liveness obligation's bound variables.
 
-    Names have more than the binding if a pattern binds some.
+    Their domains do not depend on the state.
+
+    Each choice is a binding and its `Names`, which also include the names bound by patterns.
     """
 
     def __call__(self, each: Obligation, model: Model) -> Iterable[tuple[Binding, Names]]:
-        """The model is whose terms the obligation has."""
+        """Enumerate the choices for an obligation whose expressions belong to `model`."""
 
 
 def claims_of(
@@ -51,9 +54,11 @@ def claims_of(
     predicates: list[Predicate],
     through: Refinement | None = None,
 ) -> tuple[BoundObligation, ...]:
-    """The claims of a property; what they speak of is added to the predicates.
+    """Instantiate a liveness property's lines for every choice of their bound variables.
 
-    through  their terms are of its abstract model
+    The goal and the premise of each claim are appended to `predicates`.
+
+    through  the refinement whose abstract model the obligations belong to, if any
     """
     found = list[BoundObligation]()
 
@@ -75,11 +80,11 @@ _LARGEST_TABLE = 1 << 16
 
 @frozen(eq=False)
 class Family:
-    """Claims that renamings make of each other.
+    """A set of liveness claims that are equivalent under symmetry.
 
-    members  of each claim, those that it names; they correspond by position
-    table    the position of a claim, by the numbers of its members as digits; None if that is
-             too large, and then each claim is a family by itself
+    members  for each claim, the sort members that it mentions; they correspond by position
+    table    maps the numbers of a claim's members, read as digits, to its position; None if the
+             table would be too large, in which case each claim is its own family
     """
 
     members: dict[BoundObligation, Sequence[Member]]
@@ -89,7 +94,10 @@ class Family:
 def families(
     claims: Sequence[BoundObligation], symmetry: Symmetry, pinned: Collection[Member]
 ) -> dict[BoundObligation, Family]:
-    """The family of each claim. If members are pinned, the claims must name no others."""
+    """Group liveness claims by symmetry, and return the family of each claim.
+
+    If any members are pinned, the claims must mention only pinned members.
+    """
     found: dict[BoundObligation, Family] = {}
     positions = {(each.first, each.binding): i for i, each in enumerate(claims)}
     for claim in claims:

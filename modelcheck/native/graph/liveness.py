@@ -1,15 +1,16 @@
 """Checks liveness under fairness on the stored states.
 
-As `reference.liveness`, with the same findings, for millions of states. An obligation is broken if
-a fair component lies among the states in which it is pending. If there is none, nothing can block
-either: some fair run goes on from every state.
+The results equal those of `reference/liveness.py`, but this scales to millions of states. An
+obligation is violated if the states in which it is pending contain a fair component. If they
+contain none, it cannot block either, because some fair run continues from every state.
 
-One sweep finds where each obligation is pending, and one walk the fair components among all these
-states. Only an obligation that is pending in one of those takes a walk of its own.
+One sweep finds where each obligation is pending, and one walk finds the fair components among all
+those states. Only an obligation that is pending in such a component needs its own walk.
 
-With symmetry, choices of names that differ by a renaming hold or fail together: they are a family.
-If a fair component has one of a family pending in every state, that need not be the same one all
-the time. Then another search decides, in which the members of one choice keep their names.
+With symmetry reduction, claims that differ only by a renaming hold or fail together, and form a
+family. A fair component may have some claim of a family pending in every state without any single
+claim being pending throughout. Then a second search decides, in which the members of one claim are
+pinned, that is, never renamed.
 """
 
 from __future__ import annotations
@@ -57,12 +58,12 @@ from modelcheck.results.trace import Step, Trace
 
 _STACK_WORDS = 1 << 15
 _FEW_STATES = 5_000_000
-"""So many may be searched without reduction, if that is less work."""
+"""The largest state space that is searched again without symmetry reduction to save work."""
 
 
 @frozen
 class TraceOmitted:
-    """A broken claim whose trace nobody would read; its steps, if they are known."""
+    """A liveness violation whose trace is too long to build, with its length if known."""
 
     verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
     steps: int | None
@@ -70,11 +71,11 @@ class TraceOmitted:
 
 @frozen(eq=False)
 class LivenessResult:
-    """What was found of some claims.
+    """The result of checking the claims of one liveness property.
 
-    broken    the one that blocks soonest, or if none blocks the one that livelocks soonest
-    unclear   a predicate has no value somewhere
-    coverage  what came up of each line, if nothing is broken
+    broken    the claim that blocks soonest or, if none blocks, the one that livelocks soonest
+    unclear   true if a predicate is undefined in some state
+    coverage  the coverage of each line, if no claim is violated
     """
 
     broken: Broken | TraceOmitted | None
@@ -83,14 +84,14 @@ class LivenessResult:
 
 
 def order(broken: Broken | TraceOmitted) -> tuple[bool, bool, tuple[int, int]]:
-    """The least is told: what blocks before what livelocks, and the shortest first."""
+    """Return a sort key for liveness violations: blocking before livelock, then shortest first."""
     length = (0, 0) if isinstance(broken, TraceOmitted) else broken.length()
     return broken.verdict is Verdict.LIVELOCKS, isinstance(broken, TraceOmitted), length
 
 
 @frozen(eq=False)
 class FairRuns:
-    """A search that has ended, and code for the predicates of some claims about it."""
+    """A finished search, together with the compiled code for checking liveness on its states."""
 
     run: Run
     code: Predicates
@@ -101,7 +102,7 @@ class FairRuns:
     def of(
         cls, run: Run, predicates: Sequence[Predicate], level: int, monitor: PassMonitor
     ) -> FairRuns:
-        """Compile the code. Raises Unsupported."""
+        """Compile the liveness predicates and the fair-component search. Raises Unsupported."""
         model = evolve(run.model, properties=(), stops=None)
         program = lower_claims(model, predicates, level, run.shape.symmetry, fair=True)
         strong = any(each.fairness and each.fairness.strong for each in model.actions)
@@ -112,14 +113,17 @@ class FairRuns:
         return cls(run, code, cache(back), monitor)
 
     def truths(self) -> Truths:
-        """The predicates in every state. Raises OutOfTime, OutOfMemory, Stopped."""
+        """Evaluate the predicates in every stored state. Raises OutOfTime, OutOfMemory, Stopped."""
         with closing(Passes(self.run.store, self.code.places, self.monitor)) as passes:
             truths = self.code.check(self.run.explored, passes)
             make_indexed(passes)
             return truths
 
     def pinning(self, members: Sequence[Member]) -> FairRuns:
-        """The same for a new search, which does not rename these. Raises OutOfTime, OutOfMemory."""
+        """Return a copy based on a new search in which symmetry does not rename `members`.
+
+        Raises OutOfTime, OutOfMemory.
+        """
         run = self.run.pinning(members, self.monitor.deadline.remaining(), self.monitor.report)
         if not run.explored.complete:
             self.monitor.check()
@@ -128,9 +132,11 @@ class FairRuns:
 
 
 class Obligations:
-    """Decides claims. Every method raises OutOfTime, OutOfMemory, Stopped.
+    """Decides liveness claims on a finished search, and builds their counterexamples.
 
-    A broken claim also costs passes backwards, and a search for its trace.
+    Every method raises OutOfTime, OutOfMemory, Stopped.
+
+    A violated claim also costs backward passes, and a search for its trace.
     """
 
     def __init__(self, runs: FairRuns, truths: Truths, claims: Sequence[BoundObligation]) -> None:
@@ -141,11 +147,11 @@ class Obligations:
         self._pending: dict[BoundObligation, Bitmap] = {}
 
     def close(self) -> None:
-        """Give the memory back."""
+        """Free the bitmaps and auxiliary searches that the liveness check allocated."""
         self._memory.close()
 
     def answer(self, lines: int, claims: Sequence[BoundObligation]) -> LivenessResult:
-        """What is found of the claims of a property of so many lines."""
+        """Check the claims of one liveness property, which has `lines` lines."""
         if any({claim.goal, claim.premise} & self.truths.unclear for claim in claims):
             return LivenessResult(None, unclear=True)
         broken: list[Broken | TraceOmitted] = []
@@ -166,7 +172,7 @@ class Obligations:
         )
 
     def _said(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
-        """What came up of a line: see `analysis.antecedent`."""
+        """Return the coverage of one line of a property: see `analysis/antecedent.py`."""
         own = [claim for claim in claims if claim.line == line]
         triggered = any(c.premise is None or self.truths.maps[c.premise] for c in own)
         return Coverage(bool(own), triggered, any(map(self._open, own)))
@@ -177,7 +183,7 @@ class Obligations:
         return (owner or self._memory).enter_context(closing(made))
 
     def _open(self, claim: BoundObligation) -> int:
-        """Where its goal does not hold."""
+        """Return the bitset of the states in which the claim's goal is false."""
         return self._used & ~self.truths.maps[claim.goal].bits
 
     # --- for all claims at once ---
@@ -189,7 +195,10 @@ class Obligations:
 
     @cached_property
     def _roots(self) -> Bitmap:
-        """A state of every fair component in which a claim is pending. Fills `_pending`."""
+        """A bitmap with a state of every fair component in which a claim is pending.
+
+        Computing it also fills `_pending`.
+        """
         runs, roots, nowhere = self.runs, self._bitmap(0), self._bitmap(0)
         obligations = [self._obligation(claim, nowhere) for claim in self.claims]
         dirty = self._bitmap(self._pending_any(self.claims))
@@ -209,7 +218,7 @@ class Obligations:
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:
-        """The kernel's `Obligation`, pending where it begins."""
+        """Build the kernel's `Obligation`, marking the states where the claim becomes pending."""
         family, kind, maps = self._families[claim], claim.obligation.kind, self.truths.maps
         made, begins = struct("Obligation", goal=maps[claim.goal].address), self._open(claim)
         if kind == "eventually always" or family.table is None:
@@ -231,7 +240,7 @@ class Obligations:
 
     @cached_property
     def _fair(self) -> int:
-        """All states in which a fair run may stay while a claim is pending, and perhaps more."""
+        """A superset of the states in which a fair run can stay while a claim is pending."""
         roots, pending = self._roots, self._pending_any(self.claims)
         if len(set(self._families.values())) == 1:
             return pending
@@ -242,7 +251,10 @@ class Obligations:
     # --- for one claim ---
 
     def broken(self, claim: BoundObligation, *, blocks_only: bool) -> Broken | TraceOmitted | None:
-        """How the claim is broken, None if it is kept, or only livelocks and that is not asked."""
+        """Return the violation of one liveness claim, or None if the claim holds.
+
+        With `blocks_only`, a claim that only livelocks also gives None.
+        """
         family = self._families[claim].members
         allowed = self._fair & self._pending_any(family)
         whole = self._families[claim].table is not None
@@ -267,7 +279,7 @@ class Obligations:
                 trace = stem if blocked else self._lasso(stem, found, must)
             except TooLong as long:
                 return TraceOmitted(verdict, long.steps)
-        steps = max(len(stem.steps), len(trace.steps) - 1)  # without the one that returns
+        steps = max(len(stem.steps), len(trace.steps) - 1)  # not the step that closes the loop
         return Broken(verdict, steps, trace, claim.obligation, claim.binding)
 
     def _pinning(
@@ -283,13 +295,17 @@ class Obligations:
         return self._pinning(members, self.claims, self._memory)
 
     def _judge_of(self, claim: BoundObligation, looping: Collection[Family]) -> Obligations:
-        """If each claim of a family needs its loop, one full search may be less than one each."""
+        """Return the checker to use for a claim: this one, or one without symmetry reduction.
+
+        If each claim of a family needs its own loop, one unreduced search may be cheaper than a
+        pinned search per claim.
+        """
         family, full = self._families[claim], self.run.explored.counts.distinct
         one_each = len(family.members) * (len(family.members) - 1) * self.run.store.inside
         return self._unreduced if family in looping and full < min(one_each, _FEW_STATES) else self
 
     def _blocked(self, claim: BoundObligation, memory: ExitStack) -> Bitmap:
-        """Where the claim is pending and no path of actions leads to its goal."""
+        """Return the states where the claim is pending and no fault-free path reaches its goal."""
         reach = self._bitmap(self.truths.maps[claim.goal].bits, memory)
         back = self.runs.backwards()
         with closing(Passes(self.run.store, back.places, self.runs.monitor)) as passes:
@@ -298,7 +314,10 @@ class Obligations:
         return reach
 
     def _stem(self, claim: BoundObligation, open_: Bitmap, targets: Bitmap) -> Trace:
-        """The shortest trace to a target in which the claim is pending. It ends in a loop."""
+        """Return the shortest trace to a target in which the claim is pending.
+
+        The trace ends by stuttering in its last state.
+        """
         if claim.obligation.kind in ("leads to", "eventually"):
             premise = None if claim.premise is None else self.truths.maps[claim.premise]
             trace = shortest_pending(self.run, premise, open_, targets, self.runs.monitor)
@@ -316,7 +335,7 @@ class Obligations:
         return evolve(trace, loop=len(trace.steps))
 
     def _lasso(self, stem: Trace, found: Components, open_: Bitmap) -> Trace:
-        """The stem with a fair loop, somewhere in which the goal does not hold."""
+        """Extend the stem by a fair loop that visits a state in which the goal is false."""
         run, index = self.run, cache(self.run.index)
         entry = run.prepared.lowered.layout.pack(stem.states[-1])
         graph, inside = StoredGraph(run, self.runs.monitor), found.same(index(entry))
@@ -330,7 +349,7 @@ class Obligations:
 
 
 def _bits(ranges: Iterable[Range]) -> int:
-    """A bit for each index of some ranges."""
+    """Return the bitset of all indices in the ranges."""
     bits = 0
     for first, stop in ranges:
         bits |= (1 << stop) - (1 << first)

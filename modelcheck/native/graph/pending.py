@@ -1,4 +1,4 @@
-"""The shortest trace to a state with a pending obligation."""
+"""Finds the shortest trace to a state in which a liveness obligation is pending."""
 
 from __future__ import annotations
 
@@ -32,13 +32,15 @@ def shortest_pending(
     targets: Bitmap,
     monitor: PassMonitor,
 ) -> Trace:
-    """The trace to the nearest target in which the goal is owed; there must be one.
+    """Return the shortest trace to a target state in which a liveness goal is pending.
 
-    premise  where it begins to be owed; None: it is owed from the beginning
-    open_    where it does not hold
+    Such a state must exist.
 
-    A search of its own, of the states with a bit that says whether the goal is owed: it costs as
-    much as the one before, twice if every state is met both ways, as far as the target.
+    premise  the states in which the goal becomes pending; None if it is pending from the start
+    open_    the states in which the goal is false
+
+    This runs a new search, up to the target, over states extended by a pending bit. It costs as
+    much as the original search, or twice that if every state occurs with both values of the bit.
 
     Raises OutOfTime, OutOfMemory, TooLong, Unsupported.
     """

@@ -65,18 +65,18 @@ from modelcheck.results.reasons import (
 from modelcheck.results.trace import Trace
 
 _LEAST_SECONDS = 0.3
-"""A search that was cut by time still lets what it has found be judged for so long."""
+"""The time that these checks still get after the search has used up the time limit."""
 
 _HURRY_SECONDS = 5
 _MANY_STATES = 200_000
-"""For so many, faster code is worth the time that it takes to make; not with little time left."""
+"""The number of states above which optimised code pays off, unless little time is left."""
 
 
 @frozen(eq=False)
 class NamedObligations:
-    """Obligations to be judged, under a name.
+    """The lines of one liveness property, with its name and the model that they refer to.
 
-    model    whose terms they are: the abstract one of `through`, if that is given
+    model  the model that their expressions belong to: the abstract model of `through`, if given
     """
 
     name: str
@@ -87,9 +87,9 @@ class NamedObligations:
 
 @frozen(eq=False)
 class GraphFinding:
-    """A finding of a property of the whole graph.
+    """The result for a property that is checked on the whole state graph.
 
-    last  what the trace of a refinement ends with: "state" or "step"; None for no such trace
+    last  how the trace of a failed refinement ends, "state" or "step"; None for any other result
     """
 
     found: PropertyResult
@@ -97,10 +97,12 @@ class GraphFinding:
 
 
 class GraphChecker:
-    """The properties of the whole graph, each judged once, in the order of the file.
+    """Checks the liveness, `always possible` and `refines` properties of a finished search.
 
-    choices  of the binders of obligations
-    seconds  that it took
+    The constructor does the work, and leaves the results in `found`.
+
+    choices  enumerates the values of an obligation's bound variables
+    seconds  the time that the checks took
 
     Raises Unsupported.
     """
@@ -109,13 +111,13 @@ class GraphChecker:
         self.run, self.model, self._choices = run, run.model, choices
         self.found: dict[str, GraphFinding] = {}
         self.errors: dict[ErrorKind, int] = {}
-        """How far away an error was met here, for the kinds that were."""
+        """For each kind of runtime error that these checks met, its least depth."""
         self.cut: Reason | None = None
-        """Why something was not judged to its end."""
+        """The reason why some check did not finish, if any."""
         self._unseen: dict[str, frozenset[ErrorKind]] = {}
-        """What was not evaluated in every state, by a property's name: the errors it may meet."""
+        """For each property not yet evaluated in every state, the runtime errors it could raise."""
         self._broken: set[str] = set()
-        """The liveness properties that are violated, as soon as that is known."""
+        """The names of the liveness properties known so far to be violated."""
         self._judged: list[tuple[Predicate, Where]] = []
         self._mappings: list[str] = []
         self._whole_stepper: Stepper | None = None
@@ -169,7 +171,10 @@ class GraphChecker:
         self.found[each.name] = GraphFinding(found)
 
     def _lacks_graph(self, *properties: AlwaysPossible | Refinement | Liveness) -> bool:
-        """Whether some states are not known, or not here. Then the properties are undecided."""
+        """Return true if the graph is incomplete or on other machines.
+
+        In that case, record the given properties as undecided.
+        """
         reason, elsewhere = self.run.why_open, self.run.explored.elsewhere
         if reason is None and elsewhere is not None:
             reason = elsewhere.reason
@@ -182,7 +187,7 @@ class GraphChecker:
         return True
 
     def _is_enough(self) -> bool:
-        """Whether all that is wanted was found violated."""
+        """Return true if everything named in the `until` option has been found violated."""
         wanted = self.run.options.until
         return bool(wanted) and ANY_VIOLATION not in wanted and all(map(self._is_violated, wanted))
 
@@ -192,10 +197,11 @@ class GraphChecker:
         return name in self.found and self.found[name].found.verdict in VIOLATED
 
     def _within_limits(self, about: str, judge: Callable[[], None]) -> Reason | None:
-        """Judge the property, or several of which it is one; why that ended early, if it did.
+        """Run a check under the time and memory limits; return why it stopped early, or None.
 
-        While code is compiled nobody is told how far it is, and whoever has had enough may
-        interrupt it.
+        `about` names the property, or the first of several that are checked together.
+
+        No progress is reported while code is compiled, so the user may interrupt at that point.
         """
         self._monitor.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
         try:
@@ -218,7 +224,7 @@ class GraphChecker:
         return self.cut
 
     def _in_passes(self, places: list[Pass], judge: Callable[[Passes], None]) -> None:
-        """Judge what goes over all states."""
+        """Run a check that makes passes over all states, and stop its threads afterwards."""
         with closing(Passes(self.run.store, places, self._monitor)) as passes:
             judge(passes)
 
@@ -258,7 +264,7 @@ class GraphChecker:
                     self._undecided(each, reason)
 
     def _met(self, name: str, errors: dict[ErrorKind, int]) -> None:
-        """What was evaluated for a property, in every state, came upon these errors."""
+        """Record that a property was evaluated in every state, and the runtime errors it raised."""
         self.run.check_order(errors)
         del self._unseen[name]
         for kind, steps in errors.items():
@@ -308,7 +314,7 @@ class GraphChecker:
     # --- liveness ---
 
     def _lively(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
-        """Judge them all; the predicates of each, by its name."""
+        """Check all liveness properties, and return the predicates of each by its name."""
         if self.run.explored.counts.outside:
             for each in properties:
                 self._undecided(each, Undecided.CONSTRAINED)
@@ -328,7 +334,7 @@ class GraphChecker:
         return predicates
 
     def _its_liveness(self, each: Refinement) -> None:
-        """What the abstract model owes, where its steps are in order."""
+        """Check the abstract model's liveness properties, if the refinement's steps are valid."""
         late = self.found.get(each.name)
         if not each.liveness or late is None or late.found.verdict is not Verdict.HOLDS:
             return
@@ -369,7 +375,10 @@ class GraphChecker:
     def _oblige(
         self, asked: Sequence[NamedObligations]
     ) -> tuple[dict[str, LivenessResult], Reason | None, dict[str, list[Predicate]]]:
-        """The answers, why there are not more of them, and what the predicates of each are."""
+        """Check groups of obligations together.
+
+        Returns the results by name, the reason why any are missing, and the predicates by name.
+        """
         predicates, own = list[Predicate](), dict[str, list[Predicate]]()
         claims = dict[str, tuple[BoundObligation, ...]]()
         answers: dict[str, LivenessResult] = {}
@@ -404,7 +413,7 @@ class GraphChecker:
     # --- errors ---
 
     def error(self, kind: ErrorKind) -> PropertyResult:
-        """The finding of an error, whoever has come upon it."""
+        """Return the result for one kind of runtime error, from the search or the later checks."""
         found = self.run.error(kind)
         late, early = self.errors.get(kind), found.steps
         if late is None or (early is not None and early < late):
@@ -415,7 +424,10 @@ class GraphChecker:
         return traced or PropertyResult(kind, kind, Verdict.FAILS, late, reason=NoTimeForTrace())
 
     def _traced_error(self, kind: ErrorKind, late: int, *, met_early: bool) -> PropertyResult:
-        """The finding of an error that was met here, `late` steps away. Raises OutOfTime."""
+        """Return the result, with a trace, for an error that these checks met at depth `late`.
+
+        Raises OutOfTime.
+        """
         stepper = self._stepper()
         goal = self._error_goal(kind, late, stepper, met_early=met_early)
         backtracker = Backtracker(
@@ -431,15 +443,14 @@ class GraphChecker:
         )
 
     def unless_cut(self, found: PropertyResult) -> PropertyResult:
-        """The finding of an error; it is not known to be absent if something was not evaluated in
-        every state that may come upon it."""
+        """Turn a "no runtime error" result into undecided if an unfinished check could raise it."""
         may_be = any(found.kind in kinds for kinds in self._unseen.values())
         if may_be and found.verdict is Verdict.HOLDS:
             return evolve(found, verdict=Verdict.UNDECIDED, reason=self.cut)
         return found
 
     def _stepper(self) -> Stepper:
-        """Detailed code that also judges what is evaluated here."""
+        """Return a stepper that also evaluates the predicates and mappings checked here."""
         if self._whole_stepper is None:
             judged = tuple(predicate for predicate, _ in self._judged)
             shape = self.run.shape

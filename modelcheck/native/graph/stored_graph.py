@@ -1,4 +1,4 @@
-"""The states as a graph in Python, to find the loop of a lasso."""
+"""Presents the stored states as a Python graph, for finding the loop of a lasso."""
 
 from __future__ import annotations
 
@@ -16,16 +16,18 @@ from modelcheck.results.graph import Edge
 from modelcheck.results.lasso import FairInstance, Taken
 
 MOST_STATES = 500_000
-"""Half a minute's work, and more than any loop that a person would read."""
+"""The most states to expand: half a minute's work, and more than any readable loop needs."""
 
 
 class TooFar(Exception):
-    """More states were asked for than are worth the time."""
+    """The search for a lasso's loop expanded more than `MOST_STATES` states."""
 
 
 @define(eq=False)
 class StoredGraph:
-    """A Fair graph whose states are their bits. Costs Python for each state asked for.
+    """A lazily expanded state graph with fairness labels, whose nodes are packed states.
+
+    It implements `Fair`. Each state is expanded in Python, which is slow.
 
     Raises OutOfTime, TooFar.
     """
@@ -41,7 +43,7 @@ class StoredGraph:
         self._ghost_bits = ghost_bits(self.run.model, self.run.prepared.lowered.layout)
 
     def steps(self, state: int) -> list[Taken]:
-        """See Fair."""
+        """Return a state's outgoing edges, sorted, each with its fairness instance or None."""
         found = self._steps.get(state)
         if found is None:
             self._check_limits()
@@ -57,7 +59,7 @@ class StoredGraph:
         self.monitor.check()
 
     def enabled_in(self, state: int) -> frozenset[int]:
-        """See Fair."""
+        """Return the numbers of the fairness instances that are enabled in a state."""
         return frozenset(number for _, number in self.steps(state) if number is not None)
 
     def _taken(self, seen: Record, source: int) -> Taken:

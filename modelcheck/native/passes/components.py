@@ -1,4 +1,4 @@
-"""Fair components of the states that a search has stored: the native walk, and its memory."""
+"""Finds fair strongly connected components among the stored states, using the C kernel."""
 
 from __future__ import annotations
 
@@ -30,18 +30,18 @@ _LAST_LABEL = (1 << 32) - 1
 
 @frozen(eq=False)
 class Components:
-    """What a walk has found.
+    """The fair strongly connected components that one walk over the stored states found.
 
-    fair     the states of fair components
+    fair  the states that belong to a fair component
     """
 
     fair: Bitmap
     _marks: Region = field(repr=False)
 
     def same(self, index: int) -> Callable[[int], bool]:
-        """Which states are in the component of a state that is in a fair one.
+        """Return a membership test for the fair component that contains the state at `index`.
 
-        Until the next walk.
+        The test is valid until the next walk.
         """
         fair, label = self.fair, self._label(index)
         return lambda other: self._label(other) == label and fair[other]
@@ -50,12 +50,12 @@ class Components:
         return ctypes.c_uint32.from_address(self._marks.address + 4 * index).value
 
     def close(self) -> None:
-        """Give the memory back."""
+        """Free the bitmap of the states in fair components."""
         self.fair.close()
 
 
 def stepping_place(program: Program) -> Pass:
-    """The kernel's `Components`, with what it needs to step a state."""
+    """Allocate the kernel's `Components` struct, with the buffers for expanding a state."""
     place = Pass(shape_of(program), "Components")
     place.c.allocate("takers", C.TOGETHER)
     place.c.allocate("names", C.TOGETHER * program.symmetry.members // 8 + 1)
@@ -63,13 +63,15 @@ def stepping_place(program: Program) -> Pass:
 
 
 class ComponentFinder:
-    """Walks through a store; one walk at a time. Raises OutOfMemory.
+    """Finds fair strongly connected components in a state store, one walk at a time.
 
-    native, program  code with `@components`, and the model that it is of
+    Raises OutOfMemory.
 
-    Memory: for each index 4 bytes, and while it walks up to 12, of which the path of the walk
-    takes what it needs; with symmetry 4 more and one for each member. Time: a state is stepped
-    once, and once more if its component has others.
+    native, program  machine code that includes the kernel's `components`, and its lowered model
+
+    Memory: 4 bytes per state, and up to 12 more during a walk, depending on the length of its path.
+    Symmetry adds 4 bytes per state, and one per state and sort member. Time: each state is expanded
+    once, and once more if its component has other states.
     """
 
     def __init__(self, native: Native, program: Program, store: Store) -> None:
@@ -101,13 +103,13 @@ class ComponentFinder:
         return self._regions[-1]
 
     def close(self) -> None:
-        """Give the memory back."""
+        """Free the component search's arrays, and return their bytes to the store's budget."""
         for region in self._regions:
             region.close()
         self.store.reserve(-self._taken)
 
     def _make_instances(self, room: int) -> None:
-        """Empty sets and an empty table of so many instances."""
+        """Allocate an empty table and empty sets for the given number of fairness instances."""
         c = self.c
         c.instance_capacity, c.instances, c.crowded, c.at = room, 0, False, 0
         c.allocate("table", 2 * room * (2 + self._key_words))
@@ -119,11 +121,11 @@ class ComponentFinder:
     def components(
         self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None, monitor: PassMonitor
     ) -> Components:
-        """The fair components among the allowed states, from the roots.
+        """Find the fair components among the `allowed` states that are reachable from `roots`.
 
-        must  if given, a component must have one of these states
+        must  if given, a component must contain one of these states
 
-        Raises OutOfTime, OutOfMemory. An interruption stops the walk and goes on.
+        Raises OutOfTime, OutOfMemory. A KeyboardInterrupt stops the walk and propagates.
         """
         c, store = self.c, self.store
         fair = Bitmap(store, self.size)
@@ -154,7 +156,7 @@ class ComponentFinder:
             allowed = roots = before = left
 
     def _walk(self, monitor: PassMonitor) -> None:
-        """Until it is done."""
+        """Run the kernel's walk to its end, enlarging the table of fairness instances as needed."""
         c = self.c
         self.store.c.stop = 0
         monitor.total = self.store.inserted

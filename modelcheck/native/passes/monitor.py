@@ -15,11 +15,11 @@ from modelcheck.results.progress import Reports, Snapshot
 
 @define(eq=False)
 class PassMonitor:
-    """Counts how far the passes have come, reports that, and says when they must end.
+    """Tracks and reports the progress of passes over the stored states, and their deadline.
 
-    so_far   the counts of the finished search
-    about    the property that is judged
-    done     states that have been gone through for it, of `total`; by one pass or walk
+    so_far  the counts of the finished search
+    about   the name of the property being checked
+    done    the states that the current pass or walk has processed, out of `total`
     """
 
     reports: Reports
@@ -32,20 +32,20 @@ class PassMonitor:
 
     @property
     def stop(self) -> Stop:
-        """What ended it: an interruption, or the time limit."""
+        """The reason why the passes had to stop: an interruption, or the time limit."""
         return INTERRUPTION if self.reports.ended else self.deadline.reason
 
     def is_over(self) -> bool:
-        """Whether to end; who waits is told how far it is."""
+        """Report progress, and return true if the passes were interrupted or are out of time."""
         return self.reports.report(self.snapshot) or self.deadline.has_expired
 
     def check(self) -> None:
-        """Raises OutOfTime."""
+        """Report progress, and raise OutOfTime if the passes must stop."""
         if self.is_over():
             raise OutOfTime
 
     def snapshot(self) -> Snapshot:
-        """How far it is."""
+        """Return a progress snapshot: the search's counts, and the position of the current pass."""
         return evolve(
             self.so_far,
             frontier=self.total,
@@ -55,6 +55,6 @@ class PassMonitor:
         )
 
     def report(self, search: Snapshot) -> bool:
-        """The progress of a search that is made for the judging."""
+        """Record the progress of an auxiliary search, and return true if that search must stop."""
         self.done = search.stored
         return self.is_over()

@@ -23,7 +23,7 @@ _WORD_BYTES = 8
 
 
 class Pass:
-    """The kernel's `Pass` or `Components`: what one thread needs to step states."""
+    """One thread's buffers for a pass over the stored states: a kernel `Pass` or `Components`."""
 
     def __init__(self, shape: Shape, kind: str = "Pass") -> None:
         self.c = struct(kind)
@@ -33,9 +33,9 @@ class Pass:
 
 
 class Passes:
-    """Calls of kernel functions for all states of some ranges, until a deadline.
+    """Runs kernel functions over ranges of stored states, in parallel and under a deadline.
 
-    An interruption stops the threads and goes on.
+    A KeyboardInterrupt stops the threads and propagates.
     """
 
     def __init__(self, store: Store, places: Sequence[Pass], monitor: PassMonitor) -> None:
@@ -46,6 +46,7 @@ class Passes:
             place.c.store = store.c.address
 
     def close(self) -> None:
+        """Shut down the threads that run the passes."""
         self.pool.close()
 
     def go(
@@ -57,9 +58,9 @@ class Passes:
         down: bool = False,
         alone: bool = False,
     ) -> None:
-        """Call the function for all of the ranges, `down` from the last state on.
+        """Run the kernel function `name` over all states in `ranges`, in reverse order if `down`.
 
-        alone  use one thread only, that of the first place
+        alone  use a single thread, with the first of `places`
 
         Raises OutOfTime.
         """
@@ -115,7 +116,10 @@ def _chunks(ranges: Iterable[Range]) -> Iterable[Range]:
 
 
 class Bitmap:
-    """A bit for each index below `size`, all clear. Raises OutOfMemory; the store counts it."""
+    """One bit per stored state, in native memory that counts against the store's budget.
+
+    It has `size` bits, initially clear. Raises OutOfMemory.
+    """
 
     def __init__(self, store: Store, size: int) -> None:
         self.words = -(-size // 64)
@@ -126,7 +130,7 @@ class Bitmap:
         self.address = self._region.address
 
     def close(self) -> None:
-        """Give the memory back."""
+        """Free the bitmap, and return its bytes to the store's budget."""
         self._region.close()
         self._store.reserve(-self._bytes)
 
@@ -137,7 +141,7 @@ class Bitmap:
 
     @property
     def bits(self) -> int:
-        """All of them: bit i is that of index i."""
+        """The whole bitmap as an integer, in which bit i belongs to index i."""
         return int.from_bytes(ctypes.string_at(self.address, 8 * self.words), "little")
 
     @bits.setter
@@ -145,11 +149,11 @@ class Bitmap:
         ctypes.memmove(self.address, bits.to_bytes(8 * self.words, "little"), 8 * self.words)
 
     def __bool__(self) -> bool:
-        """Whether any bit is set."""
+        """Return true if any bit is set."""
         return any(ctypes.string_at(self.address, 8 * self.words).lstrip(b"\0")[:1])
 
     def count(self, first: int, stop: int) -> int:
-        """How many bits from `first` to below `stop` are set."""
+        """Return the number of set bits at the indices in `range(first, stop)`."""
         begin, end = first >> 3, -(-stop // 8)
         bits = int.from_bytes(ctypes.string_at(self.address + begin, end - begin), "little")
         return (bits >> (first & 7) & ((1 << (stop - first)) - 1)).bit_count()

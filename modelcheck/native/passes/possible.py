@@ -1,4 +1,4 @@
-"""`always possible P`: from every state that was found, a path of actions can lead to P."""
+"""Checks `always possible P`: from every stored state, some fault-free path leads to P."""
 
 from __future__ import annotations
 
@@ -25,14 +25,15 @@ from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.shape import Shape
 
 SWEEPS = 4
-"""How many sweeps come before the depth-first search: they use all threads and no memory."""
+"""The number of sweeps before the depth-first search. Sweeps use all threads and no memory."""
 
 
 @frozen(eq=False)
 class PossibilityResult:
-    """What is known of the properties, by their positions.
+    """The results of the `always possible` properties, by position.
 
-    failures  where each fails, None if it holds; those without a value somewhere are missing
+    failures  for each property, the goal of its counterexample, or None if it holds; a property
+              that is undefined in some state has no entry
     """
 
     failures: dict[int, Goal | None]
@@ -40,15 +41,17 @@ class PossibilityResult:
 
 
 def as_invariant(each: AlwaysPossible) -> Invariant:
-    """Broken where P is false, without value where P has none."""
+    """Wrap the predicate of `always possible P` as an invariant, so that it can be compiled."""
     return Invariant(each.name, each.parts)
 
 
 class PossibilityChecker:
-    """Code for some properties of a model, and where it works. Raises Unsupported.
+    """Compiles `always possible` properties, and checks them on the stored states.
 
-    Costs a bit for every state and property, a judging of every state, and for each property
-    a `spread_back`, which takes time in proportion to the states and steps.
+    Raises Unsupported.
+
+    Costs a bit per state and property, one evaluation per state, and one `spread_back` per
+    property, which takes time in proportion to the states and steps.
     """
 
     def __init__(
@@ -68,15 +71,21 @@ class PossibilityChecker:
 
     @property
     def may_meet(self) -> frozenset[ErrorKind]:
-        """The errors that evaluating the properties can come upon."""
+        """The kinds of runtime error that evaluating the properties can raise."""
         return self._predicates.program.may_meet
 
     def truths(self, explored: Explored, passes: Passes) -> Truths:
-        """The properties in every state. Raises OutOfTime, OutOfMemory. The search is complete."""
+        """Evaluate each property's predicate in every state of a complete search.
+
+        Raises OutOfTime, OutOfMemory.
+        """
         return self._predicates.check(explored, passes)
 
     def check(self, explored: Explored, truths: Truths, passes: Passes) -> PossibilityResult:
-        """Raises OutOfTime, Stopped."""
+        """Decide for each property whether every state can reach its predicate.
+
+        The bitmaps in `truths` are overwritten. Raises OutOfTime, Stopped.
+        """
         if len(truths.unclear) < self.count:
             make_indexed(passes)
         found: dict[int, Goal | None] = {}
@@ -87,7 +96,7 @@ class PossibilityChecker:
         return PossibilityResult(found, (self.native, truths.maps))
 
     def _goal(self, explored: Explored, bits: Bitmap) -> Goal | None:
-        """The nearest states from which it is not possible."""
+        """Return a trace goal for the nearest states outside `bits`, or None if there are none."""
         levels = explored.levels
         for depth in range(len(levels)):
             if any(bits.count(first, stop) < stop - first for first, stop in levels.ranges(depth)):
@@ -96,12 +105,12 @@ class PossibilityChecker:
 
 
 def places_of(program: Program, threads: int) -> list[Pass]:
-    """A place for each thread to run the code in."""
+    """Allocate the per-thread buffers for running a program in passes over the states."""
     return [Pass(shape_of(program)) for _ in range(threads)]
 
 
 def make_indexed(passes: Passes) -> None:
-    """Have the table know the states' indices. Raises Stopped."""
+    """Rebuild the hash table, if needed, so that it maps states to indices. Raises Stopped."""
     store = passes.store
     if not (store.indexed and store.sound):
         store.index(passes.pool)
@@ -118,7 +127,7 @@ def spread_back(native: Native, bits: Bitmap, passes: Passes) -> None:
     for place in passes.places:
         place.c.reaches = bits.address
     for done in itertools.count(1):
-        # Paths may lead up and down the store, so sweeps go both ways in turn.
+        # Paths may lead up and down the store, so sweeps alternate in direction.
         if not _sweep(native, passes, down=done % 2 == 1):
             return
         if done == SWEEPS:
@@ -128,7 +137,7 @@ def spread_back(native: Native, bits: Bitmap, passes: Passes) -> None:
 
 
 def _sweep(native: Native, passes: Passes, *, down: bool) -> bool:
-    """Add the states that have a successor in the set; whether there were any."""
+    """Add the states that have a successor in the set; return true if any were added."""
     for place in passes.places:
         place.c.changed = 0
     passes.go(native, "spread_back", passes.store.used(), down=down)

@@ -1,4 +1,4 @@
-"""Predicates of the states that a search has stored: a bit for each state and predicate."""
+"""Evaluates predicates on the stored states, giving one bit per state and predicate."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from modelcheck.native.search.breadth_first import Explored
 
 @frozen(eq=False)
 class Truths:
-    """What is known of some predicates, by their positions.
+    """The values of a list of predicates in every stored state.
 
-    maps     where each is true
-    unclear  those that have no value somewhere
-    errors   how far away each kind of error is that was met
+    maps     for each predicate, the states in which it is true
+    unclear  the positions of the predicates that are undefined in some state
+    errors   for each kind of runtime error that occurred, its least depth
     """
 
     maps: tuple[Bitmap, ...]
@@ -28,9 +28,10 @@ class Truths:
 
 @frozen(eq=False)
 class Predicates:
-    """Code with the kernel's `evaluate`; its model's properties are the predicates, as invariants.
+    """Compiled predicates that can be evaluated in every stored state.
 
-    Costs a bit for every state and predicate, and a judging of every state.
+    `native` includes the kernel's `evaluate`, and the predicates are the invariants of `program`'s
+    model. Costs a bit per state and predicate, and one evaluation per state.
     """
 
     native: Native
@@ -38,7 +39,10 @@ class Predicates:
     places: Sequence[Pass]
 
     def check(self, explored: Explored, passes: Passes) -> Truths:
-        """Raises OutOfTime, OutOfMemory. The search is complete."""
+        """Evaluate the predicates in every state of a complete search.
+
+        Raises OutOfTime, OutOfMemory.
+        """
         store, count = explored.store, len(self.program.model.properties)
         assert store is not None
         maps = tuple(Bitmap(store, store.c.next) for _ in range(count))
@@ -54,7 +58,7 @@ class Predicates:
         return any(place.hits[event] for place in self.places)
 
     def _errors(self, explored: Explored, passes: Passes) -> dict[ErrorKind, int]:
-        """How far away the first of each kind is that judging a state meets."""
+        """Return the least depth of each kind of runtime error that the predicates raised."""
         events = {kind: self.program.events.checking + n for n, kind in enumerate(ERROR_KINDS)}
         wanted = {kind for kind, event in events.items() if self._hit(event)}
         if not wanted:

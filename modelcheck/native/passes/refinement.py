@@ -1,4 +1,4 @@
-"""`refines`: whether every step, seen through a mapping, is one of an abstract model."""
+"""Checks `refines` on the stored states: each mapped step must be one of the abstract model."""
 
 from __future__ import annotations
 
@@ -35,12 +35,12 @@ _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
 
 @frozen(eq=False)
 class RefinementResult:
-    """What is known of a refinement.
+    """The result of checking a refinement's states and steps against the abstract model.
 
-    goal     where the nearest state or step is that the abstract model does not allow
-    initial  the index of the first initial state that it does not allow; then there is no goal
-    unclear  some state has no mapped one
-    errors   how far away each kind of error in the mapping is
+    goal     the nearest state or step that the abstract model does not allow
+    initial  the index of the first initial state that it does not allow; if set, ignore `goal`
+    unclear  true if the mapping is undefined in some state
+    errors   for each kind of runtime error in the mapping, its least depth
     """
 
     goal: Goal | None
@@ -51,7 +51,12 @@ class RefinementResult:
 
 
 class Seen(NamedTuple):
-    """In some states: see `Pass` in `passes.h`."""
+    """The refinement violations seen in a batch of states: see `Pass` in `native/kernel/passes.h`.
+
+    failed   a bit for each kind of runtime error that the mapping raised
+    misfit   true if a mapped state does not fit the abstract model's types
+    no_step  true if a mapped step is not a step of the abstract model
+    """
 
     failed: int
     misfit: bool
@@ -59,10 +64,12 @@ class Seen(NamedTuple):
 
 
 class RefinementChecker:
-    """Code of a model and of the abstract one, and where it works. Raises Unsupported.
+    """Compiles a refinement mapping and its abstract model, and checks the stored states.
 
-    Costs one more pass over the states: each is mapped, and stepped as long as nothing wrong
-    was found; the successors of a mapped state are enumerated about once.
+    Raises Unsupported.
+
+    Costs one more pass over the states. Each state is mapped, and is also expanded until a
+    violation has been found. The successors of a mapped state are enumerated about once.
     """
 
     def __init__(
@@ -87,7 +94,10 @@ class RefinementChecker:
             place.c.abstract = context.address
 
     def check(self, explored: Explored, passes: Passes) -> RefinementResult:
-        """Level by level. Raises OutOfTime."""
+        """Check the refinement level by level, and return the nearest violation.
+
+        Raises OutOfTime.
+        """
         levels, store = explored.levels, explored.store
         assert store is not None
         errors: dict[ErrorKind, int] = {}
@@ -116,7 +126,10 @@ class RefinementChecker:
         return RefinementResult(goal, initial, bool(errors), errors, self)
 
     def level(self, ranges: Sequence[Range], steps: bool, passes: Passes) -> Seen:
-        """Map some states, and with `steps` their steps too. Raises OutOfTime."""
+        """Check the refinement on the states in `ranges` and, if `steps`, on their steps too.
+
+        Raises OutOfTime.
+        """
         places = [place.c for place in self.places]
         for c in places:
             c.steps, c.failed, c.misfit, c.no_step = steps, 0, False, False
@@ -125,7 +138,7 @@ class RefinementChecker:
         return Seen(failed, any(c.misfit for c in places), any(c.no_step for c in places))
 
     def goal(self, steps: int) -> Goal:
-        """The states and steps so far away that the abstract model does not allow."""
+        """Return a trace goal for the states and steps `steps` away that break the refinement."""
         data = self.places[0].c.address
         state, step = (
             Test(self.native.function(name, 3), data, self.name)
@@ -134,7 +147,7 @@ class RefinementChecker:
         return Goal(steps, state=state, step=step)
 
     def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
-        """The first initial state that is none there, or does not fit the types there."""
+        """Return the index of the first initial state that maps to no abstract initial state."""
         place, known = self.places[0], dict[int, bool]()
         map_state, accepts = (
             stoppable(self.native.function("map_state", 2), polls=self._polls),
@@ -164,7 +177,10 @@ class RefinementChecker:
 
 
 class _First:
-    """The combinations of an abstract model's first values, asked one by one and never listed."""
+    """A membership test for the combinations of an abstract model's initial values.
+
+    The combinations are never enumerated, because there may be too many.
+    """
 
     def __init__(self, first: Combinations) -> None:
         self._fixed, self._base = -1, first.base
@@ -177,7 +193,7 @@ class _First:
         self._base &= self._fixed
 
     def may_be(self, code: int) -> bool:
-        """Whether a state is one of them."""
+        """Return true if a packed state is one of the combinations of initial values."""
         return code & self._fixed == self._base and all(
             code >> offset & mask in values for offset, mask, values in self._choices
         )

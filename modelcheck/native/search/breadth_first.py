@@ -1,9 +1,8 @@
-"""Breadth first, level by level, in native code.
+"""The native engine's breadth-first search, which proceeds level by level.
 
-A level is all states of one depth. It is expanded as a whole: states are judged
-when they are discovered, steps while their level is expanded. Between levels the
-search asks whether it may end. Small levels are left to the kernel, which does
-many of them in one call; a large one is divided among threads.
+A level is the set of states at one depth, and is expanded as a whole. States are checked when they
+are discovered, and steps while their level is expanded. Between levels the search tests whether it
+may stop. The kernel handles many small levels in one call; a large level is divided among threads.
 """
 
 from __future__ import annotations
@@ -42,41 +41,41 @@ INITIAL = -1
 """The number of the expansion that finds the initial states."""
 
 NEVER = -2
-"""The number of an expansion that has not been."""
+"""The value of `first_hit` for an event that no expansion has seen."""
 
 _LARGE_LEVEL = 1 << 12
 _LOG_ROOM = 1 << 16
 _STATES_A_RECORD = 1 << 20
-"""Small levels are written to a checkpoint when they have about so many together."""
+"""Small levels are written to the checkpoint together once they hold about this many states."""
 _TRUSTED_GROWTH = 5
 _NO_LIMIT = (1 << 63) - 1
 
 
 Decided: TypeAlias = Callable[[Sequence[int]], bool]
-"""Whether all that was asked for is known, given the expansion that first saw each event."""
+"""A callback that returns true if the search may stop, given `first_hit` for each event."""
 
 
 @frozen
 class Explored:
-    """What a search has seen.
+    """The result of a native breadth-first search: its counts, events and stored states.
 
-    counts     of all that was seen; if the last level was cut, there are at least so many
-    exact      of the levels that were finished
+    counts     the counts of everything seen; lower bounds if the last level is unfinished
+    exact      the counts of the finished levels
     first_hit  for each event, the number of the expansion that first saw it: d if a step from a
                state of level d did, or one of the states discovered by it; INITIAL; NEVER
-    levels     the finished ones: the last may be only discovered, not expanded
+    levels     the finished levels; the last may be discovered but not expanded
     complete   every state was expanded
     partial    a level was begun and not finished; `counts` and `exact` differ
-    limits     the limits that stopped it, as clauses
-    bytes      allocated for states and table
-    load       share of the table's slots that is in use
-    estimate   of the whole search, if it is not complete
+    limits     the limits that stopped the search
+    bytes      the memory allocated for the states and the hash table
+    load       the fraction of the table's slots in use
+    estimate   the estimated size of the whole search, if it is not complete
     store      the states
     initial    the kernel's tables of the initial states
     elsewhere  the levels that are not among `levels`, if a cluster has some
-    machines   of the cluster, if one has taken part
-    cancelled  it was ended in the middle of a state. What it saw in the unfinished level is real,
-               but the states that show it may be missing
+    machines   statistics of the cluster, if one took part
+    cancelled  the search was stopped in the middle of a state. The events of the unfinished level
+               are real, but the states that show them may be missing
     """
 
     counts: Counts
@@ -97,7 +96,10 @@ class Explored:
     cancelled: bool = False
 
     def initial_state(self, index: int) -> int:
-        """The bits of the first initial state for which the stored one stands. Raises OutOfTime."""
+        """Return, packed, the first initial state that the stored state at `index` represents.
+
+        Raises OutOfTime.
+        """
         store = self.store
         assert store is not None and self.initial is not None
         if not store.shape.symmetry:
@@ -111,7 +113,7 @@ class Explored:
 
     @property
     def snapshot(self) -> Snapshot:
-        """How far it has come."""
+        """The search's final counts as a progress snapshot."""
         counts = self.counts
         return Snapshot(
             counts.distinct,
@@ -135,7 +137,7 @@ def explore(
     progress: Progress | None = None,
     pinned: Collection[Member] = (),
 ) -> Explored:
-    """The states reachable within the limits: see `Search`.
+    """Search the reachable states breadth first, within the limits: see `Search`.
 
     pinned  members that symmetry reduction must not rename
     """
@@ -144,20 +146,20 @@ def explore(
 
 
 def memory_allowed(limits: Limits) -> int:
-    """The bytes that a search may take: the limit, or most of what is free."""
+    """Return a search's memory budget in bytes: the limit, or most of the free memory."""
     return int(SHARE * available_memory()) if limits.memory is None else limits.memory
 
 
 class Search(Searcher):
-    """Finds the states within the limits, up to the level with which `decided` says so.
+    """A native breadth-first search that runs until it is complete, decided or at a limit.
 
-    decided     asked with the initial states, and after every level that saw something new
-    beside      the bytes that the search takes beside its store; they count
+    decided     called after the initial states, and after every level that saw a new event
+    beside      returns the bytes used outside the store, which count against the budget
     deadline    replaces `limits.seconds`, if the time began to run before this search
-    checkpoint  levels that it has are read and not searched; the others are written to it
+    checkpoint  its levels are loaded instead of searched, and new levels are written to it
 
-    The counts, the levels as sets and the events are the same for any number of threads. An
-    interruption stops the threads and goes on.
+    The counts, the levels as sets and the events are the same for any number of threads. A
+    KeyboardInterrupt stops the threads and propagates.
     """
 
     def __init__(
@@ -182,11 +184,12 @@ class Search(Searcher):
         self.level_inside = 0
         self.exact = Counts(0, 0, 0, (0,) * program.shape.actions, 0, 0)
         self._not_stepped = self.exact
-        """What this store has not counted, since levels were read."""
+        """The counts of the levels that were loaded, which this store's threads never counted."""
         super().__init__(program, threads, memory_allowed(limits), beside)
         self.writer = Writer(checkpoint, self.pool.size, self.packers) if checkpoint else None
 
     def close(self) -> None:
+        """Stop the checkpoint writer and the search threads. The stored states remain."""
         if self.writer is not None:
             self.writer.close()
         super().close()
@@ -194,7 +197,10 @@ class Search(Searcher):
     # --- the search ---
 
     def run(self, initial: Combinations, pinned: Collection[Member] = ()) -> Explored:
-        """Level by level, until everything is known or a limit is met. Raises NoCheckpoint."""
+        """Search level by level until everything is decided or a limit is reached.
+
+        Raises NoCheckpoint.
+        """
         try:
             self.open(pinned)
             self._prepare()
@@ -216,7 +222,7 @@ class Search(Searcher):
 
     @property
     def finished(self) -> int:
-        """How many levels are known as a whole."""
+        """The number of levels whose states have all been discovered."""
         return len(self.levels)
 
     def _prepare(self) -> None:
@@ -230,7 +236,7 @@ class Search(Searcher):
         small.large = _LARGE_LEVEL if self.pool.size > 1 or self.checkpoint else _NO_LIMIT
 
     def _begin(self, initial: Combinations) -> bool:
-        """Whether there was room and time for all initial states: there may be too many."""
+        """Store the initial states; return false if a limit was reached first."""
         store = self._store
         tables = self.initial = InitialTables(initial, self.program.shape, self.most_inside)
         store.reserve(tables.bytes)
@@ -253,7 +259,7 @@ class Search(Searcher):
             self.cut += (Stop(StopReason.DEPTH, steps),)
 
     def _advance(self) -> bool:
-        """Whether there was room and time for the next level, and perhaps some after it."""
+        """Find the next level, or several small ones; return false if a limit was reached."""
         first = len(self.levels)
         if (record := self._readable(first)) is not None:
             assert self.checkpoint is not None
@@ -283,7 +289,7 @@ class Search(Searcher):
         return finished
 
     def _expand_alone(self) -> bool:
-        """Levels in one thread, as many as the kernel does without asking."""
+        """Expand consecutive small levels in one thread, within a single kernel call."""
         store, small = self._store, self.small
         worker = store.workers[0].c
         self.job = job_of(self.levels.ranges(len(self.levels) - 1), 4096)
@@ -323,7 +329,7 @@ class Search(Searcher):
         self._count_level(counts, counts.stored - self.exact.stored)
 
     def _count_level(self, counts: Counts, inside: int, levels: int = 1) -> None:
-        """Levels have ended, the last with so many stored states within the constraint."""
+        """Update the counts after levels ended; the last has `inside` states in the constraint."""
         self.exact = evolve(counts, depth=self.exact.depth + levels - (not inside))
         self.level_inside, self.between_levels = inside, True
 
@@ -331,7 +337,7 @@ class Search(Searcher):
         return super()._summed(of_first, inserted, inside, depth) + self._not_stepped
 
     def _note_hits(self, events: Iterable[int], expansion: int) -> list[int]:
-        """Those of the events that no expansion before has seen."""
+        """Record the expansion that first saw each event, and return the new events."""
         news = [event for event in events if self.first_hit[event] == NEVER]
         for event in news:
             self.known[event], self.first_hit[event] = 1, expansion
@@ -345,12 +351,12 @@ class Search(Searcher):
             self.writer.wait(self._tick)
 
     def _make_room(self) -> None:
-        if self._store.has_full_dictionary:  # it will move, and the writer reads it
+        if self._store.has_full_dictionary:  # growing moves it while the writer may read it
             self._written()
         super()._make_room()
 
     def _readable(self, depth: int) -> Record | None:
-        """The record for a depth, unless it is damaged or a limit lies among its levels."""
+        """Return the checkpoint's record at `depth`, unless it is damaged or spans a limit."""
         checkpoint, limits = self.checkpoint, self.limits
         if checkpoint is None or (record := checkpoint.at(depth)) is None:
             return None
@@ -364,7 +370,10 @@ class Search(Searcher):
         return record
 
     def _restore(self, record: Record, packets: Iterable[bytes]) -> bool:
-        """Store levels that were found before. If a limit is met, none of them counts."""
+        """Load previously found levels into the store; return false if a limit was reached.
+
+        In that case none of the levels counts.
+        """
         self.job = job_of([], 1)
         self._begin_level()
         if not self._run(self._absorbing(packets, in_order=len(record.sizes) > 1)):
@@ -389,7 +398,7 @@ class Search(Searcher):
         return super()._expected_seconds() * growth
 
     def _ending(self) -> Stop | None:
-        """Time is up, or whoever waits has had enough."""
+        """Report progress; return the reason to stop, if interrupted or out of time."""
         if self.reports.report(self._snapshot):
             return INTERRUPTION
         if self.deadline.has_expired:
@@ -420,7 +429,7 @@ class Search(Searcher):
         return estimate(within, len(levels) + len(later), max(1, now))
 
     def _growth(self) -> tuple[Sequence[int], int]:
-        """The number of states after each finished level that `levels` lacks, and now."""
+        """Return the state totals after each finished level not yet in `levels`, and at present."""
         return as_bytes(self.log).cast("q")[: self.small.logged], self._store.inserted
 
     # --- the result ---
@@ -448,6 +457,6 @@ class Search(Searcher):
         )
 
     def _cut_level(self) -> Counts:
-        """The search ends within a level; the counts with what was found of it."""
+        """Record that the search stopped within a level; return the counts including that level."""
         self.levels.cut(self._store.inserted, min(self.job.cursor, self.job.total))
         return self._counts()

@@ -1,13 +1,13 @@
-"""The finished levels of a search on disk, so that it can go on after any end.
+"""Checkpoints: stores the finished levels of a search on disk, so that it can be resumed.
 
-Each search has a folder of its own, named after all that its states depend on. In it:
+Each search has its own folder, named by a digest of everything that its states depend on:
 
     levels        a line for each record: a checksum, and JSON
     states-...    packets, each behind its length and checksum; a file for each writer
 
-Nothing is rewritten, and nothing trusted that a checksum does not confirm. So a write that was cut
-short costs the levels from there on, and never a wrong result. Threads, machines and limits leave
-no trace: one machine can go on where many have ended, and the other way round.
+Files are append-only and all data is checksummed, so a torn write loses the levels from that point
+on but never causes a wrong result. The format does not depend on threads, machines or limits: one
+machine can resume the search of a cluster, and vice versa.
 """
 
 from __future__ import annotations
@@ -50,15 +50,15 @@ _log = logging.getLogger(__name__)
 
 
 class NoCheckpoint(Exception):
-    """The folder cannot be used; the text says why."""
+    """The error raised when the checkpoint folder cannot be used; its message says why."""
 
 
 class _Damaged(NoCheckpoint):
-    """A file is gone, or not what was written."""
+    """A checkpoint file is missing or corrupt."""
 
 
 class Extent(NamedTuple):
-    """Some packets in a file of the folder."""
+    """A byte range of a checkpoint file, which holds packets of states."""
 
     file: str
     start: int
@@ -67,14 +67,14 @@ class Extent(NamedTuple):
 
 @frozen
 class Record:
-    """A level that has ended, or some small ones.
+    """A checkpoint's entry for one finished level, or for several consecutive small levels.
 
-    first    the depth of the first of them
-    sizes    of each, its stored states, those outside the constraint included
-    inside   the states of the last that are within the constraint
-    counts   of the whole search, when they had ended
-    hits     the events that the last of them brought
-    extents  their states; of several levels, in order
+    first    the depth of the first level
+    sizes    the number of stored states in each level, including those outside the constraint
+    inside   the number of states of the last level that are within the constraint
+    counts   the counts of the whole search at the end of the last level
+    hits     the events first seen with the last level
+    extents  where the states are on disk; in level order if there are several levels
     """
 
     first: int
@@ -86,19 +86,25 @@ class Record:
 
     @property
     def end(self) -> int:
-        """The depth of the level after them."""
+        """The depth of the first level after this record's levels."""
         return self.first + len(self.sizes)
 
 
 class StatesFile:
-    """Packets that one writer appends. Its name is new: a writer thought dead can do no harm."""
+    """An append-only checkpoint file of packed states, owned by one writer.
+
+    Its name is random, so a writer that is wrongly presumed dead cannot corrupt another's file.
+    """
 
     def __init__(self, folder: Path) -> None:
         self._path = folder / f"states-{os.urandom(8).hex()}"
         self._synced = time.monotonic()
 
     def append(self, depth: int, packets: Iterable[bytes]) -> Extent:
-        """Write the states of the record that begins at a depth. Raises OSError."""
+        """Append the packets of the record that starts at `depth`, and return their byte range.
+
+        Raises OSError.
+        """
         with self._path.open("ab") as file:
             start = file.tell()
             for packet in packets:
@@ -112,7 +118,10 @@ class StatesFile:
 
 
 def read_packets(folder: Path, depth: int, extents: Iterable[Extent]) -> Iterator[bytes]:
-    """What `append` has written. Raises NoCheckpoint."""
+    """Read packets of states from checkpoint files, verifying their checksums.
+
+    Raises NoCheckpoint.
+    """
     for name, at, end in extents:
         try:
             with (folder / name).open("rb") as file:
@@ -133,7 +142,10 @@ def read_packets(folder: Path, depth: int, extents: Iterable[Extent]) -> Iterato
 
 
 def damage(folder: Path, depth: int, extents: Iterable[Extent]) -> str | None:
-    """What is wrong with the packets, if anything. Raises NoCheckpoint for what may pass."""
+    """Return a message if the given checkpoint extents are missing or corrupt, else None.
+
+    Raises NoCheckpoint for other I/O errors, which may be temporary.
+    """
     try:
         for _ in read_packets(folder, depth, extents):
             pass
@@ -143,13 +155,14 @@ def damage(folder: Path, depth: int, extents: Iterable[Extent]) -> str | None:
 
 
 def reason(error: OSError) -> str:
+    """Return a short lower-case description of an operating system error."""
     return (error.strerror or type(error).__name__).lower()
 
 
 class Checkpoint:
-    """The folder of one search, for this process alone. Raises NoCheckpoint.
+    """The on-disk checkpoint of one search, locked for use by this process. Raises NoCheckpoint.
 
-    histories  of the model, with none numbered yet; they get the numbers of before
+    histories  the model's histories, with none numbered yet; they get their saved numbers back
     """
 
     def __init__(self, folder: Path, histories: Histories | None = None) -> None:
@@ -157,7 +170,7 @@ class Checkpoint:
         self.states = StatesFile(self.folder)
         self._records: dict[int, Record] = {}
         self._before = {1: _Position(0, 0, 0)}
-        """Where the index stands before the record of each depth."""
+        """For each depth, the position in the index just before its record."""
         self._failed = False
         try:
             folder.mkdir(parents=True, exist_ok=True)
@@ -178,25 +191,26 @@ class Checkpoint:
             _log.info(f"going on from the checkpoint, which has {self.end} levels")
 
     def close(self) -> None:
+        """Close the checkpoint's index file, which releases the lock."""
         self._index.close()
 
     @property
     def end(self) -> int:
-        """The depth of the first level that it lacks. The initial states are never kept."""
+        """The depth of the first level missing from the checkpoint. Level 0 is never saved."""
         return next(reversed(self._before))
 
     def at(self, depth: int) -> Record | None:
-        """The record that begins at a depth."""
+        """Return the checkpoint record that starts at `depth`, or None."""
         return self._records.get(depth)
 
     def lacks(self, depth: int) -> bool:
-        """Whether a record that begins at this depth is wanted."""
+        """Return true if the level at `depth` is the next one to write to the checkpoint."""
         if self._histories is not None:
             self._histories.raise_if_broken()  # a level that has just ended would lack states
         return depth == self.end and not self._failed
 
     def add(self, record: Record) -> None:
-        """Enter a record whose states have been written."""
+        """Append a record to the checkpoint's index, after its states have been written."""
         before, histories = self._before[record.first], self._histories
         origins = [] if histories is None else histories.tracker.origins(before.histories)
         text = json.dumps([astuple(record), origins], separators=(",", ":")).encode()
@@ -211,12 +225,15 @@ class Checkpoint:
             self._note(record, line, len(origins))
 
     def say_what_is_kept(self) -> None:
-        """The search ends before its time."""
+        """Log how many levels the checkpoint holds, when a search stops early."""
         if self._records:
             _log.info(f"the checkpoint has {self.end} levels; another run goes on from there")
 
     def give_up(self, why: str) -> None:
-        """A write has failed. What was written before stays, and the search goes on."""
+        """Log a failed write and stop checkpointing.
+
+        Earlier levels stay, and the search goes on.
+        """
         _log.warning(
             f"cannot write to `{self.folder.parent}`: {why}; "
             f"the search goes on, and the checkpoint stays at {self.end} levels"
@@ -225,12 +242,12 @@ class Checkpoint:
         self._keep(self.end)
 
     def drop(self, record: Record, why: str) -> None:
-        """Forget a record that cannot be read, and all after it."""
+        """Remove an unreadable record from the checkpoint, together with all later ones."""
         _log.warning(f"{why}; searching again from depth {record.first - 1}")
         self._keep(record.first)
 
     def _lock(self) -> None:
-        # Without a lock, two writers cost each other levels: each line names the one before.
+        # Without a lock, two writers lose levels but stay correct: the checksums are chained.
         with suppress(OSError):
             try:
                 if fcntl is not None:
@@ -259,7 +276,7 @@ class Checkpoint:
         )
 
     def _keep(self, end: int) -> None:
-        """Remove all but the levels below a depth, also what nobody had entered."""
+        """Truncate the checkpoint to the levels below `end`, and delete unindexed data."""
         self._records = {depth: each for depth, each in self._records.items() if depth < end}
         self._before = {depth: each for depth, each in self._before.items() if depth <= end}
         sizes = {e.file: e.end for each in self._records.values() for e in each.extents}
@@ -273,8 +290,11 @@ class Checkpoint:
 
 
 class Writer:
-    """Writes levels of a store while the next is searched: a search leaves processors idle at the
-    end of a level, and while its table grows. Nobody else may change the checkpoint meanwhile."""
+    """Writes finished levels to the checkpoint in the background, while the search goes on.
+
+    This uses the processors that a search leaves idle at the end of a level and while its table
+    grows. Nothing else may change the checkpoint during a write.
+    """
 
     def __init__(self, checkpoint: Checkpoint, threads: int, packers: Packers) -> None:
         self._checkpoint, self._packers = checkpoint, packers
@@ -284,19 +304,19 @@ class Writer:
         self._closing = False
 
     def write(self, record: Record, store: Store, ranges: Sequence[Range]) -> None:
-        """Begin to write a record and its states, if it is wanted. `wait` must come first."""
+        """Start writing a record and its states, if the checkpoint lacks it. Call `wait` first."""
         if self._checkpoint.lacks(record.first):
             self._writing = self._thread.submit(self._write, record, store, ranges)
 
     def wait(self, tick: Callable[[], None]) -> None:
-        """Until nothing is being written."""
+        """Block until the current checkpoint write has finished, calling `tick` periodically."""
         if self._writing is not None:
             while wait([self._writing], _TICK_SECONDS).not_done:
                 tick()
             self._writing.result()
 
     def close(self) -> None:
-        """What is still being written is given up."""
+        """Abandon any checkpoint write in progress, and stop the writer's threads."""
         self._closing = True
         self._thread.shutdown()
         self._pool.close()
@@ -317,7 +337,7 @@ class Writer:
 
 
 class _Position(NamedTuple):
-    """In the index: the bytes before, the checksum of the last line, the histories so far."""
+    """A position in the index: byte offset, checksum of the previous line, histories so far."""
 
     bytes: int
     checksum: int

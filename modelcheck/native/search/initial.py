@@ -1,4 +1,4 @@
-"""The initial states' tables, as the kernel reads them."""
+"""Describes the candidate initial states, and builds the tables that the kernel enumerates."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ _WORD = 64
 
 @frozen
 class Choice:
-    """Some bits of the state have one of these values.
+    """A bit field of the packed state, with the initial values that it may take.
 
-    offset  of the lowest bit, counted from the lowest of the first word
-    width   in bits, at least 1, and more than 64 too
-    values  packed, each below 2 ** width
+    offset  the position of its lowest bit, counted from the lowest bit of the first word
+    width   its number of bits, at least 1 and possibly more than 64
+    values  the packed values, each below 2 ** width
     """
 
     offset: int
@@ -29,7 +29,9 @@ class Choice:
 
 @frozen
 class Combinations:
-    """What initial states are taken from: a value of each choice, the first choice slowest.
+    """The candidate initial states: the Cartesian product of the variables' initial values.
+
+    The first choice varies slowest.
 
     base  a packed state, for the bits that no choice covers
     """
@@ -39,7 +41,9 @@ class Combinations:
 
 
 class InitialTables:
-    """The kernel's `Initial`. Costs time and memory in proportion to the values.
+    """The kernel's `Initial` struct, from which it enumerates candidate initial states.
+
+    Costs time and memory in proportion to the number of values.
 
     Raises OutOfMemory.
     """

@@ -1,8 +1,8 @@
-"""Which states are in which level, in a word for each level.
+"""Records which stored states belong to each breadth-first level, in one word per level.
 
-States are counted in the order in which levels were finished; a level is from one
-count to the next. Where a state with a given count lies in the arena is said by
-pieces: with one thread there is one piece, with several a few for each large level.
+States are counted in the order in which their levels were finished, so a level is an interval of
+counts. *Pieces* map counts to indices in the arena. A search with one thread has a single piece;
+with several threads there are a few for each large level.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ from operator import sub
 from typing import TypeAlias
 
 Range: TypeAlias = tuple[int, int]
-"""Arena indices from the first to below the second."""
+"""A half-open range of arena indices."""
 
 
 class Levels:
-    """Levels that are known as a whole, the initial states first."""
+    """The sizes and arena positions of a breadth-first search's finished levels."""
 
     def __init__(self) -> None:
         self._bounds = array("Q", [0])
@@ -30,42 +30,43 @@ class Levels:
 
     @property
     def states(self) -> int:
-        """In all levels."""
+        """The total number of states in all finished levels."""
         return self._bounds[-1]
 
     def within(self, levels: int) -> int:
-        """How many states the first so many levels have together."""
+        """Return the total number of states in the first `levels` levels."""
         return self._bounds[levels]
 
     def size(self, depth: int) -> int:
-        """How many states a level has, those outside the constraint included."""
+        """Return the number of states at `depth`, including those outside the constraint."""
         return self._bounds[depth + 1] - self._bounds[depth]
 
     def sizes(self, first: int) -> list[int]:
-        """Those of the levels from a depth on."""
+        """Return the number of states in each level from depth `first` on."""
         return list(map(sub, self._bounds[first + 1 :], self._bounds[first:]))
 
     def spanning(self, first: int, end: int) -> list[Range]:
-        """Where the states of the levels from `first` to below `end` lie, level by level."""
+        """Return the arena ranges of the levels in `range(first, end)`, in level order."""
         return self.between(self._bounds[first], self._bounds[end])
 
     def ranges(self, depth: int) -> list[Range]:
-        """Where a level's states lie; as sets of states, the same for any number of threads.
+        """Return the arena ranges that hold the states at `depth`.
 
-        Behind the last level: those that were found of one that was cut.
+        The set of states is the same for any number of threads. For the depth just past the last
+        finished level, the ranges hold the states found so far in the unfinished level.
         """
         last = self._bounds[depth + 1] if depth < len(self) else self._all
         return self.between(self._bounds[depth], last)
 
     def expanded(self, depth: int) -> list[Range]:
-        """Where those of them lie that were expanded, and perhaps a few more."""
+        """Return arena ranges that cover the expanded states at `depth`, and perhaps a few more."""
         if depth < len(self) - 1 or not self._all:
             return self.ranges(depth)
         first = self._bounds[depth]
         return self.between(first, first + self._expanded) if depth < len(self) else []
 
     def between(self, first: int, last: int) -> list[Range]:
-        """Where the states with these counts lie."""
+        """Return the arena ranges of the states numbered `first` to `last - 1` in level order."""
         found = []
         piece = bisect_right(self._piece_counts, first) - 1
         while first < last:
@@ -80,7 +81,7 @@ class Levels:
     # --- written by the search ---
 
     def add_piece(self, count: int, start: int) -> None:
-        """From this count on, states lie in the arena from `start` on."""
+        """Record that the states from number `count` on lie in the arena from index `start` on."""
         if self._piece_counts:
             last_count, last_start = self._piece_counts[-1], self._piece_starts[-1]
             if start - last_start == count - last_count:
@@ -92,15 +93,17 @@ class Levels:
         self._piece_starts.append(start)
 
     def end(self, states: int) -> None:
-        """A level ends: so many states are now in all levels."""
+        """Finish a level; `states` is the new total over all levels."""
         self._bounds.append(states)
 
     def cut(self, states: int, expanded: int) -> None:
-        """A level does not end: so many states are known with those that were found of it, while
-        so many of the level before were expanded.
+        """Record that the search stopped in the middle of a level.
+
+        states    the total number of states, including those of the unfinished level
+        expanded  the number of states of the last finished level that were expanded
         """
         self._all, self._expanded = states, expanded
 
     def end_many(self, counts: memoryview) -> None:
-        """Levels end, at each of these counts (signed words)."""
+        """Finish several levels, given the running total of states after each as 64-bit words."""
         self._bounds.frombytes(counts.tobytes())

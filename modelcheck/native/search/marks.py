@@ -1,4 +1,7 @@
-"""Marks the states of a level that lie on a shortest way to a goal: see `trace`."""
+"""Marks the states of a level that lie on a shortest path to a goal, for building a trace.
+
+See `native/search/trace.py`.
+"""
 
 from __future__ import annotations
 
@@ -25,17 +28,17 @@ from modelcheck.native.threads import ThreadPool, stoppable
 from modelcheck.results.reasons import Reason
 
 _CHUNK_WORDS = 1 << 16
-"""Room for the rows that one call of the kernel may mark."""
+"""The size, in words, of the buffer for the rows that one kernel call may mark."""
 
 _FEW_CHUNKS = 4
 
 
 @frozen(eq=False)
 class Test:
-    """What native code says of a state (and its index) or of a step (two states).
+    """A native predicate on a state (with its index) or on a step (two states).
 
-    data        the first operand of the function
-    refinement  the name of the one that it is about: another machine can make such a test too
+    data        the first argument of the function
+    refinement  the name of the refinement that it tests, from which another machine can rebuild it
     """
 
     function: NativeFunction
@@ -44,19 +47,19 @@ class Test:
 
     @property
     def address(self) -> int:
-        """Of the function."""
+        """The address of the predicate's native function."""
         return ctypes.cast(self.function, ctypes.c_void_p).value or 0  # type: ignore[arg-type]
 
 
 @frozen
 class Goal:
-    """What a trace is to lead to, all of it `steps` away.
+    """The target of a trace: the events or tests to look for at exactly `steps` steps.
 
-    checking   the event of a new state
-    expanding  the event of a state's expansion, if states so far away were expanded
-    stepping   the event of a step, which is then the last one
-    state      the test that a state passes
-    step       the test that a step passes
+    checking   an event raised when a new state is checked
+    expanding  an event raised when a state is expanded, if states at that depth were expanded
+    stepping   an event raised by a step, which is then the last step of the trace
+    state      a test that the last state passes
+    step       a test that the last step passes
     """
 
     steps: int
@@ -69,10 +72,12 @@ class Goal:
 
 @define(eq=False)
 class Marked:
-    """The marked states of one level, and a row of costs for each: see `Marks` in `stepper.c`.
+    """The states of one level that lie on a shortest path to a goal, each with a row of costs.
 
-    indices  in the arena, ascending; none if the states are of other stores
-    states   in that case their words
+    See `Marks` in `native/kernel/stepper.c`.
+
+    indices  their arena indices, ascending; empty if the states come from other stores
+    states   in that case, the words of the states themselves
     """
 
     count: int = 0
@@ -82,7 +87,7 @@ class Marked:
 
 
 class StatesLost(Exception):
-    """Other machines had them, and a limit (`stop`) keeps them from finding them again."""
+    """States held by other machines were lost, and a limit (`stop`) prevents recomputing them."""
 
     def __init__(self, stop: Stop) -> None:
         super().__init__(stop)
@@ -90,32 +95,44 @@ class StatesLost(Exception):
 
 
 class Elsewhere(Protocol):
-    """The last levels of a search, which other machines hold. The methods raise StatesLost.
+    """The interface to a search's last levels when a cluster's machines hold them.
 
-    first     the depth of the first of them
-    finished  how many levels are known as a whole, here and there
-    reason    why they were not brought here, if that was tried
+    The methods raise StatesLost.
+
+    first     the depth of the first remote level
+    finished  the number of finished levels, local and remote
+    reason    why the levels could not be copied to this machine, if that was tried
     """
 
     first: int
     reason: Reason | None
 
     @property
-    def finished(self) -> int: ...
+    def finished(self) -> int:
+        """The number of finished levels of the search, local and remote together."""
 
     def mark(self, goal: Goal, after: Marked, least: bool, mappings: Sequence[str]) -> Marked:
-        """As `Marker.mark`, with a stepper that also judges the mappings of these refinements."""
+        """Mark the states of a remote level that lie on a shortest path to the goal.
+
+        Like `Marker.mark`, with a stepper that also evaluates the mappings of the named
+        refinements.
+        """
 
     def refine(
         self, name: str, depth: int, steps: bool, is_over: Callable[[], bool]
     ) -> Iterable[Any]:
-        """What `RefinementChecker.level` says of a level, piece by piece. Raises OutOfTime."""
+        """Check a refinement on a remote level; return a `Seen` for each piece.
+
+        Raises OutOfTime.
+        """
 
 
 class Marker:
-    """Marks states of a store; large levels in as many threads as have searched.
+    """Marks the stored states that lie on a shortest path to a goal, one level at a time.
 
-    least  every step costs the same, whoever acts
+    Large levels use as many threads as the search did.
+
+    least  give every step the same cost, ignoring context switches and faults
     """
 
     def __init__(self, stepper: Stepper, store: Store, levels: Levels, *, least: bool) -> None:
@@ -128,7 +145,7 @@ class Marker:
         self._local = threading.local()
 
     def mark(self, goal: Goal, after: Marked) -> Marked:
-        """The states `goal.steps` away that show the goal, or have a step to one of `after`."""
+        """Mark the states at depth `goal.steps` that meet the goal or have a step into `after`."""
         self.look_among(after)
         c = self._next
         events = goal.checking, goal.expanding, goal.stepping
@@ -144,7 +161,8 @@ class Marker:
         ]
         threads = len(self.store.workers)
         if goal.state or goal.step or threads == 1 or len(chunks) <= _FEW_CHUNKS:
-            # A test has room for one thread. That of a refinement runs the code of other modules.
+            # A test has buffers for one thread only. A refinement's test runs code from other
+            # LLVM modules, which may poll.
             refines = any(test and test.refinement for test in (goal.state, goal.step))
             polls = refines or self.stepper.program.module.polls
             return joined(self._mark_chunk(chunk, polls=polls) for chunk in chunks)
@@ -162,7 +180,7 @@ class Marker:
         return marked
 
     def _own(self) -> tuple[Struct, Struct, memoryview, memoryview]:
-        """This thread's `Stepper` and `Marks`, and where these put their result."""
+        """Return this thread's kernel `Stepper` and `Marks`, and their two output buffers."""
         if not hasattr(self._local, "own"):
             stepper, c = self.stepper.new_struct(), struct("Marks", store=self.store.c.address)
             stepper.marks = c.address
@@ -175,7 +193,7 @@ class Marker:
         return own
 
     def look_among(self, marked: Marked) -> None:
-        """Make the table in which `find` looks. The caller keeps `marked` alive."""
+        """Index the marked states for lookups by `find`. The caller must keep `marked` alive."""
         c = self._next
         c.next_count, c.mask = marked.count, (1 << (2 * marked.count).bit_length()) - 1
         c.next_indices = marked.indices.buffer_info()[0] if marked.indices else 0
@@ -184,14 +202,17 @@ class Marker:
         self.stepper.native.function("index_marks", 1)(c.address)
 
     def find(self, code: int, process: int) -> tuple[int, int]:
-        """The row of a state among the marked ones, or -1; and what the process is there."""
+        """Look up a packed state among the marked states; return its row, or -1.
+
+        The second result is the number of `process` after renaming to the state's representative.
+        """
         room, c = state_words(code, self.store.shape.words), self._next
         c.process = process
         row = self.stepper.native.function("find_mark", 2)(c.address, ctypes.addressof(room))
         return row, c.process
 
     def with_states(self, marked: Marked) -> Marked:
-        """The same for another store: states instead of indices."""
+        """Return the marked states in full instead of as arena indices, for another machine."""
         words = self.store.shape.words
         states = array("q", bytes(8 * words * marked.count))
         start = states.buffer_info()[0]
@@ -207,7 +228,7 @@ _OF_THE_LEVEL: Sequence[str] = (
 
 
 def joined(several: Iterable[Marked]) -> Marked:
-    """One behind the other."""
+    """Concatenate several lists of marked states into one."""
     whole = Marked()
     for each in several:
         whole.count += each.count

@@ -1,4 +1,4 @@
-"""States as packets of bytes, which mean the same on every machine: see `kernel/packet.c`.
+"""Serialises states into machine-independent packets: see `native/kernel/packet.c`.
 
 A packet has at most 512 KiB of states. Packing takes each thread 2 MiB, which no budget counts.
 """
@@ -22,19 +22,20 @@ _WORD_BYTES = 8
 
 
 def bytes_address(data: bytes) -> int:
+    """Return the memory address of a `bytes` object's contents, for passing to native code."""
     return ctypes.cast(ctypes.c_char_p(data), ctypes.c_void_p).value or 0
 
 
 def most_states(words: int) -> int:
-    """Of a packet."""
+    """Return the maximum number of states in a packet, for states of `words` words."""
     return max(1, PACKET_WORDS // words)
 
 
 class Packer:
-    """Room for one thread to pack and unpack states of so many words. Raises OutOfMemory.
+    """One thread's buffers for packing states of `words` words into packets. Raises OutOfMemory.
 
-    most    states in a packet
-    states  the address of room for so many
+    most    the maximum number of states in a packet
+    states  the address of a buffer for that many states
     """
 
     def __init__(self, words: int) -> None:
@@ -46,7 +47,11 @@ class Packer:
         self._pack: NativeFunction = self._native.function("pack", 5)
 
     def pack(self, address: int, count: int, *, in_order: bool = False) -> bytes:
-        """At most `most` states. Unless their order is to be kept, they are overwritten."""
+        """Pack `count` states at `address` into one packet.
+
+        `count` is at most `most`. Unless `in_order` is set, the input is overwritten and its order
+        is lost.
+        """
         scratch = 0 if in_order else self._scratch
         return ctypes.string_at(
             self._out, self._pack(address, count, self.words, scratch, self._out)
@@ -54,13 +59,14 @@ class Packer:
 
 
 class Packers:
-    """A Packer for each thread that asks for one."""
+    """Thread-local `Packer` objects, each created on first use."""
 
     def __init__(self, words: int) -> None:
         self._words, self._local = words, threading.local()
 
     @property
     def own(self) -> Packer:
+        """The calling thread's `Packer`."""
         if not hasattr(self._local, "packer"):
             self._local.packer = Packer(self._words)
         packer: Packer = self._local.packer
@@ -70,7 +76,7 @@ class Packers:
 def packed(
     store: Store, ranges: Sequence[Range], pool: ThreadPool, packers: Packers, *, in_order: bool
 ) -> Iterator[bytes]:
-    """The states of some ranges of the arena."""
+    """Pack the stored states in the given arena ranges into packets, in parallel."""
 
     def pack(share: Sequence[Range]) -> bytes:
         packer, count = packers.own, 0
@@ -83,7 +89,7 @@ def packed(
 
 
 def _divided(ranges: Sequence[Range], most: int, threads: int) -> Iterator[list[Range]]:
-    """The ranges of each packet. Many packets are of one size, and as many for each thread."""
+    """Split ranges into packets of about equal size, equally many for each thread."""
     total = sum(end - first for first, end in ranges)
     count = -(-total // most)
     size = most if count <= 1 else -(-total // (count + -count % threads))
@@ -101,7 +107,7 @@ def _divided(ranges: Sequence[Range], most: int, threads: int) -> Iterator[list[
 
 
 class Absorbing:
-    """Packets on their way into a store. Each thread takes the next when it is done with one."""
+    """A shared queue of packets whose states several threads insert into a store."""
 
     def __init__(self, store: Store, packets: Iterable[bytes]) -> None:
         self._store, self._packets, self._lock = store, iter(packets), threading.Lock()
@@ -109,7 +115,10 @@ class Absorbing:
         self._inboxes = {worker: struct("Inbox") for worker in store.workers}
 
     def absorb(self, worker: Worker) -> int:
-        """As a kernel function: unless it returns DONE, it is to be called again."""
+        """Unpack packets and insert their states until none are left; return a kernel status.
+
+        As with a kernel function, call it again unless it returns DONE.
+        """
         inbox = self._inboxes[worker]
         words, unpack = self._store.shape.words, self._native.function("unpack", 3)
         absorb = stoppable(self._store.program.native.function("absorb", 2))

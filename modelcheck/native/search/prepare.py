@@ -1,4 +1,4 @@
-"""A model made ready for a search: machine code, and where it begins."""
+"""Compiles a model for the native search, and computes its candidate initial states."""
 
 from __future__ import annotations
 
@@ -31,15 +31,16 @@ from modelcheck.native.threads import stoppable
 
 AT_ONCE = 0
 FOR_LONG_SEARCHES = 2
-"""How much is optimised. Where it was measured, code made at 3 was not faster, and took longer."""
+"""LLVM optimisation levels. In measurements, level 3 compiled longer and ran no faster."""
 
 
 @frozen(eq=False)
 class Prepared:
-    """
-    lowered  the model's code, and what is needed to read what it says
-    program  the same as machine code, with the search
-    seconds  that it took
+    """A model compiled for the native search.
+
+    lowered  the model's LLVM IR, with the tables needed to decode its output
+    program  the machine code, linked with the search kernel
+    seconds  the time that compiling took
     """
 
     lowered: Lowered
@@ -48,7 +49,7 @@ class Prepared:
 
     @property
     def digest(self) -> str:
-        """Equal only for searches whose levels have the same bits, on whatever machine."""
+        """A machine-independent hash that is equal only for searches with bit-identical levels."""
         model, listed = (
             Content(evolve(self.lowered.model, shown=())),
             self.program.shape.tuning.listed,
@@ -58,14 +59,14 @@ class Prepared:
 
 
 def text_of(model: Model) -> str:
-    """The module of a long search of the model. Raises Unsupported."""
+    """Return the LLVM IR that a long search of the model would compile. Raises Unsupported."""
     lowered = lower(model, FOR_LONG_SEARCHES, symmetry_of(model))
     text = text_for_kernel(lowered.module, _compressing(lowered, shape_of(lowered)))
     return linked_text(text, ("search", *lowered.module.parts))
 
 
 def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False) -> Shape:
-    """What a kernel for the code is made for."""
+    """Return the sizes and options for which the kernel is specialised for a lowered model."""
     layout, model = lowered.layout, lowered.model
     return Shape(
         layout.words,
@@ -81,7 +82,7 @@ def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = 
 
 
 def _compressing(lowered: Lowered, shape: Shape) -> Shape:
-    """If states are wide, add the code that compresses them, and say so in the shape."""
+    """If states are wide, add compression code to the module; return the updated shape."""
     stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
     if stored is None:
         return shape
@@ -92,18 +93,21 @@ def _compressing(lowered: Lowered, shape: Shape) -> Shape:
 def prepare(
     model: Model, tuning: Tuning | None = None, symmetry: Symmetry = NO_SYMMETRY
 ) -> Prepared:
-    """Compile the search. Raises Unsupported."""
+    """Compile a model and the search kernel to machine code. Raises Unsupported."""
     return prepare_code(lambda level: lower(model, level, symmetry), tuning)
 
 
 def prepare_code(
     write: Callable[[int], Lowered], tuning: Tuning | None = None, *, arrives: bool = False
 ) -> Prepared:
-    """Compile the search of code that is written for a level. Raises Unsupported."""
+    """Compile a search from the IR that `write` generates for a given optimisation level.
+
+    Raises Unsupported.
+    """
     began = time.perf_counter()
     lowered = write(AT_ONCE)
     shape = _compressing(lowered, shape_of(lowered, tuning, arrives=arrives))
-    was_long = ["optimised", lowered.module.text()]  # only a hint, which saves writing it in vain
+    was_long = ["optimised", lowered.module.text()]  # a hint: avoids lowering again in vain
 
     def optimised() -> tuple[str, int, tuple[str, ...], str]:
         module = (long := write(FOR_LONG_SEARCHES)).module
@@ -123,7 +127,7 @@ def prepare_code(
 
 
 def combinations(lowered: Lowered, native: Native) -> Combinations:
-    """The combinations of first values, of which `init` lets some pass. Raises OutOfTime."""
+    """Compute the candidate initial states, which `init` then filters. Raises OutOfTime."""
     layout = lowered.layout
     base = (ctypes.c_uint64 * (layout.words + 1))()
     stoppable(native.function("first", 1), polls=lowered.module.polls)(ctypes.addressof(base))
@@ -140,7 +144,7 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
 
 
 def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
-    """The values with which a variable may begin, packed, ascending as values."""
+    """Return a variable's possible initial values, packed, in ascending order of value."""
     type_ = lowered.layout.entries[position].type
     function = stoppable(native.function(f"choice.{position}", 1), polls=lowered.module.polls)
     words = record.words_of(type_)

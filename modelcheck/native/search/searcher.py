@@ -1,4 +1,4 @@
-"""A store and its threads: runs the kernel, makes room for it, and sums what it has counted."""
+"""The base of local and distributed searches: runs the kernel in threads over a state store."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ from modelcheck.native.search.tier_up import TierUp
 from modelcheck.native.threads import ThreadPool, stoppable
 
 _PATIENCE_SECONDS = 0.2
-"""How long threads that are to end get to finish their states, before they are cancelled."""
+"""How long stopping threads get to finish their current states before they are cancelled."""
 
 
 @frozen
 class Counts:
-    """What was counted.
+    """The numbers of states, steps and levels that a search has found.
 
     distinct   states within the constraint
     outside    states that violate it
-    generated  initial states and enabled instances, with repetitions
-    enabled    of each action, its enabled instances; then the states at limits
-    depth      how many levels have states within the constraint
-    stored     states within the constraint, up to renaming
+    generated  initial states and enabled action instances, including duplicates
+    enabled    the enabled instances of each action, followed by the counts of states at limits
+    depth      the number of levels that have states within the constraint
+    stored     states within the constraint, after symmetry reduction
     """
 
     distinct: int
@@ -63,10 +63,12 @@ class Counts:
 
 
 class Searcher:
-    """Finds states, level by level. A subclass says which, and when to end.
+    """The base class that runs the search kernel in threads and grows the state store.
 
-    budget  bytes that the store and what is `beside` it may take
-    cut     the limits that were met, as clauses
+    A subclass decides which levels to expand and when to stop.
+
+    budget  the bytes allowed for the store and for what `beside` reports, together
+    cut     the limits that were reached
     """
 
     def __init__(
@@ -82,17 +84,17 @@ class Searcher:
         self.cut: tuple[Stop, ...] = ()
         self.growing = False
         self.was_cancelled = False
-        """It has ended in the middle of a state, so the last level cannot be stepped again."""
+        """True if the search stopped within a state, so its last level cannot be resumed."""
         self._cancel_at = inf
         self._blocks: list[Range] = []
         self._unreserved = 0
 
     def open(self, pinned: Collection[Member] = ()) -> None:
-        """Allocate the store. Raises OutOfMemory."""
+        """Allocate the search's state store. Raises OutOfMemory."""
         self.store = Store(self.program, self.pool.size, self.budget, pinned)
 
     def close(self) -> None:
-        """End the threads. The store stays."""
+        """Stop the search threads and any background compilation. The stored states remain."""
         self.tier_up.close()
         self.pool.close()
 
@@ -110,7 +112,7 @@ class Searcher:
         self._unreserved = store.c.next
 
     def _place_level(self) -> None:
-        """Tell `levels` where the states lie that were found since the level began."""
+        """Record in `levels` the arena ranges of the states found since the level began."""
         store, begun = self._store, self._unreserved
         rests, found = [], []
         for (next_, end), worker in zip(self._blocks, store.workers, strict=True):
@@ -132,7 +134,7 @@ class Searcher:
         assert count == store.inserted
 
     def _expanding(self) -> list[Callable[[], int]]:
-        """For each thread a call that steps states of the last level."""
+        """Return one call per thread; together they expand the last level."""
         last = len(self.levels) - 1
         chunk = min(4096, max(32, self.levels.size(last) // (16 * self.pool.size)))
         self.job = job_of(self.levels.ranges(last), chunk)
@@ -142,12 +144,12 @@ class Searcher:
     def _absorbing(
         self, packets: Iterable[bytes], *, in_order: bool = False
     ) -> Sequence[Callable[[], int]]:
-        """For each thread a call that inserts states of the packets; one, to keep their order."""
+        """Return one call per thread that inserts the packets' states; only one if `in_order`."""
         shared = Absorbing(self._store, packets)
         return [partial(shared.absorb, w) for w in self._store.workers[: 1 if in_order else None]]
 
     def _packed(self, first: int, end: int) -> Iterable[bytes]:
-        """The states of the levels from `first` to below `end`."""
+        """Pack the states of the levels in `range(first, end)`."""
         ranges = self.levels.spanning(first, end)
         return packed(self._store, ranges, self.pool, self.packers, in_order=False)
 
@@ -158,7 +160,7 @@ class Searcher:
         return self._summed(store.workers[0].counts, store.inserted, store.inside, depth)
 
     def _summed(self, of_first: Words, inserted: int, inside: int, depth: int) -> Counts:
-        """The counts of the first thread with those of the others."""
+        """Add the given counters of the first thread to those of the other threads."""
         symmetry, (first, *others) = self.program.shape.symmetry, self._store.workers
         size, rows = symmetry.count_words, [of_first, *(each.counts for each in others)]
         starts = range(0, len(of_first), size)
@@ -179,9 +181,9 @@ class Searcher:
         return stoppable(self.program.native.function(name, len(arguments)))(*arguments)
 
     def _run(self, calls: Sequence[Callable[[], int]]) -> bool:
-        """Make each call in a thread of its own, and again until it is done.
+        """Run each call in its own thread, repeating it until it is done.
 
-        False if a limit was met, or the kernel paused. Then the same calls go on from there,
+        Returns false if a limit was reached or the kernel paused. The same calls can then resume,
         unless the search `was_cancelled`.
         """
         store, left = self._store, list(calls)
@@ -246,11 +248,11 @@ class Searcher:
                 self.pool.cancellation.cancel()
 
     def _expected_seconds(self) -> float:
-        """How long the whole search takes at least."""
+        """Return a lower estimate of the duration of the whole search."""
         return time.monotonic() - self.started
 
     def _ending(self) -> Stop | None:
-        """Why the search must end now; None if it may go on."""
+        """Return the reason why the search must stop now, or None if it may continue."""
         return None
 
     def _must_end(self) -> bool:

@@ -1,8 +1,8 @@
 """Lists the steps of one state, with their arguments and failures.
 
-The search only counts; this says which step it was, with which arguments, who
-took it, and why one failed. It serves traces, and tests that compare engines
-step by step. Cost: about the size of a state's successors, in Python.
+The search only counts steps. This module identifies each step's action, arguments and process, and
+the reason for a failure. It is used for traces, and by tests that compare engines step by step. The
+cost is Python work in proportion to the size of a state's successors.
 """
 
 from __future__ import annotations
@@ -37,12 +37,12 @@ _MOST_KNOWN = 1 << 14
 
 @frozen(eq=False)
 class Record:
-    """What a record says.
+    """A decoded report from native code about one step, or one runtime error, in a state.
 
-    what      one of the kinds in `record`
-    number    the action's, or for JUDGED the property's
-    property  for STEP_PROPERTY, which one
-    code      the state after a step that was taken, as bits
+    what      the kind of record, one of the constants in `native/record.py`
+    number    the action's position, or the property's for STATE_PROPERTY
+    property  for STEP_PROPERTY, the property's position
+    code      the packed state after a step that was taken
     lines     for each property that was violated since the record before, by position: its first
               line that does not hold, from 1
     violated  the positions of these properties
@@ -63,7 +63,7 @@ class Record:
 
     @builtins.property
     def after(self) -> State | None:
-        """The state after a step that was taken."""
+        """The unpacked state after the step, or None if no step was taken."""
         if self.code is None or self._layout is None:
             return None
         return self._layout.unpack(self.code)
@@ -73,10 +73,12 @@ class Record:
 
 
 class Stepper:
-    """Detailed code of a model, compiled. Raises Unsupported; its methods raise OutOfTime.
+    """Compiled code that lists the steps and runtime errors of a single state in detail.
 
-    shape    of the store that a search has filled, if ways back through it are wanted too
-    program  its detailed code, if that is not simply the model's
+    The constructor raises Unsupported, and the methods raise OutOfTime.
+
+    shape    the shape of a search's store, if the stepper is also to mark paths through that store
+    program  the detailed code to use, if it is not simply that of the model
     """
 
     def __init__(
@@ -108,7 +110,7 @@ class Stepper:
         self.ensure_capacity(64)
 
     def new_struct(self) -> Struct:
-        """The kernel's `Stepper` without a list; each thread needs its own."""
+        """Allocate a kernel `Stepper` struct without a record list; each thread needs its own."""
         c = struct("Stepper")
         self._shape.allocate_reports(c)
         for field_ in ("state", "out"):
@@ -117,14 +119,14 @@ class Stepper:
         return c
 
     def ensure_capacity(self, entries: int) -> None:
-        """An empty list for so many records."""
+        """Replace the record list by an empty one with capacity for `entries` records."""
         self.entries, self.c.capacity = (
             self.c.allocate("list", entries * self.entry_words + 1),
             entries,
         )
 
     def call(self, name: str, state: State | int | bytes, *arguments: int) -> int:
-        """Run a function of `kernel/stepper.c` on a state, with nothing listed or reported yet."""
+        """Clear all records and counters, then run a function of `kernel/stepper.c` on a state."""
         if isinstance(state, tuple):
             state = self.program.layout.pack(state)
         if isinstance(state, int):
@@ -135,33 +137,36 @@ class Stepper:
         return stoppable(function, polls=self.program.module.polls)(self.c.address, *arguments)
 
     def steps(self, state: State | int) -> list[Record]:
-        """All records of the steps from a state, in the order of the model.
+        """Return the records of all steps from a state, in the order of the model's actions.
 
-        Afterwards `hits` has what was seen, and `counts` how many instances were enabled.
+        Afterwards `hits` holds the events seen, and `counts` the numbers of enabled instances.
         """
         return self._collect("list_steps", state)[1]
 
     def check(self, state: State | int) -> list[Record]:
-        """The failures of judging a state; `hits` has what holds and what does not."""
+        """Evaluate the state properties in a state, and return the records of runtime errors.
+
+        Afterwards `hits` shows which properties hold.
+        """
         return self._collect("list_checked", state)[1]
 
     @property
     def code(self) -> int:
-        """The state that was last asked about; after `accept` with its equations solved."""
+        """The packed state of the last call; after `accept`, with its `init` equations solved."""
         return int.from_bytes(self._state, "little")
 
     def accept(self, state: State | int) -> tuple[bool, list[Record]]:
-        """Whether `init` lets the state pass, and its failure."""
+        """Return true if a state satisfies `init`, and the record of any runtime error."""
         return self._collect("list_init", state)
 
     def inside(self, state: State | int) -> bool:
-        """Whether the state satisfies the constraint. `hits` stays as it is."""
+        """Return true if the state satisfies the model's constraint. `hits` is left unchanged."""
         hits = bytes(self.hits)
         inside, self.hits[:] = self.call("is_inside", state), hits
         return bool(inside)
 
     def _collect(self, name: str, state: State | int) -> tuple[bool, list[Record]]:
-        """What the function returns, and what it lists."""
+        """Run a kernel function, enlarging the list as needed; return its result and records."""
         while True:
             answer = self.call(name, state)
             if self._histories is not None:
@@ -178,7 +183,7 @@ class Stepper:
             seen = self.decode(words)
             if before:
                 seen = evolve(seen, lines={**before, **seen.lines})
-            # What a step violates may stand in the records of its properties, before its own.
+            # A step's violations may be in the STEP_PROPERTY records that precede its own record.
             before = seen.lines if seen.what == record.STEP_PROPERTY else {}
             for number_hit, line in seen.lines.items():
                 self.hits[number_hit] = line
@@ -187,7 +192,7 @@ class Stepper:
     # --- decoding ---
 
     def decode(self, words: Sequence[int]) -> Record:
-        """One entry: a record, the words of the state after it, the properties hit."""
+        """Decode an entry of the kernel's step list: a record, the next state, and violations."""
         program = self.program
         what, number = words[record.WHAT], words[record.INDEX]
         failure = None

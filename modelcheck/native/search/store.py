@@ -1,6 +1,6 @@
-"""Allocates and grows the arena and the hash table.
+"""The native search's state store: allocates and grows the arena and the hash table.
 
-What must hold:
+Invariants:
 
 (1) Memory is counted before it is taken, and the peak while growing is what counts.
 (2) Nothing grows while a thread is in the kernel.
@@ -38,13 +38,13 @@ _GROWTH = 1.4
 """8 / (_LOAD / _GROWTH) = 14: just after it has grown, the table takes 14 bytes for each state."""
 
 _SMALL_GROWTH = 1.1
-"""When memory is short, better than nothing."""
+"""The table's growth factor when memory is too short for `_GROWTH`."""
 
 _SMALL_LINES = 1 << 17
 """Tables of up to 8 MiB double."""
 
 _SPARE_SEGMENTS = 32
-"""One segment for so many is added before it is needed."""
+"""When the arena grows, one spare segment is added per this many existing segments."""
 
 _HUGE_PAGES_FROM = 1 << 22
 
@@ -53,9 +53,9 @@ _MOST_INDICES = (1 << C.INDEX_BITS) - 2
 
 @define(eq=False)
 class SearchCode:
-    """A model as machine code.
+    """A model's machine code, linked with the search kernel.
 
-    better  faster code of the same, not made yet, if that is worth its time
+    better  compiles an optimised version within a memory limit; None if there is none to come
     """
 
     native: Native = field(repr=False)
@@ -64,11 +64,11 @@ class SearchCode:
 
 
 class Stopped(Exception):
-    """Growth was cut short, on request."""
+    """Rebuilding the hash table was interrupted by a request to stop."""
 
 
 class Worker:
-    """The kernel's `Thread`, and its arrays."""
+    """One search thread's kernel `Thread` struct, with its buffers and counters."""
 
     def __init__(self, store: Struct, shape: Shape) -> None:
         self.c = c = struct("Thread", store=store.address)
@@ -87,7 +87,10 @@ class Worker:
 
 
 def job_of(ranges: Sequence[Range], chunk: int) -> Struct:
-    """The kernel's `Job`. It has room for two ranges more, which `levels` fills in."""
+    """Build a kernel `Job`: ranges of states that threads take in chunks of `chunk` states.
+
+    It has capacity for two more ranges, which the kernel's `levels` fills in.
+    """
     sums = list(accumulate((end - start for start, end in ranges), initial=0))
     job = struct("Job", total=sums[-1], chunk=chunk)
     job.allocate("sums", len(sums) + 2)[:-2] = sums
@@ -96,10 +99,10 @@ def job_of(ranges: Sequence[Range], chunk: int) -> Struct:
 
 
 class Store:
-    """What a search has stored.
+    """The set of visited states of a search: an arena of packed states and a hash table.
 
-    budget  bytes that all of it together may take
-    pinned  members that keep their names
+    budget  the limit in bytes for all of the store's memory
+    pinned  members that symmetry reduction must not rename
     """
 
     def __init__(
@@ -110,9 +113,9 @@ class Store:
         self._segments: list[Region] = []
         self._table: Region | None = None
         self.indexed = not self.shape.direct
-        """The table knows the states' indices."""
+        """True if the table maps states to their arena indices."""
         self.sound = True
-        """The table holds every state: no growth of it was cut short."""
+        """True if the table holds every state, that is, no rebuild of it was interrupted."""
         segments = min(budget, 1 << 47) // self.shape.segment_bytes + 2
         self.group = Group(self.shape.symmetry, pinned, self.shape.tuning.listed)
         self.c = struct("Store", group=self.group.c.address)
@@ -131,7 +134,7 @@ class Store:
         self._grow_dictionaries()
 
     def close(self) -> None:
-        """Give the memory back now, without waiting for the garbage collector."""
+        """Free the arena and the hash table now, without waiting for the garbage collector."""
         for region in (*self._segments, self._table):
             assert region is not None
             region.close()
@@ -150,11 +153,12 @@ class Store:
 
     @property
     def slots(self) -> int:
+        """The number of slots in the hash table."""
         return self.lines * _LINE_SLOTS
 
     @property
     def bytes(self) -> int:
-        """What the store takes, or will take when what it has reserved is used."""
+        """The memory in bytes that the store has allocated or reserved."""
         return (
             self.lines * _LINE_BYTES
             + len(self._segments) * self.shape.segment_bytes
@@ -163,20 +167,21 @@ class Store:
 
     @property
     def inserted(self) -> int:
-        """States in the arena."""
+        """The number of states in the arena."""
         return sum(worker.c.inserted for worker in self.workers)
 
     @property
     def inside(self) -> int:
+        """The number of stored states that satisfy the model's constraint."""
         return sum(worker.c.inside for worker in self.workers)
 
     @property
     def load(self) -> float:
-        """Which share of the table's slots is in use."""
+        """The fraction of the hash table's slots that are in use."""
         return self.inserted / self.slots
 
     def used(self) -> list[Range]:
-        """Where there are states in the arena: all that is reserved, but for rests of blocks."""
+        """Return the arena ranges that hold states, without the unused ends of thread blocks."""
         rests = sorted((w.c.next, w.c.block_end) for w in self.workers)
         found, start = [], 0
         for first, end in rests:
@@ -187,18 +192,21 @@ class Store:
         return [(first, end) for first, end in found if first < end]
 
     def state(self, index: int) -> tuple[int, ...]:
-        """A state's words, unsigned."""
+        """Return the stored state at `index`, as unsigned 64-bit words."""
         room = (ctypes.c_uint64 * self.shape.words)()
         self.copy_states(index, index + 1, ctypes.addressof(room))
         return tuple(room)
 
     def copy_states(self, first: int, end: int, address: int) -> None:
-        """Write the states of a range, not compressed, one behind the other."""
+        """Copy the stored states in `range(first, end)` to `address`, uncompressed."""
         native = self._native  # stays alive, if another thread changes to better code
         native.function("copy_states", 4)(self.c.address, first, end, address)
 
     def find(self, state: Sequence[int]) -> int | None:
-        """The index of a state's representative; the table must be sound and know it."""
+        """Return the arena index of a state's representative, or None if it is not stored.
+
+        The table must be `sound` and `indexed`.
+        """
         assert self.indexed and self.sound
         words = (ctypes.c_uint64 * (len(state) + 1))(*state)
         index = self.program.native.function("find", 2)(self.c.address, ctypes.addressof(words))
@@ -207,9 +215,9 @@ class Store:
     # --- growth ---
 
     def ensure_capacity(self, pool: ThreadPool) -> None:
-        """Grow until every thread can reserve a block.
+        """Grow the store until every thread can reserve a block of states.
 
-        Raises OutOfMemory, with nothing lost; Stopped, with a table that is not sound.
+        Raises OutOfMemory, which loses nothing, or Stopped, which leaves the table not `sound`.
         """
         self._grow_dictionaries()
         wanted = self.c.next + len(self.workers) * self.shape.block
@@ -217,7 +225,7 @@ class Store:
             raise OutOfMemory("states have 40-bit numbers")
         while len(self._segments) * self.shape.segment < wanted:
             self._add_segment()
-        # A state with many successors is stepped again each time: some more at once, if there are.
+        # A state with many successors is expanded again after each growth, so add spare segments.
         with contextlib.suppress(OutOfMemory):
             for _ in range(len(self._segments) // _SPARE_SEGMENTS):
                 if len(self._segments) * self.shape.segment < int(self.slots * self._most_load):
@@ -228,6 +236,7 @@ class Store:
 
     @property
     def has_full_dictionary(self) -> bool:
+        """True if one of the dictionaries for state compression must grow."""
         return any(c.count >= c.capacity for c, _ in self._dictionaries)
 
     def _grow_dictionaries(self) -> None:
@@ -251,7 +260,10 @@ class Store:
         self.c.limit = min(arena, int(self.slots * self._most_load), _MOST_INDICES)
 
     def reserve(self, size: int) -> None:
-        """Count bytes that somebody else takes for the search. Raises OutOfMemory."""
+        """Charge `size` bytes allocated elsewhere to the search's memory budget.
+
+        A negative size releases them. Raises OutOfMemory.
+        """
         self._check(size)
         self._elsewhere += size
 
@@ -268,9 +280,9 @@ class Store:
         self._segments.append(segment)
 
     def _set_table(self, lines: int) -> None:
-        """An empty table."""
+        """Allocate an empty hash table of `lines` cache lines."""
         try:
-            # Growth in place needs room behind it; that is only a range of addresses.
+            # Growth in place needs space after the table, which costs only address space.
             table = Region.of(max(lines * _LINE_BYTES, self._room_for_table()), reserved=True)
         except OutOfMemory:
             table = Region.of(lines * _LINE_BYTES)
@@ -285,7 +297,7 @@ class Store:
         self.c.index_bits = C.SHORT_INDEX_BITS if short else C.INDEX_BITS
 
     def _room_for_table(self) -> int:
-        """Bytes of the largest table the budget can ever want; 0 where addresses are scarce."""
+        """Return the bytes of the largest table within the budget; 0 if addresses are scarce."""
         if address_space_is_limited():
             return 0
         for_each_state = 8 * _GROWTH / _LOAD
@@ -331,20 +343,20 @@ class Store:
         self.sound = True
 
     def index(self, pool: ThreadPool) -> None:
-        """Make a table that holds states one that knows their indices. Raises Stopped."""
+        """Rebuild the hash table so that it maps states to their arena indices. Raises Stopped."""
         self.sound = False
         self.indexed = True
         self._refill(pool, clear=self.lines)
         self.sound = True
 
     def _refill(self, pool: ThreadPool, clear: int) -> None:
-        """Put every state into a table of which so many lines are not empty."""
+        """Clear the first `clear` lines of the table, then insert every stored state."""
         if clear:
             self._run(pool, "clear", [(0, clear)])
         self._run(pool, "refill", self.used(), self.indexed)
 
     def _run(self, pool: ThreadPool, name: str, ranges: Sequence[Range], *more: int) -> None:
-        """Have all threads do a job, beside the level they may be in the middle of."""
+        """Run a kernel job on all threads, without disturbing the level they are expanding."""
         function, job = self.program.native.function(name, 2 + len(more)), job_of(ranges, 1 << 14)
         threads = [struct("Thread", store=self.c.address) for _ in self.workers]
         statuses = pool.run([partial(function, t.address, job.address, *more) for t in threads])

@@ -1,9 +1,8 @@
 """Tier-up: a long search switches to optimised machine code.
 
-Code that is not optimised is there at once, and most searches are over before
-optimised code would be. A search that goes on for a while has the same module
-compiled again beside it, and changes over between two kernel calls: what both
-know lies in memory, so nothing else changes.
+Unoptimised code is available at once, and most searches finish before optimised code would be
+ready. A longer search compiles the same module again in the background, and switches between two
+kernel calls. All search state is in memory that both versions share, so nothing else changes.
 """
 
 from __future__ import annotations
@@ -18,15 +17,18 @@ from modelcheck.native.memory import available_memory
 from modelcheck.native.search.store import SearchCode
 
 _AFTER_SECONDS = 0.75
-"""A search that takes less is over before the optimiser."""
+"""A search expected to take less time than this would finish before the optimiser does."""
 _LEAST_BYTES = 1 << 26
-"""Of free memory. With less, the compiler's thread would take the last of it from the search."""
+"""The free memory needed to start the compiler without starving the search."""
 
 _pool: ThreadPoolExecutor | None = None
 
 
 class TierUp:
-    """The change to a program's better code, whose compiler may take `memory` bytes."""
+    """Compiles optimised search code in the background, and switches to it when it is ready.
+
+    The compiler may use `memory` bytes.
+    """
 
     def __init__(self, program: SearchCode, memory: int) -> None:
         self._program, self._memory = program, memory
@@ -34,9 +36,10 @@ class TierUp:
         self._coming: Future[Native] | None = None
 
     def is_ready(self, expected: float) -> bool:
-        """Whether the program has just changed to better code.
+        """Switch to the optimised code if it has been compiled; return true if this call switched.
 
-        expected  seconds that the search will at least take; if many, the better code is ordered
+        expected  a lower estimate of the search's duration in seconds; a large one starts the
+                  compiler
         """
         program = self._program
         if self._coming is None:
@@ -46,13 +49,13 @@ class TierUp:
         if program.better is None or not self._coming.done():
             return False
         program.better = None
-        if self._coming.exception() is not None:  # no memory for it: what there is will do
+        if self._coming.exception() is not None:  # out of memory: keep the current code
             return False
         program.native = self._coming.result()
         return True
 
     def close(self) -> None:
-        """The search has ended: what has not come is not wanted."""
+        """Cancel any background compilation, because the search has ended."""
         self._budget.deadline.cancel()
 
     def _order(self, better: Callable[[int], Native]) -> None:
@@ -61,15 +64,15 @@ class TierUp:
             return
         try:
             self._coming = _in_background().submit(self._budget.applied()(better), self._memory)
-        except (RuntimeError, MemoryError):  # no room for a thread: what there is will do
+        except (RuntimeError, MemoryError):  # cannot start a thread: keep the current code
             self._program.better = None
 
 
 def _in_background() -> ThreadPoolExecutor:
-    """One thread, which waits."""
+    """Return the shared single-thread executor for background compilation."""
     global _pool
     if _pool is None:
         _pool = ThreadPoolExecutor(max_workers=1, thread_name_prefix="compile")
-        # The process must not end in the middle of it.
+        # The process must not end in the middle of a compilation.
         atexit.register(_pool.shutdown, wait=True, cancel_futures=True)
     return _pool

@@ -1,18 +1,16 @@
 """Rebuilds a shortest trace from the levels, without predecessor pointers.
 
-A level is known as a whole, so the steps into it are found by stepping the level
-before once more. Backwards, level by level, every state that lies on a shortest
-way to a goal is marked, with what the rest of the way costs for each process
-that may act next; then the trace walks forward, taking the least of the
-cheapest steps. It depends on the levels as sets alone, not on the order in
-which threads found them.
+A level is stored completely, so the steps into it can be found by expanding the previous level
+again. Going backwards level by level, every state on a shortest path to a goal is marked with the
+cost of the remaining path for each process that may act next. The trace is then built forwards,
+taking the least of the cheapest steps. It depends only on the levels as sets, not on the order in
+which threads found their states.
 
-Among the shortest ways: the fewest changes of the acting process, then the fewest
-faults, then the least initial state, then step by step the earliest action with
-the least arguments.
+Ties between shortest paths are broken by the fewest context switches, then the fewest faults, then
+the least initial state, then step by step the earliest action with the least arguments.
 
-With symmetry the marked states are representatives. The trace still takes real steps from a real
-initial state, and only looks their costs up by other names.
+With symmetry reduction the marked states are representatives. The trace still takes real steps from
+a real initial state, and uses the representatives only to look up costs.
 
 Cost: about one more search of the levels before the goal, and memory for every marked state.
 """
@@ -42,7 +40,7 @@ NO_PATH: int = 1 << C.NO_PATH_BIT
 
 @frozen(eq=False)
 class ShortestPath:
-    """A trace, and what it leads to.
+    """A shortest trace to a goal, with its last state and the record of its last step.
 
     end   the record of the last step, if the goal is a step (or its failure)
     last  the last state
@@ -54,10 +52,10 @@ class ShortestPath:
 
 
 class Backtracker:
-    """Finds ways through the states that a search has stored.
+    """Reconstructs shortest traces from the states that a search has stored.
 
-    least     take the least of all shortest ways, whoever acts
-    mappings  the refinements whose mappings the stepper judges too
+    least     take the lexicographically least shortest path, ignoring context switches and faults
+    mappings  the refinements whose mappings the stepper also evaluates
     """
 
     def __init__(
@@ -76,14 +74,17 @@ class Backtracker:
         self._number = {process: i for i, process in enumerate(stepper.processes)}
 
     def path_to(self, goal: Goal) -> ShortestPath:
-        """The trace. There must be a way. Raises OutOfTime, StatesLost."""
+        """Return a shortest trace to the goal, which must be reachable.
+
+        Raises OutOfTime, StatesLost.
+        """
         marked = self._mark(goal)
         return self._walk(goal, marked)
 
     # --- backwards ---
 
     def _mark(self, goal: Goal) -> list[Marked]:
-        """For each level, the states on a shortest way; the first level first."""
+        """Return the states on a shortest path to the goal, for each level from level 0 on."""
         # A goal that is a state lies in the last level, one that is a step leaves the one before.
         states = evolve(goal, stepping=None, step=None)
         steps = Goal(goal.steps - 1, stepping=goal.stepping, step=goal.step)
@@ -133,7 +134,11 @@ class Backtracker:
         acted: int | None,
         state: State,
     ) -> tuple[Record, int]:
-        """The least of the cheapest steps, and the row of the state it leads to; -1: the goal."""
+        """Choose the least of the cheapest steps from a state.
+
+        Returns the step and the row of its target among the marked states, or -1 if the step is the
+        goal.
+        """
         after = marked[depth + 1] if depth + 1 < len(marked) else None
         if after is not None and after.count:
             self.marker.look_among(after)
@@ -157,7 +162,7 @@ class Backtracker:
         return min(candidates, key=lambda c: (c[0].number, c[0].arguments, c[1] < 0, c[1]))
 
     def _is_goal(self, goal: Goal, events: list[Record], number: int) -> bool:
-        """Whether the step of this record is what the goal speaks of."""
+        """Return true if the step of record `number` raises the goal's `stepping` event."""
         event = goal.stepping
         if event is None:
             return False
@@ -171,7 +176,7 @@ class Backtracker:
         return any(failure is not None and failure.kind == kind for failure in failures)
 
     def _passes(self, goal: Goal, state: State, seen: Record) -> bool:
-        """Whether the step passes the goal's test."""
+        """Return true if the step passes the goal's step test."""
         if goal.step is None or seen.code is None:
             return False
         words = self.stepper.program.layout.words
@@ -186,12 +191,12 @@ class Backtracker:
         )
 
     def _costs(self, marked: Marked, row: int) -> list[int]:
-        """The least cost, then the columns."""
+        """Return a marked state's row of costs: the least cost, followed by the columns."""
         size = self.columns + 1
         return list(marked.rows[row * size : (row + 1) * size])
 
     def _rest(self, costs: list[int], acted: int | None) -> int:
-        """The least cost from a state to which a step of `acted` has led; None: no change."""
+        """Return the least remaining cost after a step by `acted`; None means no previous step."""
         if acted is None:
             return min(costs)
         own = costs[1 + acted]
@@ -203,7 +208,10 @@ class Backtracker:
 
 
 def step_failures(events: list[Record], number: int) -> list[Record]:
-    """The failures of step properties for the step of a record: the records just before it."""
+    """Return the records of the runtime errors that step properties raised on one step.
+
+    They directly precede the step's own record, `events[number]`.
+    """
     found = []
     while number > 0 and events[number - 1].what == record.STEP_PROPERTY:
         number -= 1

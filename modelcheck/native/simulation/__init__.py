@@ -1,1 +1,1 @@
-"""Random runs, and their shortened traces."""
+"""Random simulation: runs a model at random, and shortens the traces of violations."""

@@ -1,7 +1,7 @@
 """Replays the steps of a random run, to name them and to shorten the run.
 
-Detailed code hands over a record of every step. Here only those are kept that pass
-a filter, so that one of a million successors costs no Python.
+Detailed code emits a record for every step. A native filter keeps only the wanted records, so
+finding one among a million successors needs no Python loop.
 """
 
 from __future__ import annotations
@@ -20,24 +20,26 @@ from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.simulation.walker import read_log
 
 Label: TypeAlias = tuple[int, ...]
-"""A step of a state: the number of its action, then the words of its arguments."""
+"""Identifies a step: the number of its action, followed by the words of its arguments."""
 
 Successor: TypeAlias = tuple[bytes, int]
-"""A state, and whether what is looked for shows in it."""
+"""A packed successor state, and a flag that is set if the target event occurs in it."""
 
 _WORD_BYTES = 8
 _ROOM = 1 << 12
-"""Successors of a state that are listed; the rest is left out."""
+"""The maximum number of successors listed for a state; the rest are left out."""
 
 _NO_ACTION = -1
 
 
 _LEVEL = 1
-"""How much the code is optimised."""
+"""The LLVM optimisation level of the replay code."""
 
 
 class Replayer:
-    """Steps of packed states. Raises Unsupported.
+    """Replays and identifies individual steps on packed states, for simulation traces.
+
+    Raises Unsupported.
 
     work  grows with what is asked, the same on every machine
     """
@@ -51,15 +53,17 @@ class Replayer:
 
     @property
     def work(self) -> int:
+        """A machine-independent count of the work done so far, used to budget trace shortening."""
         return int(self._filter.work)
 
     def unpack(self, state: bytes) -> State:
+        """Convert a packed state to its tuple of values."""
         return self.program.layout.unpack(int.from_bytes(state, "little"))
 
     def expand(self, state: bytes, goal: int) -> tuple[bool, list[Successor]]:
-        """Whether the event shows when the state is stepped; the first of its successors.
+        """Expand a state; return true if that raises the event `goal`, and the successors.
 
-        A state outside the constraint has none.
+        The number of successors listed is capped. A state outside the constraint has none.
         """
         self._select()
         stepper, skip = self._stepper, self.program.record_words * _WORD_BYTES
@@ -69,7 +73,7 @@ class Replayer:
         return bool(hit), [(bytes(data[at : at + len(state)]), data[at - skip]) for at in starts]
 
     def label(self, state: bytes, position: int) -> Label:
-        """Of the step with this number among those that a state has."""
+        """Return the action and arguments of a state's step number `position`."""
         self._select(position=position)
         words = self._first("list_steps", state)
         number = words[record.INDEX]
@@ -77,7 +81,7 @@ class Replayer:
         return (number, *words[record.ARGUMENTS : record.ARGUMENTS + count])
 
     def taken(self, state: bytes, label: Label) -> Record:
-        """The record of a step that a state has."""
+        """Return the record of the step with the given label from a state."""
         self._select()
         self._label[: len(label) + 1] = [len(label), *label]
         self._filter.label = ctypes.addressof(self._label)
@@ -86,7 +90,12 @@ class Replayer:
     def culprit(
         self, state: bytes, whats: Sequence[int], *, kind: int = -1, hit: int = -1
     ) -> Record:
-        """The state's first record of these kinds that has the failure, or reports the event."""
+        """Return a state's first record that explains a runtime error or a violation.
+
+        whats  the kinds of record to consider
+        kind   if not -1, the kind of runtime error that the record must have
+        hit    if not -1, the event that the record must report
+        """
         self._select(whats, kind=kind, hit=hit)
         function = {record.STATE_PROPERTY: "list_checked", record.INIT: "list_init"}.get(whats[0])
         return self._stepper.decode(self._first(function or "list_steps", state))
@@ -94,10 +103,10 @@ class Replayer:
     def replay(
         self, state: bytes, labels: Sequence[Label], goal: int
     ) -> tuple[bool, list[tuple[int, bytes]]]:
-        """Take the steps from a state, one after the other, but for those that are not possible.
+        """Take the labelled steps in order from a state, skipping those that are not enabled.
 
-        Ends where the event shows: whether it did, and the positions in `labels` of the steps taken
-        with the states after them. The first state is not judged.
+        Stops when the event `goal` occurs. Returns true if it did, and for each step taken its
+        position in `labels` and the state after it. The starting state is not checked.
         """
         labels = [*labels, (_NO_ACTION,)]  # so that the last state is stepped too
         coded = array("q", [word for label in labels for word in (len(label), *label)])

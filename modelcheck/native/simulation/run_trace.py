@@ -27,11 +27,10 @@ from modelcheck.results.trace import Step, Trace
 
 @frozen
 class Occurrence:
-    """Where an event was met.
+    """The point in a simulation at which an event occurred: run, step and stage.
 
     stage  BEFORE, CHECKED or STEPPED, as in `kernel/walk.c`
-    state  if the run had not begun: the combination of which `init` does not say whether it is
-           an initial state
+    state  for a runtime error in `init`: the packed candidate initial state that raised it
     """
 
     run: int
@@ -41,13 +40,13 @@ class Occurrence:
 
     @property
     def place(self) -> tuple[int, int, int]:
-        """Runs come by places in ascending order."""
+        """The run, step and stage as a tuple, which sorts occurrences in simulation order."""
         return self.run, self.step, self.stage
 
 
 @frozen(eq=False)
 class RunTrace:
-    """What a finding says; see `PropertyResult`."""
+    """The trace of a violation found by simulation, with its runtime error and location, if any."""
 
     trace: Trace = field(repr=False)
     failure: Failure | None = None
@@ -55,7 +54,7 @@ class RunTrace:
 
 
 class TraceBuilder:
-    """Tells walks as traces, shortened. Raises Unsupported."""
+    """Converts the random walks of a simulation into traces. Raises Unsupported."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
@@ -63,15 +62,15 @@ class TraceBuilder:
         self.events: Events = self.replayer.program.events
 
     def build_initial(self, event: int, state: int) -> RunTrace:
-        """Of a combination for which `init` has no value."""
+        """Build the one-state trace for a candidate initial state in which `init` is undefined."""
         packed = state.to_bytes(8 * self.replayer.program.layout.words, "little")
         seen = self.replayer.culprit(packed, (record.INIT,), kind=event - self.events.initial)
         return RunTrace(Trace((self.replayer.unpack(packed),), ()), seen.failure, IN_INIT)
 
     def path(self, walk: Sequence[tuple[int, bytes]]) -> Path:
-        """A walk without its loops, and with its steps by name.
+        """Convert a random walk to a path with labelled steps, removing its loops.
 
-        walk  for each state the position of the step that led there
+        walk  for each state, the position of the step that led to it, and the packed state
         """
         last = {state: index for index, (_, state) in enumerate(walk)}
         at = last[walk[0][1]]
@@ -84,10 +83,11 @@ class TraceBuilder:
         return Path(tuple(states), tuple(labels))
 
     def shortener(self, event: int, path: Path, starts: Sequence[bytes]) -> Shortener:
+        """Return a `Shortener` for a path that leads to `event`."""
         return Shortener(self.replayer, event, path, starts)
 
     def build(self, event: int, path: Path) -> RunTrace:
-        """The path as a trace, and what shows at its end."""
+        """Convert a path to a trace, adding the violating step or runtime error at its end."""
         states = [self.replayer.unpack(state) for state in path.states]
         steps = [
             self._step(self.replayer.taken(state, label))
@@ -104,7 +104,7 @@ class TraceBuilder:
         return Step(self.model.actions[seen.number], seen.arguments, seen.process, seen.result)
 
     def _end(self, event: int, state: bytes) -> tuple[Record | None, Failure | None, Where | None]:
-        """The step that a trace ends with, if it is not a state; what failed, and where."""
+        """Return the final step, if the event is in a step, and any error with its location."""
         events, replayer = self.events, self.replayer
         if events.checking <= event < events.checking + len(ERROR_KINDS):
             seen = replayer.culprit(

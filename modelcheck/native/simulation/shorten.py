@@ -1,9 +1,9 @@
 """Shortens a random run that leads to a violation.
 
-Four ways, none of which looks at all there is: a loop is cut out; steps are left out, and those
-that are then not possible with them; a way round between two states of the walk is looked for, and
-a way from an initial state to anything that shows the same. What they may cost is counted in steps,
-not in seconds, so a walk becomes the same trace on every machine.
+Four heuristics are used, none exhaustive: cutting out loops; deleting steps, together with those
+that this disables; searching for a shortcut between two states of the path; and searching from an
+initial state for any state with the same violation. Their budgets are counted in steps, not
+seconds, so a walk yields the same trace on every machine.
 """
 
 from __future__ import annotations
@@ -21,8 +21,10 @@ _ALL_ROUND = 1 << 18
 
 @frozen(eq=False)
 class Path:
-    """States, and the steps between them; the event shows in the last state, or when it is
-    stepped."""
+    """A sequence of packed states and labelled steps that leads to a violation.
+
+    The event occurs in the last state, or when that state is expanded.
+    """
 
     states: tuple[bytes, ...]
     labels: tuple[Label, ...]
@@ -33,10 +35,11 @@ class Path:
 
 @define(eq=False)
 class Shortener:
-    """
-    goal    the event that must show at the end
-    path    the shortest so far: it may be read whenever the work was interrupted
-    starts  initial states, other than the walk's, from which a way is looked for too
+    """Shortens the path of a random run while preserving the violation at its end.
+
+    goal    the event that must occur at the end
+    path    the shortest path so far, which stays valid if the work is interrupted
+    starts  other initial states from which to search for a shorter path
     """
 
     replayer: Replayer
@@ -45,7 +48,7 @@ class Shortener:
     starts: Sequence[bytes] = ()
 
     def shorten(self) -> Path:
-        """All that is worth its cost."""
+        """Apply all shortening heuristics within their budgets, and return the resulting path."""
         self.cut_loops()
         self._leave_out()
         self.cut_loops()
@@ -55,7 +58,7 @@ class Shortener:
         return self.path
 
     def cut_loops(self) -> None:
-        """From each state straight on from the last time that it is met."""
+        """Remove the path's loops, by continuing from the last occurrence of each state."""
         last = {state: index for index, state in enumerate(self.path.states)}
         at = last[self.path.states[0]]
         states, labels = [self.path.states[at]], list[Label]()
@@ -68,7 +71,7 @@ class Shortener:
     # --- leaving out ---
 
     def _leave_out(self) -> None:
-        """Pieces of half the length, then shorter ones, until no single step can be left out."""
+        """Delete runs of steps, halving their length until no single step can be deleted."""
         limit = self.replayer.work + _LEAVING_OUT
         size = max(1, len(self.path) // 2)
         while len(self.path):
@@ -89,7 +92,7 @@ class Shortener:
             size = max(1, min(size // 2, len(self.path) // 2))
 
     def _without(self, first: int, end: int) -> bool:
-        """Leave out the steps from `first` to below `end`, if the event still shows."""
+        """Delete the steps in `range(first, end)` if the event still occurs; return true if so."""
         path = self.path
         rest = path.labels[end:]
         found, taken = self.replayer.replay(path.states[first], rest, self.goal)
@@ -101,7 +104,7 @@ class Shortener:
         )
         return True
 
-    # --- looking for ways ---
+    # --- searching for shortcuts ---
 
     def _look_around(self) -> bool:
         limit = self.replayer.work + _ALL_ROUND
@@ -114,9 +117,11 @@ class Shortener:
         return shorter
 
     def _look(self, first: int, most: int, others: Sequence[bytes] = ()) -> bool:
-        """Breadth first from a state of the path, for the event or a later state of the path.
+        """Search breadth first for a shortcut from a state of the path; return true on success.
 
-        others  states from which a way may begin as well
+        A shortcut leads to the event, or to a later state of the path.
+
+        others  further states from which the shortcut may start
         """
         path, replayer = self.path, self.replayer
         limit = replayer.work + most
@@ -148,7 +153,7 @@ class Shortener:
     def _go_round(
         self, first: int, came: dict[bytes, tuple[bytes, int] | None], through: bytes, best: int
     ) -> bool:
-        """Take the way to a later state of the path, if one was found."""
+        """Take the shortcut to a later state of the path, if one was found."""
         if not best:
             return False
         later = self.path.states.index(through)
@@ -162,7 +167,7 @@ class Shortener:
         end: bytes,
         rest: Path | None = None,
     ) -> bool:
-        """Take the way that was found to a state, and the rest from there."""
+        """Replace the path from position `first` on by the shortcut to `end`, then `rest`."""
         states, labels = [end], list[Label]()
         while (step := came[states[-1]]) is not None:
             before, position = step

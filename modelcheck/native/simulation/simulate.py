@@ -1,10 +1,9 @@
-"""Random runs instead of all states: for instances that are too big to exhaust.
+"""Simulation: checks random runs of instances that are too large to search exhaustively.
 
-Runs are numbered. Each is a function of the seed and its number, so that threads
-may walk any of them in any order. The simulation ends with the earliest event, by
-number of the run and step in it, with which everything is decided; what threads
-have walked beyond it is not counted. So the result does not depend on how many
-there are.
+Runs are numbered. Each is a function of the seed and its number, so threads may execute them in any
+order. The simulation ends at the earliest event, by run and step, that decides everything; work
+that threads did beyond that point is not counted. The result therefore does not depend on the
+number of threads.
 """
 
 from __future__ import annotations
@@ -65,23 +64,24 @@ from modelcheck.results.sample import Origin, SimulationResult
 RUNS, SEED, STEPS = 1000, 0, 1000
 
 Progress: TypeAlias = Callable[[int, int], None]
-"""Runs and steps so far."""
+"""A progress callback, which receives the numbers of runs and steps so far."""
 
 _TICK_SECONDS = 0.05
 _SHORT_SECONDS = 0.05
 _LONG_SECONDS = 0.2
 _LEAST_SECONDS = 0.5
-"""If compiling has used up the time, runs still get so long, or the whole limit if that is less."""
+"""The time that runs still get if compiling used up the limit; at most the limit itself."""
 _NO_END = 1 << 62
 _MOST_STARTS = 64
 
 
 @frozen
 class Settings:
-    """
-    runs     how many; None for as many as `seconds` allows, or RUNS
-    steps    where a run ends at the latest
-    seconds  when the walking ends at the latest; the compiler's time counts
+    """The options of a random simulation.
+
+    runs     the number of runs; None for as many as `seconds` allows, or RUNS without a time limit
+    steps    the maximum length of a run
+    seconds  the time limit, which includes compilation
     """
 
     runs: int | None = None
@@ -98,9 +98,9 @@ def simulate(
     progress: Progress | None = None,
     deadline: Deadline | None = None,
 ) -> SimulationResult:
-    """What random runs of the check's model show. Raises Unsupported, OutOfMemory.
+    """Check the model on random runs, and return the result. Raises Unsupported, OutOfMemory.
 
-    An interruption ends it; the result is then about the runs that were walked until then.
+    An interruption ends the simulation, and the result then covers the runs made so far.
 
     deadline  replaces `settings.seconds`, if the time began to run before this simulation
     """
@@ -122,7 +122,7 @@ def simulate(
 
 @define(eq=False)
 class _Block:
-    """Runs from `first` to below `last`, which have all been walked."""
+    """The finished runs in `range(first, last)`, with their counts."""
 
     first: int
     last: int
@@ -131,12 +131,13 @@ class _Block:
 
 @define(eq=False)
 class _Simulation:
-    """
-    met      for each event where it was first met
-    end      where everything is decided; None while it is not
-    limits   what stopped it, as clauses
-    empty    there is no initial state
-    tally    of all that counts
+    """A simulation in progress, which hands out blocks of runs to threads and collects events.
+
+    met     the first occurrence of each event
+    end     the occurrence that decides everything; None until there is one
+    limits  the limits that stopped the simulation
+    empty   true if there is no initial state
+    tally   the counts of all runs up to the end
     """
 
     check: Check
@@ -161,21 +162,24 @@ class _Simulation:
 
     @property
     def events(self) -> Events:
+        """The numbering of the events that the compiled model reports."""
         return self.walks.program.events
 
     @property
     def _last(self) -> int:
-        """The number below which runs are wanted."""
+        """The exclusive upper bound on run numbers."""
         if self.settings.runs is not None:
             return self.settings.runs
         return RUNS if self.settings.seconds is None else _NO_END
 
     def walker(self) -> Walker:
+        """Create a walker with this simulation's seed and maximum run length."""
         return Walker(self.walks, self.settings.seed, self.settings.steps)
 
     # --- runs, in threads ---
 
     def run(self) -> None:
+        """Execute random runs in threads until everything is decided or a limit is reached."""
         pool, threads = start_threads(self.settings.threads, "walk")
         with pool:
             walkers = [self.walker() for _ in range(threads)]
@@ -199,7 +203,7 @@ class _Simulation:
             self._count(walkers)
 
     def is_over(self) -> bool:
-        """Whether the time is up, or an interruption has come."""
+        """Return true if the simulation was interrupted or its time limit has expired."""
         return self.interrupted or self.deadline.has_expired
 
     def _run(self, walkers: Sequence[Walker], pool: ThreadPoolExecutor) -> None:
@@ -235,7 +239,7 @@ class _Simulation:
                         walker.stop()
 
     def _assign(self, walker: Walker) -> bool:
-        """Whether there are runs left for the walker."""
+        """Give the walker its next block of runs; return false if none are left."""
         first = self._next
         if first >= self._last or (self.end is not None and first > self.end.run):
             walker.begin(first, first)
@@ -245,14 +249,14 @@ class _Simulation:
         return True
 
     def _adapt(self, seconds: float) -> None:
-        """A block takes about a tenth of a second."""
+        """Adjust the block size so that a block takes about a tenth of a second."""
         if seconds < _SHORT_SECONDS:
             self._size = min(2 * self._size, 1 << 20)
         elif seconds > _LONG_SECONDS:
             self._size = max(self._size // 2, 1)
 
     def _answer(self, walker: Walker, answer: Status) -> bool:
-        """Whether the walker is to go on in its block."""
+        """Handle the status that a walker returned; return true if it should continue its block."""
         if answer is Status.EVENT:
             run, step, stage = walker.place
             for event in walker.news():
@@ -280,7 +284,7 @@ class _Simulation:
             self.progress(sum(tally.runs for tally in done), steps)
 
     def _list_starts(self, asking: Walker) -> None:
-        """All initial states, if they can be listed: drawing has come upon none."""
+        """Give a walker whose random draws all failed the list of initial states, if feasible."""
         if self._starts is None:
             starts = array("q")
             if self.walks.total <= MOST_LISTED:
@@ -300,7 +304,7 @@ class _Simulation:
     # --- what is decided ---
 
     def _decided(self) -> Occurrence | None:
-        """The earliest event with which everything is decided."""
+        """Return the earliest occurrence that decides everything, or None."""
         if self.settings.keep_going:
             return None
         known: set[str] = set()
@@ -317,7 +321,7 @@ class _Simulation:
         return None
 
     def name_of(self, event: int) -> str:
-        """The property, the error or `deadlock` that the event is about."""
+        """Return the name of the property, runtime error or `deadlock` that an event reports."""
         events, properties = self.events, self.check.model.properties
         if event < len(properties):
             return properties[event].name
@@ -327,7 +331,7 @@ class _Simulation:
         return ERROR_KINDS[(event - first) % len(ERROR_KINDS)]
 
     def _is_expected_to_be_met(self, name: str) -> bool:
-        """Whether that it was met leaves it open if everything comes out as the check expects."""
+        """Return true if an event for `name` is compatible with the check's expectations."""
         reachable = any(
             each.name == name and isinstance(each, Reachable)
             for each in self.check.model.properties
@@ -342,7 +346,7 @@ class _Simulation:
                     pass
         return reachable or not matters(self.check, name)
 
-    # --- what counts ---
+    # --- counting ---
 
     def _count(self, walkers: Sequence[Walker]) -> None:
         end = self.end
@@ -363,7 +367,7 @@ class _Simulation:
             self.tally += tally
 
     def _walk_again(self, first: int, end: Occurrence) -> Tally:
-        """The runs from `first` to the end, without what came after it."""
+        """Repeat the runs from `first` up to the occurrence `end`, and return their counts."""
         walker = self._watcher()
         if end.stage == C.BEFORE:
             walker.begin(first, end.run)
@@ -374,17 +378,17 @@ class _Simulation:
         return walker.tally()
 
     def path(self, met: Occurrence) -> list[tuple[int, bytes]]:
-        """The walk to an event: see `Walker.retrace`."""
+        """Repeat a run up to an event's occurrence, and return its states: see `Walker.retrace`."""
         return self._watcher().retrace(met.run, met.step)
 
     def some_starts(self) -> list[bytes]:
-        """A few initial states, the same ones every time."""
+        """Return a small, deterministic sample of packed initial states."""
         lister, size = self.walker(), 8 * self.walks.shape.words
         numbers = next(lister.list_starts())[:_MOST_STARTS]
         return [lister.combination(number).to_bytes(size, "little") for number in numbers]
 
     def _watcher(self) -> Walker:
-        """A walker that goes the ways of others once more."""
+        """Create a walker that repeats earlier runs without stopping at events."""
         walker = self.walker()
         walker.ignore(range(walker.shape.hits))
         walker.use_starts(array("q") if self._starts is None else self._starts)
@@ -392,7 +396,7 @@ class _Simulation:
 
 
 class _Verdicts:
-    """From events to an outcome."""
+    """Converts the events of a finished simulation to its result."""
 
     def __init__(self, simulation: _Simulation) -> None:
         self.simulation, self.check = simulation, simulation.check
@@ -412,6 +416,7 @@ class _Verdicts:
         return self.interrupted or self.simulation.is_over()
 
     def sampled(self) -> SimulationResult:
+        """Build the simulation's result, with a verdict for every property and runtime error."""
         simulation, tally = self.simulation, self.simulation.tally
         found = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]
         events = simulation.events
@@ -461,7 +466,7 @@ class _Verdicts:
             )
         return warnings
 
-    # --- findings ---
+    # --- results ---
 
     def _of_property(self, number: int, each: Property) -> PropertyResult:
         kind = KINDS[type(each)]
@@ -483,7 +488,7 @@ class _Verdicts:
         return evolve(found, coverage=said)
 
     def _of_event(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
-        """Of what is violated as soon as one of the events was met."""
+        """Return the result for a property or error that any one of `events` violates."""
         met = [(self.met[event].place, event) for event in events if event in self.met]
         if not met:
             reason = NotInRuns(self.simulation.tally.runs)
@@ -510,12 +515,12 @@ class _Verdicts:
         )
 
     def _time_limit(self) -> tuple[Stop, ...]:
-        """As `Outcome.limits` has it, if it is reached. An interruption is added to these later."""
+        """Return the time limit as `Outcome.limits` lists it, or () if it has not expired."""
         deadline = self.simulation.deadline
         return (deadline.reason,) if deadline.has_expired else ()
 
     def _tell(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
-        """What is to be said, and how many steps the walk had."""
+        """Build the shortened trace of an event; also return its length before shortening."""
         if self._teller is None:
             self._teller = TraceBuilder(self.model)
         teller = self._teller
@@ -525,7 +530,7 @@ class _Verdicts:
         shortener = teller.shortener(event, path, self.simulation.some_starts())
         try:
             if not self.interrupted:
-                # It ends first, so that time is left to show the path as it is by then.
+                # Shortening stops first, which leaves time to build a trace from its result.
                 with stopping_when(self._is_over, NOTE_GRACE_SECONDS):
                     shortener.shorten()
         except OutOfTime:

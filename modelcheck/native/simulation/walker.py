@@ -22,10 +22,10 @@ from modelcheck.native.shape import Shape
 from modelcheck.native.threads import stoppable
 
 TRIES = 1 << 16
-"""Combinations that a run draws before it asks for a list of those that `init` lets pass."""
+"""The number of candidates that a run draws before it requests a list of initial states."""
 
 MOST_LISTED = 1 << 24
-"""Combinations that are gone through for such a list."""
+"""The largest number of candidates that are enumerated to list the initial states."""
 
 _WORD_BYTES = 8
 _SCANNED_AT_ONCE = 1 << 14
@@ -33,9 +33,9 @@ _SCANNED_AT_ONCE = 1 << 14
 
 @frozen(eq=False)
 class Walks:
-    """A model's walks as machine code.
+    """A model compiled for random simulation, with its candidate initial states.
 
-    tables  of the initial states; None if some variable has nothing to begin with
+    tables  the kernel's tables of initial values; None if some variable has no initial value
     """
 
     program: Program
@@ -46,12 +46,12 @@ class Walks:
 
     @property
     def total(self) -> int:
-        """How many combinations of first values there are."""
+        """The number of candidate initial states, before `init` filters them."""
         return math.prod(len(choice.values) for choice in self.combinations.choices)
 
 
 def compile_walks(model: Model, level: int = 2) -> Walks:
-    """Raises Unsupported, OutOfMemory."""
+    """Compile a model with the kernel for random walks. Raises Unsupported, OutOfMemory."""
     program = lower(model, level)
     shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
     native = with_kernel("walk", program.module, shape, level)
@@ -63,10 +63,11 @@ def compile_walks(model: Model, level: int = 2) -> Walks:
 
 @frozen
 class Tally:
-    """What some runs come to.
+    """The accumulated counts of a set of random runs.
 
-    enabled  of each action, its enabled instances
+    enabled  for each action, the number of its enabled instances
     hits     a byte for each event, not 0 if it was seen
+    lost     the number of runs that found no initial state
     """
 
     runs: int
@@ -88,11 +89,12 @@ class Tally:
 
 
 def nothing(shape: Shape) -> Tally:
+    """Return the tally of zero runs, with all counts at zero."""
     return Tally(0, 0, 0, 0, (0,) * (shape.actions - shape.limits), bytes(shape.hits))
 
 
 class Walker:
-    """One thread's place in the runs `first` to below `last`, and its counts since `begin`."""
+    """Executes a block of random runs in one thread, and counts their steps and events."""
 
     def __init__(self, walks: Walks, seed: int, most_steps: int) -> None:
         assert walks.tables is not None
@@ -113,7 +115,10 @@ class Walker:
     # --- runs ---
 
     def begin(self, first: int, last: int, last_steps: int | None = None) -> None:
-        """Take on the runs from `first` to below `last`, of the last one `last_steps` steps."""
+        """Reset the counts, and start on the runs in `range(first, last)`.
+
+        If `last_steps` is given, the last run ends after that many steps.
+        """
         self.first, self.last = first, last
         c = self.c
         most = c.most_steps
@@ -125,37 +130,40 @@ class Walker:
         ctypes.memset(self._counts, 0, ctypes.sizeof(self._counts))
 
     def walk(self) -> Status:
-        """Go on, without Python's lock, until there is something to say. Raises OutOfTime."""
+        """Continue the random runs, without the GIL, until they finish or need attention.
+
+        Raises OutOfTime.
+        """
         return Status(self._function(self.c.address))
 
     def stop(self, wanted: bool = True) -> None:
-        """Make `walk` return soon."""
+        """Ask `walk` to return soon, or withdraw that request if `wanted` is false."""
         self.c.stop = int(wanted)
 
     @property
     def run(self) -> int:
-        """The run that it is in."""
+        """The number of the random run that the walker is executing."""
         return int(self.c.run)
 
     @property
     def steps(self) -> int:
-        """Since `begin`; of a walker that is at work, about so many."""
+        """The number of steps taken since `begin`; approximate while the walker is running."""
         return int(self.c.steps)
 
     @property
     def place(self) -> tuple[int, int, int]:
-        """Run, step and stage, in the order in which runs come by them."""
+        """The walker's current run, step and stage, as a tuple that sorts in simulation order."""
         return self.c.run, self.c.step, self.c.stage
 
     @property
     def state(self) -> int:
-        """The state it is in, packed."""
+        """The walker's current state, packed into an integer."""
         size = self.shape.words * _WORD_BYTES
         data = ctypes.string_at(self.c.source, size)
         return int.from_bytes(data, "little")
 
     def tally(self) -> Tally:
-        """Since `begin`."""
+        """Return the counts of runs, steps and events accumulated since `begin`."""
         c = self.c
         return Tally(
             c.runs,
@@ -169,7 +177,7 @@ class Walker:
     # --- events ---
 
     def news(self) -> list[int]:
-        """The events that were hit and are not known; from now on they are."""
+        """Return the events seen that were not reported before, and mark them as reported."""
         new = [
             event for event in range(self.shape.hits) if self.hits[event] and not self.known[event]
         ]
@@ -177,14 +185,14 @@ class Walker:
         return new
 
     def ignore(self, events: list[int] | range) -> None:
-        """Return no more because of these events."""
+        """Stop the given events from making `walk` return."""
         for event in events:
             self.known[event] = 255
 
     # --- initial states ---
 
     def list_starts(self) -> Iterator[array[int]]:
-        """The numbers of the combinations that `init` lets pass: all so far, again and again."""
+        """Enumerate the candidates that satisfy `init`, yielding all numbers so far per batch."""
         function = stoppable(self.walks.native.function("starts", 4), polls=self._polls)
         out = (ctypes.c_int64 * (_SCANNED_AT_ONCE + 1))()
         starts, total = array("q"), self.walks.total
@@ -195,12 +203,15 @@ class Walker:
             yield starts
 
     def combination(self, number: int) -> int:
-        """A combination of first values, packed."""
+        """Return the candidate initial state with the given number, packed."""
         self.walks.native.function("combine", 2)(self.c.address, number)
         return self.state
 
     def use_starts(self, starts: array[int]) -> None:
-        """Where drawing fails, begin in one of these; if there is none, the run is lost."""
+        """Set the initial states to fall back on when random draws fail `init`.
+
+        If the list is empty, such a run is counted as lost.
+        """
         self._starts = starts
         self.c.starts = starts.buffer_info()[0]
         self.c.starts_count = len(starts)
@@ -208,7 +219,7 @@ class Walker:
     # --- one run again ---
 
     def states_of(self, run: int) -> list[bytes]:
-        """The states of a whole run; none if it draws no initial state."""
+        """Execute one random run and return its packed states; [] if it finds no initial state."""
         words = self.shape.words + 1
         log = self.c.allocate("log", (self.c.most_steps + 1) * words)
         self.ignore(range(self.shape.hits))
@@ -220,8 +231,11 @@ class Walker:
         return [] if self.c.lost else [state for _, state in read_log(log, words, self.steps + 1)]
 
     def retrace(self, run: int, steps: int) -> list[tuple[int, bytes]]:
-        """The first `steps` steps of a run: where the step chosen stood among the successors of the
-        state before, and the state; the first entry is the initial state's."""
+        """Repeat the first `steps` steps of a random run, and return its log.
+
+        Each entry has the position of the chosen step among the previous state's successors, and
+        the packed state. The first entry is for the initial state.
+        """
         words = self.shape.words + 1
         log = self.c.allocate("log", (steps + 1) * words)
         self.ignore(range(self.shape.hits))
@@ -234,6 +248,9 @@ class Walker:
 
 
 def read_log(log: Words, words: int, count: int) -> list[tuple[int, bytes]]:
-    """The first entries of a log, each of so many words: a number, then a state."""
+    """Decode the first `count` entries of a walk's log into (number, packed state) pairs.
+
+    Each entry takes `words` words.
+    """
     data, starts = as_bytes(log), range(0, count * words, words)
     return [(log[at], bytes(data[8 * (at + 1) : 8 * (at + words)])) for at in starts]
