@@ -10,9 +10,10 @@ import time
 from collections.abc import Callable
 from copy import copy
 from math import inf
-from typing import TypeAlias
+from typing import TYPE_CHECKING, TypeAlias
 
-from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
+if TYPE_CHECKING:
+    from modelcheck.model.limits import Stop
 
 Clock: TypeAlias = Callable[[], float]
 """A source of the current time in seconds, which never goes back."""
@@ -68,6 +69,9 @@ class Deadline:
     @property
     def reason(self) -> Stop:
         """The cause to report, in `Outcome.limits`, for work that this deadline has ended."""
+        # Every command imports this module. `--version` and `--help` must not wait for attrs.
+        from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
+
         if self._limit is None or self._is_interrupted():
             return INTERRUPTION
         return Stop(StopReason.SECONDS, self._limit)
