@@ -327,7 +327,8 @@ def test_a_lemma_is_verified_like_an_invariant() -> None:
     ],
 )
 def test_a_proof_is_read_and_its_names_are_checked(proof: str, fine: bool) -> None:
-    assert (refused(f"{PROOFS}\nproof P\n  {proof}\n") == []) == fine
+    text = f"{PROOFS}\nproof P\n  {proof}\n"
+    assert (refused(text) == [] and not loaded(text).proof_errors()) == fine
 
 
 def test_an_axiom_speaks_of_parameters() -> None:

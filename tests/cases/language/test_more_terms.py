@@ -145,4 +145,6 @@ def test_a_ghost_of_proofs_costs_no_states() -> None:
 
 @pytest.mark.parametrize("update", ["s.was_on := [true][2]", "for b in bool\n    s.was_on := b"])
 def test_a_ghost_of_proofs_cannot_hold_a_step_back(update: str) -> None:
-    assert refusal(GHOST.replace("s.was_on := true", update)).startswith("proof-ghost")
+    text = GHOST.replace("s.was_on := true", update)
+    comes_out(text)
+    assert load(text).prove()[0].runtime_errors.status.value == "violated"

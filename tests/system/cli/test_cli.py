@@ -405,7 +405,7 @@ def test_a_bug_of_ours_is_called_one(here: Path) -> None:
     script = (
         "import modelcheck.api as api, modelcheck.cli as cli\n"
         "def check(*_, **__): raise KeyError('oops')\n"
-        "api.check = check\n"
+        "api.check_with = check\n"
         "cli.main(['check', 'counter.model', 'small'])"
     )
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
