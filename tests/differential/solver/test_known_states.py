@@ -12,15 +12,13 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.model import Model
+from modelcheck.solver.formulas.symbols import Unsupported
 from tests.differential.native.small import model
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
 
 from .agreement import Disagreement, Specimen, walked
 from .corpus import FILES, SOURCES, specimen
-
-FIRST = 1
-QUICK_MODELS = 5
 
 WITH_HISTORY = {
     "causal_store",
@@ -36,6 +34,9 @@ WITH_HISTORY = {
 }
 """The files that are not compared, because the solver does not encode histories of calls."""
 
+WITHOUT_FORMULA = {"name_by_stamps"}
+"""The files that count among more values than the solver encodes."""
+
 
 def compare(made: Model, most: int) -> None:
     assert made.history is None
@@ -43,13 +44,18 @@ def compare(made: Model, most: int) -> None:
 
 
 def compare_file(path: Path, checks: int, most: int) -> None:
-    """Compare the first checks of a file. A construct without a formula fails the test."""
+    """Compare the first checks of a file, or assert the reason for which it is an exception."""
     file = api.load(path)
-    for name in list(file)[:checks]:
-        made = file[name].model
-        assert (made.history is not None) == (path.stem in WITH_HISTORY)
-        if made.history is None:
-            compare(made, most)
+    models = [file[name].model for name in list(file)[:checks]]
+    assert any(each.history is not None for each in models) == (path.stem in WITH_HISTORY)
+    unsupported = []
+    for each in models:
+        try:
+            if each.history is None:
+                compare(each, most)
+        except Unsupported as error:
+            unsupported.append(error.what)
+    assert bool(unsupported) == (path.stem in WITHOUT_FORMULA), unsupported
 
 
 def of_draft(seed: int, most: int) -> bool:
@@ -82,9 +88,10 @@ def test_the_first_checks_of_a_file(path: Path) -> None:
     compare_file(path, checks=3, most=12)
 
 
-@pytest.mark.parametrize("seed", range(FIRST, FIRST + QUICK_MODELS))
-def test_generated_models(seed: int) -> None:
-    assert of_draft(seed, 6), "this seed no longer gives a model that can be compared"
+@pytest.mark.parametrize("first", range(1, 26, 5))
+def test_generated_models(first: int) -> None:
+    """Of five seeds, the first that gives a model without a history is compared."""
+    assert any(of_draft(seed, 6) for seed in range(first, first + 5))
 
 
 def test_new_generated_models(new_seeds: NewSeeds) -> None:

@@ -17,7 +17,7 @@ from tests.protocols.mechanisms import outcome
 from tests.protocols.test_counterexamples import KEPT, RECORDS
 from tests.unit.report.runs import hostile, relay
 
-pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("browser")]
+pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("shipped")]
 
 ROOT = Path(__file__).resolve().parents[3]
 FENCED = "trace", "fencing/fenced_leader", "read_before_fence"

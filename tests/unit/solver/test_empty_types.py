@@ -36,7 +36,7 @@ def test_a_computed_initial_value_of_an_empty_type_is_rejected(group: str) -> No
     assert [each.id for each in refused.value.diagnostics] == ["initial-range"]
 
 
-@pytest.mark.each
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("group", "type_", "n"),
     [("w", "Slot", 1), ("each k in Slot", "Slot", 0), ("w", "map Slot to Slot", 0)],
