@@ -41,6 +41,8 @@ def write(costs: Mapping[str, float], path: Path) -> None:
         if seconds >= LEAST_LISTED:
             file, _, name = node_id.partition("::")
             function, _, case = name.partition("[")
+            if case == "]":  # An empty id must not be read back as a test without parameters.
+                function, case = name, ""
             cases = files.setdefault(file, {}).setdefault(function, {})
             cases[case.removesuffix("]")] = round(float(f"{seconds:.2g}"), 2)
     blocks = []

@@ -72,7 +72,7 @@ def test_the_full_tier_has_every_test_once_and_the_seed_decides_the_rotation() -
 
 
 def test_durations_are_read_as_they_were_written(tmp_path: Path) -> None:
-    costs = {"a.py::test_a": 12.0, 'a.py::test_b[x["]::y]': 0.25}
+    costs = {"a.py::test_a": 12.0, 'a.py::test_b[x["]::y]': 0.25, "a.py::test_b[]": 1.0}
     durations.write(costs | {"a.py::test_cheap": 0.001}, tmp_path / "durations.json")
     assert durations.read(tmp_path / "durations.json") == costs
 
