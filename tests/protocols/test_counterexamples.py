@@ -35,8 +35,7 @@ def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else() ->
     assert set(RECORDS) == {KEPT / file / f"{check}.json" for file, check in shown}
 
 
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
+@pytest.mark.always_in("full")
 @pytest.mark.parametrize("file", RECORDED)
 def test_a_recorded_run_can_be_taken_and_shows_what_it_was_recorded_for(file: str) -> None:
     for path in sorted((KEPT / file).glob("*.json")):

@@ -13,6 +13,8 @@ from modelcheck.native import engine
 
 from .written import comes_out, load, refusal
 
+pytestmark = pytest.mark.always_in("ci")
+
 FILLS = """
 type Message(number: int)
 type Log = seq of bool

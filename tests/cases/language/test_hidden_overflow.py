@@ -16,6 +16,8 @@ from modelcheck.results.reasons import NotWithinSteps, Undecided
 
 from .written import load
 
+pytestmark = pytest.mark.always_in("ci")
+
 TEXT = """
 type Box(n: int)
 type Tiny(n: 0..1)

@@ -10,6 +10,8 @@ from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Verdict
 
+pytestmark = pytest.mark.always_in("ci")
+
 ABSTRACT = """\
 protocol Abstract
 

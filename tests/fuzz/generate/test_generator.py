@@ -17,7 +17,7 @@ from .drawn import generate
 from .population import Specimen, constructs, model, population
 from .report import LEAST_SHARE, Report
 
-pytestmark = [pytest.mark.always_in("ci"), pytest.mark.slow, pytest.mark.xdist_group("population")]
+pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("population")]
 
 FEW, MANY = range(1, 91), range(1, 601)
 ROOT = Path(__file__).resolve().parents[3]
