@@ -64,15 +64,15 @@ def too_many(model: Model) -> str | None:
 
     Fairness for each subset or position gives None, because the resolver has already warned of it.
     """
-    asked = promises(model)
-    total = sum(each.count for each in asked)
+    counts = promises(model)
+    total = sum(each.count for each in counts)
     if total <= MANY or not checks_liveness(model):
         return None
-    most = max(asked, key=lambda each: each.count)
-    if _is_told(most.action):
+    most = max(counts, key=lambda each: each.count)
+    if _resolver_warns(most.action):
         return None
     of = f"{shown(total)} choices"
-    if len(asked) > 1:
+    if len(counts) > 1:
         of += f", {shown(most.count)} of them of `{most.action.name}`"
     return f"fairness is asked for {of}: {_repair(most.action)}"
 
@@ -82,7 +82,7 @@ def shown(count: int) -> str:
     return f"{count:,}" if count < 10**15 else "more than 10^15"
 
 
-def _is_told(action: Action) -> bool:
+def _resolver_warns(action: Action) -> bool:
     """Return true if the resolver warns that the action is fair for each subset or position."""
     assert action.fairness is not None
     whole = len(action.fairness.per) == len(action.binders)

@@ -38,13 +38,13 @@ def validate_axioms(axioms: list[Axiom], collector: Collector) -> tuple[Term, ..
     for axiom in axioms:
         for part in axiom.parts:
             if dependence(part) is None:
-                _judge(axiom, part, collector)
+                _validate_line(axiom, part, collector)
             else:
                 reading.append(part)
     return tuple(reading)
 
 
-def _judge(axiom: Axiom, part: Term, collector: Collector) -> None:
+def _validate_line(axiom: Axiom, part: Term, collector: Collector) -> None:
     assert part.span is not None and axiom.span is not None
     value = evaluate(part, collector, part.span)
     if value is not None and not value:

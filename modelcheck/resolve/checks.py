@@ -149,10 +149,10 @@ class CheckTable:
         """Report settings whose name cannot be set, or is set twice."""
         seen: dict[str, Span] = {}
         for each in settings:
-            self._refuse_second(each.name, seen)
+            self._reject_second(each.name, seen)
             self.validate_setting_name(each.name, self.collector)
 
-    def _refuse_second(self, name: tree.Identifier, seen: dict[str, Span]) -> None:
+    def _reject_second(self, name: tree.Identifier, seen: dict[str, Span]) -> None:
         if name.name in seen:
             self.collector.error(
                 "set-twice",
@@ -206,7 +206,7 @@ class CheckTable:
     def _faults(self, budgets: Iterable[tree.Budget]) -> None:
         seen: dict[str, Span] = {}
         for each in budgets:
-            self._refuse_second(each.fault, seen)
+            self._reject_second(each.fault, seen)
             self.validate_fault_name(each.fault, self.collector)
 
     def _expectations(self, check: tree.Check) -> None:

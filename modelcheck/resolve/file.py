@@ -133,7 +133,7 @@ def resolve(
     collector = Collector()
     loader = _Loader(collector, read, names, uses)
     module = loader.module(source, file)
-    _judge_shape(file, collector)
+    _validate_shape(file, collector)
     collector.refuse_if_any()
     warn_of_unused(elaborate_open(module, collector, uses))
     table = CheckTable(module, collector)
@@ -204,12 +204,12 @@ def open_elaborator(collector: Collector, uses: Uses = UNWANTED) -> Elaborator:
 
     def parameter(entity: ParameterEntity, span: Span) -> core.Term:
         type_ = elaborator.types.of(entity.type, entity.module)
-        if entity.default is not None and entity not in judged:
-            judged.add(entity)
+        if entity.default is not None and entity not in validated:
+            validated.add(entity)
             elaborator.wanted(entity.default, Scope(entity.module, CLOSED), type_)
         return core.Parameter(entity.name, type=type_, span=span)
 
-    judged: set[ParameterEntity] = set()
+    validated: set[ParameterEntity] = set()
     elaborator = Elaborator(collector, False, sort, parameter, lambda term: None)
     elaborator.types.uses = uses
     return elaborator
@@ -237,10 +237,10 @@ _ONLY_IN_PROTOCOL: tuple[tuple[type, str], ...] = (
 )
 
 
-def _judge_shape(file: tree.File, collector: Collector) -> None:
+def _validate_shape(file: tree.File, collector: Collector) -> None:
     """Report repeated blocks, a protocol without state, and declarations a library may not have."""
     if file.protocol is None:
-        _judge_library(file, collector)
+        _validate_library(file, collector)
     once: dict[type, tree.AnyDeclaration] = {}
     for each in file.declarations:
         if isinstance(each, tree.State | tree.StopsWhen | tree.Constraint):
@@ -276,7 +276,7 @@ def _names_part(declared: tree.AnyDeclaration) -> bool:
     )
 
 
-def _judge_library(file: tree.File, collector: Collector) -> None:
+def _validate_library(file: tree.File, collector: Collector) -> None:
     """Report the first declaration in a library that only a protocol may have."""
     for each in file.declarations:
         for kind, words in _ONLY_IN_PROTOCOL:
@@ -376,7 +376,7 @@ class _Loader:
         imported = self.done.get(source.path)
         if imported is None:
             imported = self.module(source, file)
-            _judge_shape(file, self.collector)
+            _validate_shape(file, self.collector)
             if not self.collector.errors:
                 elaborate_open(imported, self.collector, self.uses)
         for name in declared.names:

@@ -66,13 +66,13 @@ def instantiate(
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
-    except SpecError as refused:
-        if enlarge_for_constant(refused.diagnostics[0], used):
+    except SpecError as error:
+        if enlarge_for_constant(error.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
         if capacities is None and used:
             # The generous default bounds may give too many values to enumerate: try the smallest.
             return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
-        raise SpecError(closing.with_settings(each) for each in refused.diagnostics) from None
+        raise SpecError(closing.with_settings(each) for each in error.diagnostics) from None
     return evolve(
         made,
         model=evolve(made.model, inferred=tuple(used)),

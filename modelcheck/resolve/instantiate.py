@@ -126,7 +126,7 @@ class Closing:
             return Sort(entity.name, None, stem)
         setting = self.settings.get(entity.name)
         if setting is None:
-            self._refuse_unset_sort(entity)
+            self._reject_unset_sort(entity)
             return NOTHING
         written = bare(setting.value)
         if isinstance(written, tree.SetLiteral | tree.SeqLiteral | tree.Comprehension):
@@ -142,7 +142,7 @@ class Closing:
             return NOTHING
         term = self.terms.number(setting.value, Scope(self.module, SIZE))
         if not isinstance(term.type, Nothing) and not self.terms.settled(term):
-            self._refuse_open(entity.name, term, entity.span, setting.value.span)
+            self._reject_open(entity.name, term, entity.span, setting.value.span)
             return NOTHING
         size = self.constant_value(term)
         return NOTHING if size is None else self._sized(entity, size, setting.value.span)
@@ -159,9 +159,9 @@ class Closing:
         )
         return NOTHING
 
-    def _refuse_unset_sort(self, entity: SortEntity) -> None:
+    def _reject_unset_sort(self, entity: SortEntity) -> None:
         if isinstance(self.declared, tree.Proof):
-            self._refuse_unset_in_proof(entity, "the sort has no size yet", f"{entity.name} = 2")
+            self._reject_unset_in_proof(entity, "the sort has no size yet", f"{entity.name} = 2")
             return
         self.collector.error(
             "unset-sort",
@@ -171,7 +171,7 @@ class Closing:
             help=(f"add `{entity.name} = 2` to its settings",),
         )
 
-    def _refuse_unset_in_proof(
+    def _reject_unset_in_proof(
         self, entity: SortEntity | ParameterEntity, label: str, setting: str
     ) -> None:
         name = entity.name
@@ -183,7 +183,7 @@ class Closing:
             help=(f"prove it `for any {name}`, or for one value: `with {setting}`",),
         )
 
-    def _refuse_open(self, name: str, part: core.Term | Type, declared: Span, span: Span) -> None:
+    def _reject_open(self, name: str, part: core.Term | Type, declared: Span, span: Span) -> None:
         on = dependence(part)
         self.collector.error(
             "open-setting",
@@ -209,7 +209,7 @@ class Closing:
         setting = self.settings.get(entity.name) if own else None
         written = setting.value if setting is not None else entity.default
         if written is None:
-            self._refuse_unset_parameter(entity, own)
+            self._reject_unset_parameter(entity, own)
             return self.terms.wrong(entity.span)
         if entity in self.pending:
             circle = [*self.pending[self.pending.index(entity) :], entity]
@@ -235,14 +235,14 @@ class Closing:
         """Validate the expression that a parameter is set to, and fold it if it is a scalar."""
         open_ = term if dependence(term) is not None else type_
         if self.general and dependence(open_) is not None and not always_fits(type_):
-            self._refuse_open(entity.name, open_, entity.span, span)
+            self._reject_open(entity.name, open_, entity.span, span)
             return self.terms.wrong(span)
         if not self.terms.settled(term):
             return term if is_number(type_) else evolve(term, type=type_)
         value = evaluate(term, self.collector, span)
         if value is None:
             return self.terms.wrong(span)
-        self._judge_value(entity, value, type_, span)
+        self._validate_value(entity, value, type_, span)
         if isinstance(type_, Bool):
             return core.Truth(bool(value), span=span)
         if is_number(type_) and isinstance(value, int):
@@ -250,7 +250,9 @@ class Closing:
         # `{}` alone would not say what it is a set of.
         return evolve(term, type=narrowed(type_, term.type))
 
-    def _judge_value(self, entity: ParameterEntity, value: Value, type_: Type, span: Span) -> None:
+    def _validate_value(
+        self, entity: ParameterEntity, value: Value, type_: Type, span: Span
+    ) -> None:
         outside = misfit(type_, value)
         if outside is not None:
             self.collector.error(
@@ -262,9 +264,9 @@ class Closing:
                 subject=outside[1],
             )
 
-    def _refuse_unset_parameter(self, entity: ParameterEntity, own: bool) -> None:
+    def _reject_unset_parameter(self, entity: ParameterEntity, own: bool) -> None:
         if isinstance(self.declared, tree.Proof) and own:
-            self._refuse_unset_in_proof(entity, "it has no default", f"{entity.name} = ...")
+            self._reject_unset_in_proof(entity, "it has no default", f"{entity.name} = ...")
             return
         self.collector.error(
             "unset-parameter",
@@ -287,7 +289,7 @@ class Closing:
             value = self.sizes[entity.name]
             if isinstance(type_, Bool):
                 return core.Truth(bool(value), type=BOOL, span=entity.span)
-            self._judge_value(entity, value, type_, entity.span)
+            self._validate_value(entity, value, type_, entity.span)
             return core.Number(value, type=exactly(value, type_), span=entity.span)
         if is_number(type_) or isinstance(type_, Bool):
             return core.Parameter(entity.name, type=type_, span=entity.span)

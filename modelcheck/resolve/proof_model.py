@@ -72,10 +72,10 @@ def elaborate_proof(
 
     try:
         proof = _Proving(module, table, declared, closing, sizes is not None).proof()
-    except SpecError as refused:
-        if enlarge_for_constant(refused.diagnostics[0], used):
+    except SpecError as error:
+        if enlarge_for_constant(error.diagnostics[0], used):
             return elaborate_proof(module, table, name, sizes, others, used)
-        raise SpecError(closing.with_settings(each) for each in refused.diagnostics) from None
+        raise SpecError(closing.with_settings(each) for each in error.diagnostics) from None
     if not used:
         return proof
     return evolve(proof, capacities=tuple(used.items()), resized=resized, sampled=closing.truncated)
@@ -179,20 +179,20 @@ class _Proving:
         goals: list[Goal] = []
         for path in goal.names if goal.rank is None else ():
             each = found[".".join(part.name for part in path)]
-            assert isinstance(each, Invariant | StepProperty), "judged by the table"
+            assert isinstance(each, Invariant | StepProperty), "validated by the table"
             goals.append(each)
         lemmas: list[Invariant] = []
         for used in self.table.lemmas(goal):
             lemma = found[used.name]
-            assert isinstance(lemma, Invariant), "judged by the table"
-            self._judge_lemma(lemma, goals, used)
+            assert isinstance(lemma, Invariant), "validated by the table"
+            self._validate_lemma(lemma, goals, used)
             lemmas.append(lemma)
         ranked = tuple(rankings(protocol, goal))
         return Argument(
             tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span
         )
 
-    def _judge_lemma(self, lemma: Invariant, goals: list[Goal], used: tree.Identifier) -> None:
+    def _validate_lemma(self, lemma: Invariant, goals: list[Goal], used: tree.Identifier) -> None:
         """Report a lemma that is identical to a goal, and therefore adds nothing to the proof."""
         for goal in goals:
             if isinstance(goal, Invariant) and goal.parts == lemma.parts:

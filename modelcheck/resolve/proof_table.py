@@ -127,7 +127,7 @@ class ProofTable:
             declared = self._find(name, span, self.named)
             provable = tree.Invariant | tree.Step if goal.rank is None else tree.Liveness
             if declared is not None and not isinstance(declared, provable):
-                self._refuse_goal(name, declared, span, ranked=goal.rank is not None)
+                self._reject_goal(name, declared, span, ranked=goal.rank is not None)
         if goal.k is not None and goal.k < 1:
             self.collector.error(
                 "no-induction",
@@ -138,21 +138,21 @@ class ProofTable:
         for each in goal.using:
             self._used(each, goals)
 
-    def _refuse_goal(self, name: str, declared: Named, span: Span, *, ranked: bool) -> None:
+    def _reject_goal(self, name: str, declared: Named, span: Span, *, ranked: bool) -> None:
         method = "rank" if ranked else "induction"
         note = "an induction goes over steps: invariants and `step` properties"
-        way_out = "judge it in a check, which searches a finite instance"
+        advice = "judge it in a check, which searches a finite instance"
         if isinstance(declared, tree.Liveness):
-            way_out = f"say what falls until the goal is reached: `{name} by rank ...`"
+            advice = f"say what falls until the goal is reached: `{name} by rank ...`"
         elif isinstance(declared, tree.Invariant | tree.Step):
-            way_out = f"write `{name} by induction`"
+            advice = f"write `{name} by induction`"
         self.collector.error(
             "not-provable",
             f"`{name}` is {_KINDS[type(declared)]}, which no {method} proves",
             span,
             labels=(Label(_declared_at(declared), "declared here"),),
             notes=("a rank proves liveness properties" if ranked else note,),
-            help=(way_out,),
+            help=(advice,),
         )
 
     def _used(self, used: tree.Identifier, goals: dict[str, Span]) -> None:

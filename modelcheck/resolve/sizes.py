@@ -79,10 +79,10 @@ def _size_names(module: Module, ranges: bool) -> set[str]:
     if ranges:
         waiting += (e.high for e in tree.nodes(module.file) if isinstance(e, tree.RangeType))
     for part in parts_of(module):
-        asked = (
+        used_lets = (
             e for e in part.members if isinstance(e, tree.Let) and e.name.name in _names(waiting)
         )
-        inner = _names([*_bounds(part.template.declaration), *asked])
+        inner = _names([*_bounds(part.template.declaration), *used_lets])
         waiting += (each.value for each in part.use.bindings if each.name.name in inner)
     found = set[str]()
     while new := _names(waiting) - found:

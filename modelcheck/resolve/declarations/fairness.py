@@ -39,18 +39,20 @@ def share_fairness(group: tree.FairGroup, actions: list[Action], collector: Coll
         if len(per) == len(group.fairness.per or ()):
             types.add(tuple(identity(action.binders[position].type) for position in per))
         if action.fault:
-            _refuse(each, "is a fault", "leave it out: a fault never has to happen", collector)
+            _reject_action(
+                each, "is a fault", "leave it out: a fault never has to happen", collector
+            )
         elif action.fairness is not None:
-            _refuse(each, "is fair already", "ask fairness of an action once", collector)
+            _reject_action(each, "is fair already", "ask fairness of an action once", collector)
         elif len(types) > 1:
-            way_out = "let the arguments after `per` go through the same types"
-            _refuse(each, "has arguments of other types", way_out, collector)
+            advice = "let the arguments after `per` go through the same types"
+            _reject_action(each, "has arguments of other types", advice, collector)
         fairness = Fairness(group.fairness.strong, per, among)
         actions[numbers[each.name]] = evolve(action, fairness=fairness)
 
 
-def _refuse(name: tree.Identifier, reason: str, way_out: str, collector: Collector) -> None:
-    collector.error("fair-one-of", f"`{name.name}` {reason}", name.span, help=(way_out,))
+def _reject_action(name: tree.Identifier, reason: str, advice: str, collector: Collector) -> None:
+    collector.error("fair-one-of", f"`{name.name}` {reason}", name.span, help=(advice,))
 
 
 def _positions(

@@ -143,7 +143,7 @@ class Objects:
         types = parameter_types(self.terms, operation.parameters, instance)
         for parameter, type_ in zip(operation.parameters, types, strict=True):
             name = parameter.name
-            self.terms.refuse_shadowing(name.name, name.span, scope)
+            self.terms.reject_shadowing(name.name, name.span, scope)
             scope = scope.bind(name.name, Bound(type_, name.span))
         result: Type | None = None
         if operation.result is not None:

@@ -76,7 +76,7 @@ class Markers:
                 ),
             )
         else:
-            self._judge_operation(call, scope.module)
+            self._validate_operation(call, scope.module)
             signatures = self.operations(self.objects[name], scope.module)
             types, _ = signatures.get(call.operation.name, ((), None))
         if len(types) == len(call.arguments):
@@ -144,7 +144,7 @@ class Markers:
             )
         return result
 
-    def _judge_operation(self, call: tree.CallMarker, module: Module) -> None:
+    def _validate_operation(self, call: tree.CallMarker, module: Module) -> None:
         """Report a call of an unknown operation, or one with the wrong number of arguments."""
         entity = module.find_upper(self.objects[call.object.name].object.name)
         if not isinstance(entity, ObjectEntity):

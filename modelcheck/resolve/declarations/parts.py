@@ -76,7 +76,7 @@ class Part:
         made.owners, made.variables, made.initial = user.owners, user.variables, user.initial
         for each in self.members:
             Declarer(made, terms.collector).declare(each)
-        self._judge_group(made, terms.collector)
+        self._validate_group(made, terms.collector)
         for name, entity in made.lower.items():
             if isinstance(entity, GroupEntity):
                 made.lower[name] = evolve(entity, name=self.name.name)
@@ -92,7 +92,7 @@ class Part:
         terms.without[made] = tuple(rule for part, _, rule in rules if part == self.name.name)
         return made
 
-    def _judge_group(self, module: Module, collector: Collector) -> None:
+    def _validate_group(self, module: Module, collector: Collector) -> None:
         """Report a second named group, and variables whose qualified name is already taken."""
         own = [each for each in self.groups if each.kind != "each"]
         for group in own[1:]:

@@ -103,7 +103,7 @@ class Properties:
                 bound = self._same_names(bound, names, declared.events[0], event)
             events = tuple(made)
             for each_name, what in bound.items():
-                self.terms.refuse_shadowing(each_name, what.span, scope)
+                self.terms.reject_shadowing(each_name, what.span, scope)
                 scope = scope.bind(each_name, what)
         result = _common_type(returned) if returned else None
         differ = bool(returned) and result is None

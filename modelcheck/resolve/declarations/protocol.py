@@ -282,7 +282,7 @@ class Protocol:
             if own is None and self.terms.closed and not isinstance(elaborated.type, Nothing):
                 own = self.terms.constant_value(elaborated)
                 if not self.terms.settled(elaborated):
-                    self._refuse_open_bound(declared, elaborated)
+                    self._reject_open_bound(declared, elaborated)
             if own is not None and own < 0:
                 self.collector.error(
                     "negative-bound",
@@ -294,7 +294,7 @@ class Protocol:
             return self.budgets[declared.name.name]
         return own
 
-    def _refuse_open_bound(self, declared: tree.Action, bound: core.Term) -> None:
+    def _reject_open_bound(self, declared: tree.Action, bound: core.Term) -> None:
         name = dependence(bound)
         assert declared.at_most is not None
         self.collector.error(

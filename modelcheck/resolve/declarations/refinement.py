@@ -309,7 +309,7 @@ def _mapped(
     if variable.owner.kind == "each":
         assert variable.owner.key is not None
         member = mapping.name.name
-        concrete.terms.refuse_shadowing(member, mapping.name.span, scope)
+        concrete.terms.reject_shadowing(member, mapping.name.span, scope)
         scope = scope.bind(member, Bound(variable.owner.key, mapping.name.span))
         concrete.terms.uses.add(mapping.name.span, scope.names[member])
     term = concrete.terms.term(mapping.value, scope, variable.type)

@@ -50,15 +50,15 @@ def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -
                 for name in names:
                     validate_rule_name(name, rules, module, collector)
             case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
-                _refuse(rule, "a ghost is no rule", "name its updates instead", collector)
+                _reject_rule(rule, "a ghost is no rule", "name its updates instead", collector)
             case tree.Not(tree.Parenthesized(rule=tree.Identifier() as rule)):
-                _refuse(
+                _reject_rule(
                     rule, "without it this is `not true`", "put `not` inside the rule", collector
                 )
             case tree.MayBeRule(rule=tree.Identifier() as rule) if rule.name in LINES:
-                _refuse(rule, "it begins a line of a check", "choose another name", collector)
+                _reject_rule(rule, "it begins a line of a check", "choose another name", collector)
 
 
-def _refuse(rule: tree.Identifier, reason: str, way_out: str, collector: Collector) -> None:
+def _reject_rule(rule: tree.Identifier, reason: str, advice: str, collector: Collector) -> None:
     headline = f"`{rule.name}` cannot name a rule here: {reason}"
-    collector.error("not-a-rule", headline, rule.span, help=(way_out,))
+    collector.error("not-a-rule", headline, rule.span, help=(advice,))

@@ -50,7 +50,7 @@ def _carried(value: core.Term) -> Iterator[core.Read]:
             yield from _carried(item)
 
 
-def refuse_double_writes(block: Sequence[stmt.Statement], collector: Collector) -> None:
+def reject_double_writes(block: Sequence[stmt.Statement], collector: Collector) -> None:
     """Report two updates of one place in one block that cannot both take effect.
 
     Conflicts that depend on values (two members that may be equal, a branch) are detected when the

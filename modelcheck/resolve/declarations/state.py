@@ -135,7 +135,7 @@ class StateBlock:
             seen[name.name] = name.span
             type_ = self.terms.types.of(each.type, self.module)
             type_ = self.terms.types.sized(type_, owner.name, name.name)
-            self._judge_type(type_, each, owner)
+            self._validate_type(type_, each, owner)
             variable = Variable(
                 name.name,
                 owner,
@@ -179,7 +179,7 @@ class StateBlock:
             return None
         scope = Scope(self.module, Site(INITIAL.word, ghosts=variable.ghost))
         if member and variable.owner.key:
-            self.terms.refuse_shadowing(member.name, member.span, scope)
+            self.terms.reject_shadowing(member.name, member.span, scope)
             scope = scope.bind(member.name, Bound(variable.owner.key, member.span))
         with self.terms.watch(aside=True) as reads:
             value = self.initial(written, type_, scope)
@@ -196,7 +196,7 @@ class StateBlock:
                 notes=() if later else ("`lose` resets a volatile variable to a constant",),
                 help=("declare first what it reads" if later else "set it back by an update",),
             )
-        self._judge_has_values(variable, declared, written.span)
+        self._validate_has_values(variable, declared, written.span)
         value = _checked(variable, value, written.span)
         return of_all(
             variable, name, core.Equal(read_of(variable, name), value, span=declared.span)
@@ -218,7 +218,7 @@ class StateBlock:
                 )
         elif declared.initial is not None:
             initial = self.initial(declared.initial, type_, scope)
-            self._judge_initial(initial, type_, declared)
+            self._validate_initial(initial, type_, declared)
         else:
             self.collector.error(
                 "no-initial-value",
@@ -280,7 +280,7 @@ class StateBlock:
                 written.span,
                 help=("choose among values of the variable's own type",),
             )
-        self._judge_choice(choice, type_, declared)
+        self._validate_choice(choice, type_, declared)
         return choice
 
     def initial(self, term: tree.Term, type_: Type, scope: Scope, depth: int = 0) -> core.Term:
@@ -302,7 +302,7 @@ class StateBlock:
 
     # --- validation that needs the settings --------------------------------------------
 
-    def _judge_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
+    def _validate_type(self, type_: Type, declared: tree.Variable, owner: Owner) -> None:
         if not self.terms.closed:
             return
         has_bounds = self.terms.types.capacities is not None
@@ -321,7 +321,7 @@ class StateBlock:
         if copies > LARGEST_KEY:
             self._too_many_keys(copies, owner.span or declared.span)
         else:
-            self._judge_width(type_, declared.type.span, copies)
+            self._validate_width(type_, declared.type.span, copies)
 
     def _too_many_keys(self, count: int, span: Span) -> None:
         self.collector.error(
@@ -332,7 +332,7 @@ class StateBlock:
             help=("use a smaller range in the check",),
         )
 
-    def _judge_width(self, type_: Type, span: Span, copies: int) -> None:
+    def _validate_width(self, type_: Type, span: Span, copies: int) -> None:
         """Report sets and maps in a type that are too large, given `copies` of it in a state."""
         match type_:
             case Set(element, bound):
@@ -357,30 +357,30 @@ class StateBlock:
                 if copies > LARGEST_KEY:
                     self._too_many_keys(copies, span)
                 else:
-                    self._judge_width(value, span, copies)
+                    self._validate_width(value, span, copies)
             case Option(item):
-                self._judge_width(item, span, copies)
+                self._validate_width(item, span, copies)
             case Bag(element) | Seq(element):
-                self._judge_width(element, span, copies)
+                self._validate_width(element, span, copies)
             case Union(_, forms):
                 for form in forms:
-                    self._judge_form(form, span, copies)
+                    self._validate_form(form, span, copies)
             case _:
                 pass
 
-    def _judge_form(self, form: Form, span: Span, copies: int) -> None:
+    def _validate_form(self, form: Form, span: Span, copies: int) -> None:
         for each in form.fields:
-            self._judge_width(each.type, span, copies)
+            self._validate_width(each.type, span, copies)
 
-    def _judge_initial(self, initial: core.Term, type_: Type, declared: tree.Variable) -> None:
+    def _validate_initial(self, initial: core.Term, type_: Type, declared: tree.Variable) -> None:
         assert declared.initial is not None
         if self.collector.errors or not self.terms.settled(initial):
             return
         value = evaluate(initial, self.collector, declared.initial.span)
         if value is not None:
-            self._judge_first(value, type_, declared, declared.initial.span)
+            self._validate_initial_value(value, type_, declared, declared.initial.span)
 
-    def _judge_has_values(self, variable: Variable, declared: tree.Variable, span: Span) -> None:
+    def _validate_has_values(self, variable: Variable, declared: tree.Variable, span: Span) -> None:
         """Reject a computed initial value if the type is empty, as a constant one would be.
 
         Such an instance has no state at all, so a proof says nothing about it.
@@ -396,16 +396,18 @@ class StateBlock:
                 help=("set the parameters so that the type has a value, or widen the type",),
             )
 
-    def _judge_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
+    def _validate_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
         assert declared.choice is not None
         if self.collector.errors or not self.terms.settled(choice):
             return
         of = domain_values(choice, Evaluators().of)
         for value in sorted(_evaluated(of, self.collector, declared.choice.span) or ()):
-            if not self._judge_first(value, type_, declared, declared.choice.span):
+            if not self._validate_initial_value(value, type_, declared, declared.choice.span):
                 return
 
-    def _judge_first(self, value: Value, type_: Type, declared: tree.Variable, span: Span) -> bool:
+    def _validate_initial_value(
+        self, value: Value, type_: Type, declared: tree.Variable, span: Span
+    ) -> bool:
         """Return true if an initial value fits the variable's type; otherwise report an error."""
         outside = misfit(type_, value)
         if outside is not None:
@@ -481,10 +483,10 @@ def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:
     return value
 
 
-def _evaluated(meaning: Evaluator, collector: Collector, span: Span) -> Any:
+def _evaluated(evaluator: Evaluator, collector: Collector, span: Span) -> Any:
     """Run an evaluator without a state; on a runtime error report it and return None."""
     try:
-        return meaning(Frame((), {}))
+        return evaluator(Frame((), {}))
     except Failed as failed:
         overflow = failed.failure.overflow
         collector.error(

@@ -16,7 +16,7 @@ from modelcheck.model.types import Bag, Map, Nothing, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.markers import Markers
-from modelcheck.resolve.declarations.simultaneous import refuse_double_writes, warn_of_old_values
+from modelcheck.resolve.declarations.simultaneous import reject_double_writes, warn_of_old_values
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import instead_of_method, parameter_types
 from modelcheck.resolve.expressions.constructors import number_of
@@ -82,7 +82,7 @@ class Statements:
                 # A check may remove a named rule, so it binds no names.
                 more = more[:1] if isinstance(statement, tree.When) else more
             done += more
-        refuse_double_writes(done, self.collector)
+        reject_double_writes(done, self.collector)
         if not self.terms.closed:
             warn_of_old_values(done, self.collector)
         return tuple(done)
@@ -107,7 +107,7 @@ class Statements:
             case tree.LocalLet(name, value):
                 with terms.watch() as reads:
                     bound = terms.term(value, scope.at(_site(scope, "a `let`", ghosts=True)))
-                terms.refuse_shadowing(name.name, name.span, scope)
+                terms.reject_shadowing(name.name, name.span, scope)
                 ghost = reads.ghost is not None
                 inner = scope.bind(name.name, Bound(bound.type, name.span, ghost))
                 return [stmt.Bind(name.name, bound, span=span)], inner
@@ -129,7 +129,7 @@ class Statements:
                 return self._invoke(statement, scope, written, condition_ghost), scope
             case tree.CallMarker() | tree.ReturnMarker() | tree.Abandon():
                 if self.markers is None:
-                    self._refuse_marker(statement)
+                    self._reject_marker(statement)
                     return [], scope
                 result = scope.at(_site(scope, "a result", ghosts=True))
                 marker = self.markers.marker(statement, scope, result)
@@ -141,7 +141,7 @@ class Statements:
             case _:
                 assert_never(statement)
 
-    def _refuse_marker(self, statement: tree.Statement) -> None:
+    def _reject_marker(self, statement: tree.Statement) -> None:
         word = statement.span.text.split()[0]
         self.collector.error(
             "marker-in-operation",
@@ -233,7 +233,7 @@ class Statements:
         ghosts = place.variable.ghost or condition_ghost is not None
         reading = scope.at(_site(scope, "an update of an ordinary variable", ghosts=ghosts))
         if not ghosts:
-            self._judge_ghost_index(update.place, scope)
+            self._validate_ghost_index(update.place, scope)
         span = update.span
         if update.operator == ":=":
             value = terms.wanted(update.value, reading, place.type)
@@ -298,7 +298,7 @@ class Statements:
                 return []
         return [stmt.Change(place, operator, value, span=span)]
 
-    def _judge_ghost_index(self, place: tree.Term, scope: Scope) -> None:
+    def _validate_ghost_index(self, place: tree.Term, scope: Scope) -> None:
         """Report an update of an ordinary variable whose index or key reads a ghost."""
         with_ghost = scope.at(_site(scope, "the place of an update", ghosts=True))
         with self.terms.watch() as reads:
@@ -524,7 +524,7 @@ class Statements:
             entity.declaration.parameters, types, ghosts, strict=True
         ):
             name = parameter.name.name
-            self.terms.refuse_shadowing(name, parameter.name.span, scope)
+            self.terms.reject_shadowing(name, parameter.name.span, scope)
             scope = scope.bind(name, Bound(type_, parameter.name.span, ghost))
             names.append(name)
         self._open_effects.append(entity)

@@ -39,7 +39,7 @@ def bind(
         name = each.name.name
         with e.watch() as reads:
             domain, type_ = domain_of(e, each.domain, scope)
-        e.refuse_shadowing(name, each.name.span, scope)
+        e.reject_shadowing(name, each.name.span, scope)
         # Where ghosts may not be read, the read has been reported already. Do not report each use
         # of the bound name as well.
         ghost = reads.ghost is not None and scope.site.ghosts

@@ -230,15 +230,15 @@ def apply_let(
         return e.wrong(span)
     made, reads = specialised
     if scope.site.object and reads.state is not None:
-        _refuse_in_object(e, entity, reads.state, span)
+        _reject_in_object(e, entity, reads.state, span)
         return e.wrong(span)
-    _judge_reads(e, entity.name, reads, span, scope)
+    _validate_reads(e, entity.name, reads, span, scope)
     if isinstance(made.result, Nothing):
         return e.wrong(span)
     return core.Call(made, elaborated, type=made.result, span=span)
 
 
-def _refuse_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span: Span) -> None:
+def _reject_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span: Span) -> None:
     """Report that an object's operation reads the protocol's state by way of a `let`."""
     argument = entity.signature is not None
     e.collector.error(
@@ -253,7 +253,9 @@ def _refuse_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span
     )
 
 
-def _judge_reads(e: ElaborationContext, name: str, reads: Reads, span: Span, scope: Scope) -> None:
+def _validate_reads(
+    e: ElaborationContext, name: str, reads: Reads, span: Span, scope: Scope
+) -> None:
     if reads.state is not None:
         e.note(Reads(state=span))
         if not scope.site.state:
@@ -317,7 +319,7 @@ def function(
     scope = Scope(entity.module, Site("a `let`", ghosts=True))
     spans = [p.span for p in entity.parameters]
     for each, type_, where in zip(written, types, spans, strict=True):
-        e.refuse_shadowing(each.name, where, scope)
+        e.reject_shadowing(each.name, where, scope)
         scope = scope.bind(each.name, Bound(type_, where, places=(each.span,)))
     e._open_lets.append(entity)
     with e.watch(aside=True) as reads:

@@ -332,7 +332,7 @@ class ElaborationContext(ABC):
         )
         return self.wrong(span)
 
-    def refuse_shadowing(
+    def reject_shadowing(
         self,
         name: str,
         span: Span,

@@ -211,7 +211,7 @@ class Elaborator(ElaborationContext):
         binding = (e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf))
         inner = {each.name: each.span or term.span for each in binding}
         for name, _, span in bound:
-            self.refuse_shadowing(name, span, scope, matched=True, also=inner.get(name))
+            self.reject_shadowing(name, span, scope, matched=True, also=inner.get(name))
         whole = evolve(condition.term, span=term.span)
         if isinstance(subject.type, Nothing):
             whole = self.wrong(term.span)

@@ -38,22 +38,22 @@ class Uses:
     _declared: dict[int, tuple[Form | Field, Span]] = Factory(dict)
     """The positions of variants and fields, by `id`, since equality ignores positions."""
 
-    def add(self, at: Span | None, meaning: Referent | None, type_: Type | None = None) -> None:
+    def add(self, at: Span | None, referent: Referent | None, type_: Type | None = None) -> None:
         """Record the declaration that the last name in the span `at` refers to."""
         if not self.wanted or at is None:
             return
         places: tuple[Span | None, ...]
-        match meaning:
+        match referent:
             case None | Span():
-                places = (meaning,)
+                places = (referent,)
             case Form() | Field():
-                places = self._declared.get(id(meaning), (None, None))[1:]
+                places = self._declared.get(id(referent), (None, None))[1:]
             case Bound():
-                places = meaning.places or (meaning.span,)
+                places = referent.places or (referent.span,)
             case _:
-                places = (meaning.span,)
-        if isinstance(meaning, Bound | Variable | Field):
-            type_ = meaning.type
+                places = (referent.span,)
+        if isinstance(referent, Bound | Variable | Field):
+            type_ = referent.type
         self.found += ((at, place, type_) for place in places if place is not None)
 
     def add_field(self, at: Span, union: Union) -> None:
