@@ -77,7 +77,8 @@ def _line(term: Term) -> Line:
 
 def _obligation(each: Obligation) -> Line:
     """Build the vacuity tests of a liveness line, which is vacuous if it is never pending."""
-    binders, premise = each.binders, each.premise
+    binders = each.binders
+    premise = each.premise
     some = Exists(binders, Truth(True)) if binders and not _always_some(binders) else None
     if premise is None:
         left = None

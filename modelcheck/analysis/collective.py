@@ -16,7 +16,9 @@ def is_collective(action: Action) -> bool:
     That is so if the action's first write may be in a loop over the members of a sort. When the
     trace with the fewest context switches is chosen, all such steps count as one extra process.
     """
-    for statement in action.updates if action.process is None else ():
+    if action.process is not None:
+        return False
+    for statement in action.updates:
         if not isinstance(statement, Choice | Repeat | Invoke):
             if any(owner.kind != "channel" for owner in _owners(statement)):
                 return False

@@ -21,7 +21,9 @@ def with_equations(model: Model) -> Model:
     The initial states stay the same, but fewer combinations of values are tried. Runtime errors
     stay the same too: all values of a variable are tried if they may decide whether one occurs.
     """
-    found, read, tried = dict[Variable, Equation](), set[Variable](), set[Variable]()
+    found = dict[Variable, Equation]()
+    read = set[Variable]()
+    tried = set[Variable]()
     for line in (part for term in model.init for part in _conjuncts(term)):
         if may_fail := errors_of(line):
             tried |= read
@@ -50,16 +52,19 @@ def _conjuncts(term: core.Term) -> Iterator[core.Term]:
 
 def _equations(line: core.Term) -> Iterator[Equation]:
     """Yield each reading of `x == t` or `forall n in Node: n.x == t` as a variable's definition."""
-    member, key = None, None
+    member = None
+    key = None
     match line:
         case core.Forall((core.Binder(name, core.Values(core.Universe(of)), None),), body):
-            member, key, line = name, of, body
+            member = name
+            key = of
+            line = body
     if isinstance(line, core.Equal):
         for read, value in ((line.left, line.right), (line.right, line.left)):
-            if isinstance(read, core.Read) and read == read_of(read.variable, member):
-                yield from [Equation(read.variable, member, value)] * (
-                    read.variable.owner.key == key
-                )
+            if not isinstance(read, core.Read) or read != read_of(read.variable, member):
+                continue
+            if read.variable.owner.key == key:
+                yield Equation(read.variable, member, value)
 
 
 def _ordered(waiting: list[Equation]) -> tuple[Equation, ...]:
@@ -70,7 +75,8 @@ def _ordered(waiting: list[Equation]) -> tuple[Equation, ...]:
         ready = [each for each in waiting if not unknown & variables_read(each.value)]
         if not ready:
             return ()
-        done, waiting = done + ready, [each for each in waiting if each not in ready]
+        done = done + ready
+        waiting = [each for each in waiting if each not in ready]
     return tuple(done)
 
 

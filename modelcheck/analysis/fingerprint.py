@@ -38,7 +38,8 @@ class Content:
             else:
                 inside = list(map(self._describe, _content(part)))
             text = f"{type(part).__module__}.{type(part).__name__}({','.join(inside)})"
-            number = self._numbers[id(part)] = self._described.setdefault(text, len(self._parts))
+            number = self._described.setdefault(text, len(self._parts))
+            self._numbers[id(part)] = number
             if number == len(self._parts):
                 self._parts.append(part)
         return f"#{self._numbers[id(part)]}"

@@ -147,7 +147,8 @@ def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
 
 def _write_errors(write: Assign | Change) -> set[ErrorKind]:
     """Return the error kinds that arise if the written value does not fit its place."""
-    target, source = write.place.type, write.value.type
+    target = write.place.type
+    source = write.value.type
     # The type of a field depends on the variant.
     if any(isinstance(step, AtField) for step in write.place.path):
         return _misfits(write.place.variable.type, None)

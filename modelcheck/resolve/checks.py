@@ -308,7 +308,8 @@ def shown_budgets(budgets: tuple[tree.Budget, ...]) -> str:
     """Format fault budgets as source text, such as `crash = 2, suspect = any` or `none`."""
     if not budgets:
         return NO_FAULTS
-    return "only " * any(each.only for each in budgets) + ", ".join(
+    prefix = "only " if any(each.only for each in budgets) else ""
+    return prefix + ", ".join(
         f"{each.fault.name} = {'any' if each.bound is None else each.bound.span.text}"
         for each in budgets
     )

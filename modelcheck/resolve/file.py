@@ -184,10 +184,10 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
     checks = (each for each in protocol.declarations if isinstance(each, tree.Check))
     protocol.restrict(line for check in checks for line in check.restrictions)
     proofs = (each for each in protocol.declarations if isinstance(each, tree.Proof))
-    for ranking in (
-        e for proof in proofs for goal in proof.goals for e in rankings(protocol, goal)
-    ):
-        protocol.alone += (*ranking.parts, ranking.owed)
+    for proof in proofs:
+        for goal in proof.goals:
+            for ranking in rankings(protocol, goal):
+                protocol.alone += (*ranking.parts, ranking.owed)
     if any(each.for_proofs for each in module.variables):
         initial = (*protocol.init, *protocol.computed)
         parts = [*protocol.actions, *protocol.properties, *initial, *protocol.alone]

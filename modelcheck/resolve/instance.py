@@ -62,7 +62,8 @@ def instantiate(
     closing = Closing(file.module, declared, settings, collector)
     closing.terms.types.uses = file.uses.of_check(name)
     closing.terms.is_for_check = True
-    used = closing.terms.types.capacities = {} if capacities is None else capacities
+    used = {} if capacities is None else capacities
+    closing.terms.types.capacities = used
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
         collector.refuse_if_any()
@@ -107,7 +108,8 @@ class _Instance:
     terms: Elaborator = field(init=False)
 
     def __attrs_post_init__(self) -> None:
-        self.collector, self.terms = self.closing.collector, self.closing.terms
+        self.collector = self.closing.collector
+        self.terms = self.closing.terms
 
     @property
     def module(self) -> Module:
@@ -192,12 +194,15 @@ class _Instance:
 
     def budgets(self) -> tuple[Budgets | None, str]:
         """Return the fault budgets that replace the file's, and their text for display."""
-        own, over = self.file.table.faults(self.declared), self.over
+        own = self.file.table.faults(self.declared)
+        over = self.over
         if own is None and over is None:
             return None, ""
         if _excludes_others(over):
-            own, over = over, None
-        only, replaced = _excludes_others(own), {each.fault.name: each for each in over or ()}
+            own = over
+            over = None
+        only = _excludes_others(own)
+        replaced = {each.fault.name: each for each in over or ()}
         written = [*(b for b in own or () if b.fault.name not in replaced), *replaced.values()]
         faults = (name for name, action in self.module.actions.items() if action.fault)
         budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)

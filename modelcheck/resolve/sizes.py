@@ -68,7 +68,8 @@ def _sizes(model: Model, closing: Closing, named: Container[str]) -> Iterator[tu
             yield name, sort.size
         elif isinstance(entity, ParameterEntity) and name in named:
             value = closing.values[entity]
-            yield from [(name, value.value)] if isinstance(value, core.Number) else ()
+            if isinstance(value, core.Number):
+                yield name, value.value
     yield from ((each.name, each.at_most) for each in model.actions if each.at_most)
 
 
@@ -86,7 +87,8 @@ def _size_names(module: Module, ranges: bool) -> set[str]:
         waiting += (each.value for each in part.use.bindings if each.name.name in inner)
     found = set[str]()
     while new := _names(waiting) - found:
-        found, waiting = found | new, []
+        found = found | new
+        waiting = []
         for name in new:
             match module.upper.get(name) or module.lower.get(name):
                 case TypeEntity(declaration=node) | LetEntity(value=node):

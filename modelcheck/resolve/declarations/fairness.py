@@ -58,7 +58,8 @@ def _reject_action(name: tree.Identifier, reason: str, advice: str, collector: C
 def _positions(
     fairness: tree.Fairness, action: str, binders: tuple[core.Binder, ...], collector: Collector
 ) -> tuple[int, ...]:
-    names, per = [binder.name for binder in binders], fairness.per or ()
+    names = [binder.name for binder in binders]
+    per = fairness.per or ()
     for each in per:
         if each.name not in names:
             collector.error(

@@ -53,7 +53,9 @@ class Objects:
         if instance is None:
             return None
         made = self._body(instance.entity, instance.module)
-        name, doc, span = claim.name.name, claim.doc, claim.name.span
+        name = claim.name.name
+        doc = claim.doc
+        span = claim.name.span
         match claim:
             case tree.Linearizable():
                 return Linearizable(name, made, doc=doc, span=span)

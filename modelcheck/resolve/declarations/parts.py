@@ -71,9 +71,12 @@ class Part:
 
         alone  leave the parameters opaque, to check the template without a use
         """
-        library, head = self.template.module, self.template.declaration.parameters
+        library = self.template.module
+        head = self.template.declaration.parameters
         made = Module(library.source, None, library)
-        made.owners, made.variables, made.initial = user.owners, user.variables, user.initial
+        made.owners = user.owners
+        made.variables = user.variables
+        made.initial = user.initial
         for each in self.members:
             Declarer(made, terms.collector).declare(each)
         self._validate_group(made, terms.collector)
@@ -85,7 +88,9 @@ class Part:
         if alone:
             open_parameters(head, made, terms)
         else:
-            what, given, at = self.template.name, self.use.bindings, self.use.template.span
+            what = self.template.name
+            given = self.use.bindings
+            at = self.use.template.span
             bind_parameters(what, head, given, made, user, at, terms, terms.collector, CLOSED)
         declare_single_forms(made)
         rules = (rule.partition(".") for rule in terms.without.get(user, ()))
@@ -132,7 +137,8 @@ def declare_parts(module: Module, collector: Collector) -> None:
     Imports must have been resolved.
     """
     for part in parts_of(module):
-        name, own = part.name, [each for each in part.groups if each.kind != "each"]
+        name = part.name
+        own = [each for each in part.groups if each.kind != "each"]
         if name.name[0].isupper():
             collector.error(
                 "unnamed-part",

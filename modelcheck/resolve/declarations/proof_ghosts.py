@@ -45,7 +45,8 @@ def validate_proof_ghosts(parts: Sequence[object], module: Module, collector: Co
 
 
 def _in_checks(parts: Sequence[object]) -> Iterator[object]:
-    waiting, seen = list(parts), set[int]()
+    waiting = list(parts)
+    seen = set[int]()
     while waiting:
         part = waiting.pop()
         is_dropped = isinstance(part, stmt.Assign | stmt.Change) and part.place.variable.for_proofs

@@ -64,7 +64,8 @@ class Properties:
         """Elaborate one property declaration; `prefix` qualifies the name of one in a template."""
         name = prefix + declared.name.name
         scope = Scope(module, PROPERTY)
-        doc, span = declared.doc, declared.name.span
+        doc = declared.doc
+        span = declared.name.span
         match declared:
             case tree.Invariant():
                 parts, _ = self.terms.conjunction(declared.body, scope)
@@ -305,7 +306,8 @@ def open_parameters(
 ) -> None:
     """Bind the parameters of a template or object to opaque placeholders in `instance`."""
     for each in parameters:
-        name, span = each.name.name, each.name.span
+        name = each.name.name
+        span = each.name.span
         match each:
             case tree.TypeParameter():
                 instance.upper[name] = BoundType(name, Sort(name), span)
@@ -379,7 +381,8 @@ def _bind_one(
     collector: Collector,
     site: Site,
 ) -> None:
-    name, span = parameter.name.name, binding.span
+    name = parameter.name.name
+    span = binding.span
     match parameter:
         case tree.TypeParameter():
             instance.upper[name] = BoundType(

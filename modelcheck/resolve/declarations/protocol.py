@@ -158,7 +158,8 @@ class Protocol:
         """Conjoin a check's `init` and `constraint` lines with those of the file."""
         for line in lines:
             scope = Scope(self.module, INIT if line.word == "init" else CONSTRAINT)
-            term, old = self.terms.condition(line.condition, scope).term, self.constraint
+            term = self.terms.condition(line.condition, scope).term
+            old = self.constraint
             if line.word == "init":
                 self.init.append(term)
             else:
@@ -211,7 +212,8 @@ class Protocol:
                 case LetEntity() if entity.module is self.module:
                     types = parameter_types(self.terms, entity.parameters, entity.module)
                     made = function(self.terms, entity, types, entity.span)
-                    self.alone += [] if made is None else made[:1]
+                    if made is not None:
+                        self.alone.append(made[0])
                 case EffectEntity() if entity.module is self.module:
                     self.alone += self.statements.effect_alone(entity)
                 case TemplateEntity() if (

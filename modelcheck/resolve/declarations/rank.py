@@ -25,7 +25,8 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
     """
     if goal.rank is None:
         return
-    terms, items = protocol.terms, _items(goal.rank)
+    terms = protocol.terms
+    items = _items(goal.rank)
     found = {each.name: each for each in protocol.properties if isinstance(each, Liveness)}
     for name in (".".join(part.name for part in path) for path in goal.names):
         for line, obligation in enumerate(found[name].obligations if name in found else ()):

@@ -138,7 +138,8 @@ def _abstract(
 
     elaborator = Elaborator(collector, terms.closed, sort, parameter, constant_value)
     if sizes is not None:
-        elaborator.types.capacities, elaborator.types.first_sizes = {}, sizes
+        elaborator.types.capacities = {}
+        elaborator.types.first_sizes = sizes
     known = [n for n, e in module.upper.items() if isinstance(e, SortEntity | ParameterEntity)]
     # A name without a mapping stands for the concrete protocol's equal name.
     for name in known:
@@ -166,7 +167,8 @@ def _sort(
     declared: tree.Refines,
 ) -> Type:
     mapping = given.get(entity.name)
-    terms, module = concrete.terms, concrete.module
+    terms = concrete.terms
+    module = concrete.module
     if mapping is None:
         if module.find_upper(entity.name) is None:
             concrete.collector.error(
@@ -202,7 +204,8 @@ def _parameter(
     abstract: Elaborator,
 ) -> core.Term:
     type_ = abstract.types.of(entity.type, entity.module)
-    terms, module = concrete.terms, concrete.module
+    terms = concrete.terms
+    module = concrete.module
     mapping = given.get(entity.name)
     if mapping is not None:
         return terms.wanted(mapping.value, Scope(module, CLOSED), type_)

@@ -63,7 +63,8 @@ def reject_double_writes(block: Sequence[stmt.Statement], collector: Collector) 
         first = seen.setdefault(statement.place, statement)
         if first is statement or not _conflict(first, statement):
             continue
-        place, other = statement.place.span, first.place.span
+        place = statement.place.span
+        other = first.place.span
         assert place is not None and other is not None
         collector.error(
             "two-writes",

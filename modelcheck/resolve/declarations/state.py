@@ -173,7 +173,8 @@ class StateBlock:
         self, declared: tree.Variable, variable: Variable, member: tree.Identifier | None
     ) -> core.Term | None:
         """Build the equation between a variable and its initial value; None for a constant."""
-        written, type_ = declared.initial, variable.type
+        written = declared.initial
+        type_ = variable.type
         words = (each for each in tree.nodes((written,)) if isinstance(each, tree.Name | tree.Call))
         if written is None or not any(words):
             return None

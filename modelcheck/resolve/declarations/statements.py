@@ -78,9 +78,9 @@ class Statements:
             more, after = self.statement(statement, scope, written, condition_ghost)
             if statement.rule is None:
                 scope = after
-            else:
-                # A check may remove a named rule, so it binds no names.
-                more = more[:1] if isinstance(statement, tree.When) else more
+            elif isinstance(statement, tree.When):
+                # A check may remove a named rule, so it binds no names: keep only the guard.
+                more = more[:1]
             done += more
         reject_double_writes(done, self.collector)
         if not self.terms.closed:

@@ -166,8 +166,14 @@ def _read(protocol: Protocol) -> set[Variable]:
     found: set[Variable] = set()
     seen: set[int] = set()
     everything = (
-        *(*protocol.actions, *protocol.properties, *protocol.axioms, *protocol.alone),
-        *(*protocol.init, *protocol.computed, protocol.stops, protocol.constraint),
+        *protocol.actions,
+        *protocol.properties,
+        *protocol.axioms,
+        *protocol.alone,
+        *protocol.init,
+        *protocol.computed,
+        protocol.stops,
+        protocol.constraint,
     )
     stack: list[tuple[object, Variable | None]] = [(everything, None)]
     while stack:

@@ -49,7 +49,8 @@ def bind(
         lets: Lets = ()
         if each.where is not None:
             condition = e.condition(each.where, scope)
-            where, lets = condition.term, condition.lets
+            where = condition.term
+            lets = condition.lets
             scope = e.after(condition, scope, each.where.span)
         done.append(core.Binder(name, domain, where, lets, type=type_, span=each.span))
     return tuple(done), scope

@@ -45,7 +45,8 @@ def upper_word(
     e: ElaborationContext, term: tree.Upper, scope: Scope, hint: Type | None
 ) -> core.Term:
     """Elaborate an upper-case name: a parameter, a constructor, or a type as a set of values."""
-    name, span = term.name, term.span
+    name = term.name
+    span = term.span
     entity = scope.module.find_upper(name)
     e.uses.add(span, entity)
     match entity:
@@ -237,13 +238,12 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
     fields: list[tuple[str, core.Term]] = []
     seen: set[str] = set()
     for name, value in term.fields:
-        types = [
-            form.fields[position].type
-            for i in sorted(possible)
-            for form in [type_.forms[i]]
-            for position in [form.position(name.name)]
-            if position is not None
-        ]
+        types: list[Type] = []
+        for index in sorted(possible):
+            variant = type_.forms[index]
+            position = variant.position(name.name)
+            if position is not None:
+                types.append(variant.fields[position].type)
         alike = types and all(agree(each, types[0]) for each in types)
         if len(types) < len(possible) or not alike or name.name in seen:
             all_fields = [f.name for form in type_.forms for f in form.fields]

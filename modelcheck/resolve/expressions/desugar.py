@@ -59,9 +59,12 @@ def bound_by_both(left: Condition, right: Condition) -> Lets:
 def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Term:
     """Desugar `max v in S by key` (or `min`) to `the v` whose key no other value beats."""
     (binder,), inner = bind(e, (term.binder,), scope)
-    written, keys = bare(term.key), list[core.Term]()
+    written = bare(term.key)
+    keys = list[core.Term]()
     for each in written.items if isinstance(written, tree.TupleTerm) else (written,):
-        if not (numbers := numbers_of(key := e.term(each, inner))):
+        key = e.term(each, inner)
+        numbers = numbers_of(key)
+        if not numbers:
             is_ordered(e, key, each.span, term.which)
             return e.wrong(term.span)
         keys += numbers
@@ -75,7 +78,8 @@ def seq_comprehension(
 ) -> core.Term:
     """Desugar `[head | x in D where P]` to a concatenation of sequences of length 0 or 1."""
     (binder,), inner = bind(e, (term.binder,), scope)
-    head, places = e.term(term.head, inner), _places(binder, e.closed)
+    head = e.term(term.head, inner)
+    places = _places(binder, e.closed)
     if isinstance(binder.type, Nothing) or isinstance(head.type, Nothing):
         return e.wrong(term.span)
     if places is None:
@@ -87,7 +91,8 @@ def seq_comprehension(
         )
         return e.wrong(term.span)
     one = Seq(head.type, 1)
-    nothing, body = core.SeqOf((), type=one), wrap(binder.lets, core.SeqOf((head,), type=one))
+    nothing = core.SeqOf((), type=one)
+    body = wrap(binder.lets, core.SeqOf((head,), type=one))
     if binder.where is not None:
         body = core.If(binder.where, body, nothing, type=one)
 

@@ -44,10 +44,11 @@ def _with_unknown(
     for each in arguments:
         if unknown and each not in unknown:
             e.term(each, scope)
-    for each in unknown[:1]:
-        assert isinstance(each, tree.Name)
+    if unknown:
+        first = unknown[0]
+        assert isinstance(first, tree.Name)
         matching = _match(subject, name, arguments, operator, scope)
-        unknown_name(e, each.name, each.span, scope, matching)
+        unknown_name(e, first.name, first.span, scope, matching)
     return bool(unknown)
 
 

@@ -155,7 +155,8 @@ class _Matcher:
                 self.mismatch(subject.type, Seq(subject.type), pattern.span)
             self.lost(pattern)
             return
-        length, count = core.Size(subject, type=size_interval(subject)), literal(len(pattern.items))
+        length = core.Size(subject, type=size_interval(subject))
+        count = literal(len(pattern.items))
         test = (
             core.Compare(">=", (length,), (count,)) if pattern.more else core.Equal(length, count)
         )

@@ -197,11 +197,11 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
     if isinstance(subject_tree, tree.Name) and subject_tree.name not in scope.names:
         entity = scope.module.find_lower(subject_tree.name)
         e.uses.add(subject_tree.span, entity)
-        if isinstance(entity, GroupEntity) and scope.module.find_lower(
-            of_part := f"{entity.name}.{name}"
-        ):
-            return lower_word(e, tree.Name(of_part, span=term.span), scope)
         if isinstance(entity, GroupEntity):
+            # The `let`s and effects of a module instance are declared under qualified names.
+            qualified = f"{entity.name}.{name}"
+            if scope.module.find_lower(qualified):
+                return lower_word(e, tree.Name(qualified, span=term.span), scope)
             return _group_variable(e, entity, term, scope)
     subject = e.term(term.subject, scope)
     type_ = subject.type

@@ -173,7 +173,8 @@ class Elaborator(ElaborationContext):
         right = self.condition(term.right, self.after(left, scope, term.left.span))
         first = left.term.operands if isinstance(left.term, core.And) else (left.term,)
         conjunction = core.And((*first, wrap(left.lets, right.term)), span=term.span)
-        known, places = both(left.when_true, right.when_true), left.places + right.places
+        known = both(left.when_true, right.when_true)
+        places = left.places + right.places
         return Condition(conjunction, left.lets + right.lets, known, places=places)
 
     def _alternative(self, term: tree.Term, scope: Scope) -> Condition:

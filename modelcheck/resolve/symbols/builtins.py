@@ -120,11 +120,11 @@ class Builtin:
         return self.build(span, *arguments)
 
 
-_NUMBER, _SEQUENCE, _COLLECTION = "a number", "a sequence", "a set, a bag or a sequence"
-_NUMBERS, _VOTERS = (
-    "a set of numbers, or two numbers",
-    "a set over a sort, an enum or a named range",
-)
+_NUMBER = "a number"
+_SEQUENCE = "a sequence"
+_COLLECTION = "a set, a bag or a sequence"
+_NUMBERS = "a set of numbers, or two numbers"
+_VOTERS = "a set over a sort, an enum or a named range"
 _NAME_THE_RANGE = "choose the members from that type: `{d | d in Disk where ...}`"
 
 _KINDS: dict[str, Callable[[Type], bool]] = {

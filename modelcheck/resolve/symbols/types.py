@@ -118,7 +118,13 @@ class TypeTable:
 
     def _collection(self, ref: tree.SetType | tree.BagType | tree.SeqType, module: Module) -> Type:
         is_set = isinstance(ref, tree.SetType)
-        kind = Set if is_set else Bag if isinstance(ref, tree.BagType) else Seq
+        kind: type[Set | Bag | Seq]
+        if is_set:
+            kind = Set
+        elif isinstance(ref, tree.BagType):
+            kind = Bag
+        else:
+            kind = Seq
         made = kind(self.of(ref.element, module), self.bound(ref.bound, module))
         if ref.bound is None and not is_set:
             self._without_up_to[id(made)] = made
@@ -296,7 +302,8 @@ class TypeTable:
                 notes=("counted are its forms and fields, and those of the fields' types",),
                 help=("leave out of a message what can be looked up elsewhere",),
             )
-            parts, result = 1, NOTHING
+            parts = 1
+            result = NOTHING
         self._done[entity] = result
         self.uses.add(entity.span, entity, result)
         self._sizes[id(result)] = parts
@@ -328,7 +335,8 @@ class TypeTable:
                 if isinstance(ref, tree.NamedType) and not ref.optional:
                     form = entity.module.find_upper(ref.name)
                     if isinstance(form, FormEntity) and form.type is entity:
-                        self.uses.declare(only := Form(ref.name), ref.span)
+                        only = Form(ref.name)
+                        self.uses.declare(only, ref.span)
                         return Union(entity.name, (only,))
                 type_ = self.of(ref, entity.module)
                 if isinstance(ref, tree.RangeType) and is_number(type_):
@@ -360,7 +368,8 @@ class TypeTable:
                 Field(name, self.sized(self.of(each.type, entity.module), form.name.name, name))
             )
             self.uses.declare(fields[-1], each.name.span)
-        self.uses.declare(made := Form(form.name.name, tuple(fields)), form.name.span)
+        made = Form(form.name.name, tuple(fields))
+        self.uses.declare(made, form.name.span)
         return made
 
 

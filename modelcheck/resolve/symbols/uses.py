@@ -58,7 +58,9 @@ class Uses:
 
     def add_field(self, at: Span, union: Union) -> None:
         """Record a use of a field, which refers to the fields of that name in all variants."""
-        for form in union.forms if self.wanted else ():
+        if not self.wanted:
+            return
+        for form in union.forms:
             if (position := form.position(at.text)) is not None:
                 self.add(at, form.fields[position])
 
