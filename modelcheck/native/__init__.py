@@ -1,1 +1,1 @@
-"""The fast engine: compiles a model to machine code, and runs it."""
+"""The native engine: compiles a model to machine code with LLVM, and searches its states."""

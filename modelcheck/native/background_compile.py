@@ -1,8 +1,8 @@
-"""Compiles long code in a subprocess, which can be killed and frees its memory.
+"""Compiles large LLVM modules in a subprocess, which can be killed and frees its memory on exit.
 
-The optimising compiler leaves some 15 MB behind in the process it runs in: as much as a search
-of 700,000 small states takes. Run as a program, this is that process: a module in, its object
-file out.
+The optimising compiler leaves about 15 MB behind in the process it runs in, as much as a search
+of 700,000 small states needs. Run as a program, this module is the subprocess: it reads LLVM IR
+from stdin and writes an object file to stdout.
 """
 
 from __future__ import annotations
@@ -25,10 +25,10 @@ from modelcheck.native.jit import BadIR, Native, cache_key, link, object_code
 _BETWEEN_LOOKS_SECONDS = 0.05
 
 _MANY_LINES, _MANY_UNOPTIMISED_LINES = 5_000, 50_000
-"""Compiling so many takes about half a second."""
+"""Lines of IR that take about half a second to compile, with and without optimisation."""
 
 _OUT_OF_MEMORY = 3
-"""The exit code of a process that has outgrown its budget."""
+"""The exit code of a compiler process that has exceeded its memory budget."""
 
 _KEPT = 4
 
@@ -41,13 +41,15 @@ def compile_ir(
     addresses: str = "",
     memory: int | None = None,
 ) -> Native:
-    """Machine code for a module, from the cache if it was compiled before.
+    """Compile and load a module of LLVM IR, using the cached object code if there is any.
 
-    level      how much is optimised, from 0 to 3
-    parts      of the kernel. At level 0 nothing is inlined, so each is compiled once for all models
-    addresses  a second module, with the constants that differ from run to run
-    memory     if given, a subprocess with so many bytes compiles even a short module
-    Raises BadIR; in a subprocess also OutOfTime and OutOfMemory, by the current budget.
+    level      the optimisation level, from 0 to 3
+    parts      the kernel files to link in. At level 0 nothing is inlined, so each is compiled once
+               for all models
+    addresses  the IR of a second module, with the constants that differ from run to run
+    memory     if given, even a short module is compiled in a subprocess, with this limit in bytes
+
+    Raises BadIR; in a subprocess also OutOfTime and OutOfMemory, according to the current budget.
     """
     inlined, shared = (parts, ()) if level else ((), parts)
 
@@ -70,9 +72,10 @@ def _kernel_code(part: str) -> bytes:
 def object_code_in_subprocess(
     text: str, level: int, memory: float, parts: Sequence[str] = ()
 ) -> bytes:
-    """As `object_code`, by a process that may grow by so many bytes; here, if none can be had.
+    """Compile LLVM IR to an object file in a subprocess that may grow by `memory` bytes.
 
-    Raises BadIR, OutOfMemory, and OutOfTime by the current budget.
+    Compiles in this process instead if the subprocess cannot be started or fails.
+    Raises BadIR, OutOfMemory, and OutOfTime according to the current budget.
     """
     with contextlib.suppress(OSError, ValueError, MemoryError):
         status, code = _run_compiler(text, str(level), str(memory), _digest(level, parts), *parts)
@@ -88,7 +91,7 @@ def _digest(level: int, parts: Sequence[str]) -> str:
 
 
 def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
-    """The exit code and the output of the process."""
+    """Run the compiler subprocess on `text`, and return its exit code and output."""
     with tempfile.TemporaryFile() as module:
         module.write(text.encode())
         module.seek(0)
@@ -98,7 +101,7 @@ def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
             stdin=module,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
-            start_new_session=True,  # an interruption is for this process alone
+            start_new_session=True,  # Ctrl-C must reach only the parent
         )
     with process:
         try:
@@ -112,7 +115,7 @@ def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
 
 
 def _watch(budget: Budget, parent: int) -> None:
-    """End this process when it has grown too much, or its parent was killed."""
+    """Exit this process when it exceeds the memory budget or its parent has died."""
     try:
         while os.getppid() == parent:
             budget.check()
@@ -123,12 +126,16 @@ def _watch(budget: Budget, parent: int) -> None:
 
 
 def main() -> int:
-    """Compile what is on stdin; the arguments are the level, its bytes, a digest, and the parts."""
+    """Run the compiler subprocess: compile the IR on stdin, and write an object file to stdout.
+
+    The command-line arguments are the optimisation level, the memory limit in bytes, a digest of
+    the parent's compiler and kernel, and the kernel files to link in. Returns the exit code.
+    """
     level, parent = int(sys.argv[1]), os.getppid()
-    object_code("define void @warm() { ret void }", level)  # LLVM's own pages do not count
+    object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
     Thread(target=_watch, args=(Budget(memory=float(sys.argv[2])), parent), daemon=True).start()
     try:
-        if sys.argv[3] != _digest(level, sys.argv[4:]):  # another version has been installed
+        if sys.argv[3] != _digest(level, sys.argv[4:]):  # the installed version has changed
             return 1
         code = object_code(sys.stdin.buffer.read().decode(), level, sys.argv[4:])
     except BadIR:

@@ -1,7 +1,7 @@
-"""The time and the memory that compiling may take.
+"""Limits on the time and memory that compiling a model may use.
 
-Writing code looks at the budget now and then. LLVM cannot be asked to stop, so it gets long code in
-a process of its own (see `background_compile`). Short code is always compiled to its end.
+The code generator checks the budget periodically. LLVM cannot be interrupted, so large modules are
+compiled in a subprocess (see `background_compile`). Small modules are always compiled to the end.
 """
 
 from __future__ import annotations
@@ -19,17 +19,18 @@ from modelcheck.model.stopping import OutOfTime, poll
 __all__ = ["Budget", "OutOfMemory", "OutOfTime", "current_budget"]
 
 _BLOCKS_BETWEEN_LOOKS = 5_000
-"""Writing so many takes about a tenth of a second."""
+"""Basic blocks generated between two checks of the budget: about a tenth of a second's work."""
 
 
 class OutOfMemory(Exception):
-    """The budget is spent, or the system has no more."""
+    """Raised when a memory budget is exceeded, or the system cannot allocate more memory."""
 
 
 class Budget:
-    """The deadline of the compiler, and the bytes by which this process may grow meanwhile.
+    """The time and memory limits of a compilation.
 
-    None is no limit.
+    deadline  when compiling must end; None for no limit
+    memory    the number of bytes by which this process may grow; None for no limit
     """
 
     def __init__(self, deadline: Deadline | None = None, memory: float | None = None) -> None:
@@ -39,7 +40,7 @@ class Budget:
         self._blocks = 0
 
     def check(self) -> None:
-        """Raises OutOfTime or OutOfMemory if it is spent, and OutOfTime as `poll` does."""
+        """Raise OutOfTime or OutOfMemory if a limit is exceeded. Also calls `poll`."""
         poll()
         if self.deadline.has_expired:
             raise OutOfTime
@@ -47,14 +48,14 @@ class Budget:
             raise OutOfMemory("the compiler needs more")
 
     def count_block(self) -> None:
-        """One more block of code is written. Raises what `check` does."""
+        """Count one generated basic block, and call `check` every few thousand blocks."""
         self._blocks += 1
         if self._blocks % _BLOCKS_BETWEEN_LOOKS == 0:
             self.check()
 
     @contextmanager
     def applied(self) -> Iterator[None]:
-        """It holds for all that this thread compiles meanwhile."""
+        """Apply this budget to everything that the thread compiles inside the `with` block."""
         before = _CURRENT.set(self)
         try:
             yield
@@ -66,7 +67,7 @@ _CURRENT: ContextVar[Budget] = ContextVar("budget")
 
 
 def current_budget() -> Budget:
-    """The one that is applied; without limits if none is."""
+    """Return the compilation budget in force in this thread; an unlimited one if there is none."""
     return _CURRENT.get(None) or Budget()
 
 

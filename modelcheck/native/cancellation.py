@@ -1,4 +1,4 @@
-"""Leaves machine code in the middle of a state.
+"""Cancels running machine code, even in the middle of expanding one state.
 
 The kernel checks its `stop` flag between states, and can resume there. That is not enough if one
 state has 2^48 choices. So long loops of a model call `@poll` (see `lower.polls`). If the thread's
@@ -29,7 +29,7 @@ T = TypeVar("T")
 
 _MOST_ARGUMENTS = 5
 _LEFT = -(1 << 63)
-"""What `@guard` returns after a jump."""
+"""The value that `@guard` returns after a `longjmp`."""
 
 # A thread finds its current call through Python's thread-specific storage, which works without
 # the GIL on every system. The call's frame has the address of the flag, and from byte 16 on the
@@ -71,26 +71,27 @@ left:
 """
 
 _runtime: Native | None = None
-"""Compiled when the first code that polls is written. Until then calls need no guard."""
+"""The code of `@poll` and `@guard`, compiled on first use. Until then calls need no guard."""
 _runtime_lock = threading.Lock()
 _thread = threading.local()
 
 
 class Cancellation:
-    """A flag with which one thread ends the work of others. Once set, it stays set."""
+    """A flag with which one thread cancels the work of other threads. Once set, it stays set."""
 
     def __init__(self) -> None:
         self._flag = ctypes.c_int64()
 
     def cancel(self) -> None:
-        """Make the work raise OutOfTime at its next poll. Any thread may call this."""
+        """Make the running work raise OutOfTime at its next poll. Any thread may call this."""
         self._flag.value = 1
 
     def is_cancelled(self) -> bool:
+        """Return true if `cancel` has been called."""
         return bool(self._flag.value)
 
     def run(self, work: Callable[[], T]) -> T:
-        """Do the work in this thread, so that it can be cancelled. Raises OutOfTime."""
+        """Call `work` in this thread, letting this flag cancel it. Raises OutOfTime."""
         _thread.cancellation = self
         try:
             with stopping_when(self.is_cancelled):
@@ -99,7 +100,7 @@ class Cancellation:
             _thread.cancellation = None
 
     def call(self, function: NativeFunction, *arguments: int) -> int:
-        """Call machine code. Raises OutOfTime if it was left at a poll."""
+        """Call a native function. Raises OutOfTime if the call was cancelled at a poll."""
         if _runtime is None:
             return function(*arguments)
         unused = [0] * (_MOST_ARGUMENTS - len(arguments))
@@ -111,13 +112,13 @@ class Cancellation:
 
 
 def current_cancellation() -> Cancellation | None:
-    """The one under which this thread works, if there is one."""
+    """Return the cancellation flag that governs this thread's work, or None."""
     cancellation: Cancellation | None = getattr(_thread, "cancellation", None)
     return cancellation
 
 
 def poll_address() -> int:
-    """Where `void @poll()` is in this process."""
+    """Return the address of the native function `void @poll()`, compiling it on first use."""
     global _runtime
     with _runtime_lock:
         if _runtime is None:
@@ -128,7 +129,7 @@ def poll_address() -> int:
 
 @cache
 def _addresses() -> dict[str, int]:
-    """Of what the runtime uses of Python and the C library."""
+    """Return the addresses of the CPython and libc symbols that `_RUNTIME` uses, and its key."""
     python = ctypes.pythonapi
     key = ctypes.PYFUNCTYPE(ctypes.c_void_p)(("PyThread_tss_alloc", python))()
     if not key or python.PyThread_tss_create(ctypes.c_void_p(key)):

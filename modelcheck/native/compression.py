@@ -1,4 +1,4 @@
-"""Wide states are stored as four numbers of 32 bits (collapse compression, Holzmann 1997).
+"""Compresses wide states to four 32-bit numbers (collapse compression, Holzmann 1997).
 
 A state is cut into parts that take few values, such as one server's variables. Each part has a
 dictionary, which numbers the values that come up. Parts are joined into four groups, whose
@@ -23,12 +23,12 @@ NUMBER_BITS = 32
 STORED_WORDS = 2
 GROUPS = STORED_WORDS * WORD // NUMBER_BITS
 _MOST_WORDS = 256
-"""The code that compresses is unrolled, and grows with the width."""
+"""The widest state that is compressed: the compression code is unrolled, and grows with it."""
 _MOST_ROWS = 64
 
 
 class Bits(NamedTuple):
-    """Some bits within one word of a state."""
+    """A range of bits that lies within one word of a packed state."""
 
     offset: int
     width: int
@@ -36,9 +36,13 @@ class Bits(NamedTuple):
 
 @frozen(eq=False)
 class Part:
-    """What has a dictionary, or the stored state itself.
+    """A node of the state compression tree: a piece of the state whose values are numbered.
 
-    items  bits of the state and numbers of smaller parts, each with its offset in a value
+    The root of the tree is the stored state itself, and has no dictionary.
+
+    dictionary  the index of the dictionary that numbers the part's values; -1 for the root
+    items       bit ranges of the state and smaller parts, each with its bit offset in a value
+    words       the length of a value in words
     """
 
     dictionary: int
@@ -46,7 +50,7 @@ class Part:
     words: int
 
     def below(self) -> Iterator[Bits | Part]:
-        """All that it consists of, smaller parts first."""
+        """Yield all bit ranges and parts nested in this part, children before their parents."""
         for _, item in self.items:
             if isinstance(item, Part):
                 yield from item.below()
@@ -54,13 +58,16 @@ class Part:
 
     @property
     def dictionaries(self) -> tuple[int, ...]:
-        """The words of a value, for each dictionary below it."""
+        """The length in words of the values in each nested part's dictionary, by index."""
         parts = (each for each in self.below() if isinstance(each, Part))
         return tuple(each.words for each in sorted(parts, key=lambda each: each.dictionary))
 
 
 def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
-    """How states are stored; None if as they are."""
+    """Build the compression tree for a model's states; return None to store them uncompressed.
+
+    States of fewer than `least_words` words are not compressed, nor are very wide ones.
+    """
     if not max(STORED_WORDS, least_words) <= layout.words <= _MOST_WORDS:
         return None
     groups: list[list[list[Bits]]] = [[] for _ in range(GROUPS)]
@@ -81,7 +88,7 @@ def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
 
 
 def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
-    """Parts that change together: a member's variables, and its rows of maps."""
+    """Group the bits that tend to change together: a member's variables and its rows of maps."""
     found = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
     keys = [each.owner.key for each in model.variables]
     for entry, key in zip_longest(layout.entries, keys):
@@ -105,7 +112,7 @@ def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
 
 
 def _part_width(type_: Type) -> int:
-    """Wide entries of a map, such as queues, are parts by themselves."""
+    """Return the width of one part of a value. Wide map entries, such as queues, are parts."""
     if isinstance(type_, Map) and width(type_.value) > WORD:
         return width(type_.value)
     return max(1, width(type_))
@@ -122,7 +129,7 @@ def _width(items: Sequence[Bits | Part]) -> int:
 
 
 def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
-    """Each item in the first word that has room for it."""
+    """Build a part by placing each item, widest first, in the first word where it fits."""
     used, placed = [0] * len(items), []
     for item in sorted(items, key=lambda each: -_width([each])):
         word = next(i for i, taken in enumerate(used) if taken + _width([item]) <= WORD)
@@ -135,7 +142,7 @@ def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
 
 
 def add_compression(module: Module, stored: Part, words: int) -> None:
-    """The `compress` and `decompress` of the kernel's `Store`, for states of so many words."""
+    """Generate `@compress` and `@decompress` for the kernel's `Store`, for `words`-word states."""
     module.parts.append("dictionary")
     module.declare("number_of_value", "declare i64 @number_of_value(ptr, i64, ptr, i64, ptr, ptr)")
     module.declare("value_of_number", "declare ptr @value_of_number(ptr, i64, i64, i64)")
@@ -154,14 +161,14 @@ def add_compression(module: Module, stored: Part, words: int) -> None:
 
 
 def _compressed(f: Function, part: Part, old: str) -> list[Operand]:
-    """The words of the part's value in `%s`; `old` points to its value in `%source`."""
+    """Emit the words of the part's value in `%s`; `old` points to its value in `%source`."""
     words: list[Operand] = [0] * part.words
     for at, item in part.items:
         if isinstance(item, Bits):
             _put(f, words, at, _get(f, "%s", *item))
         else:
             later = "ptr null, ptr null"
-            if part.dictionary < 0:  # no other look-up needs a number of the stored state
+            if part.dictionary < 0:  # no other lookup needs this number, so it can be queued
                 result = f.value(f"getelementptr i8, ptr %s, i64 {at // 8}")
                 later = f"ptr %queue, ptr {result}"
             _put(f, words, at, _number(f, item, _get(f, old, at, NUMBER_BITS), later))

@@ -1,8 +1,7 @@
-"""A check in, findings out: the native engine as a whole.
+"""The entry point of the native engine: searches a check's model and builds the results.
 
-Invariants, step properties, `reachable`, deadlock and the four errors are judged
-while the search runs. Properties of the whole graph are left open here, with the
-graph for whoever decides them.
+Invariants, step properties, `reachable`, deadlock and runtime errors are checked while the search
+runs. Properties of the whole state graph, such as liveness, are left to `native/graph/`.
 """
 
 from __future__ import annotations
@@ -92,11 +91,11 @@ T = TypeVar("T")
 _MANY_STEPS = 4_000_000
 
 MOST_STEPS = 200_000
-"""Of a trace: nobody reads a longer one, and it would take minutes to put together."""
+"""The length of the longest trace that is built. A longer one would take minutes, and go unread."""
 
 
 class TooLong(Exception):
-    """A trace has more steps than anybody reads; None if it is not known how many."""
+    """Raised when a trace is too long to build. `steps` is its length, or None if unknown."""
 
     def __init__(self, steps: int | None) -> None:
         super().__init__(steps)
@@ -104,9 +103,9 @@ class TooLong(Exception):
 
 
 class NotCompiled(Exception):
-    """A limit ended the compiler, or the listing of initial values, so nothing was searched.
+    """Raised when a limit stops compilation or the listing of initial values, before any search.
 
-    `limit` says which.
+    `limit` says which limit was reached.
     """
 
     def __init__(self, limit: Stop) -> None:
@@ -115,22 +114,25 @@ class NotCompiled(Exception):
 
 
 class OrderMatters(Exception):
-    """The result depends on the order of members, so it takes a search without symmetry.
+    """Raised when a search must be repeated without symmetry reduction to get the right result.
 
-    That is so for some errors, and if a limit on states is reached among the initial ones.
+    The result can depend on the order of members for some runtime errors, and if the limit on
+    states is reached among the initial states.
     """
 
 
 Answer: TypeAlias = "PropertyResult | None"
-"""What was found of a property; None if it is one of the whole graph."""
+"""The result for one property; None for a property of the whole state graph, decided later."""
 
 
 class Run:
-    """A search of a check's model that has ended.
+    """A finished native search of a check's model, from which verdicts and traces are built.
 
-    deadline   covers the search, and the traces that are asked for after it; by default
+    The constructor compiles the model and runs the search.
+
+    deadline   covers the search, and the traces that are built after it; by default
                `options.limits.seconds` from now
-    trace_cut  what left no time for some trace, as `Outcome.limits` has it; else empty
+    trace_cut  the limit that left no time for some trace, as in `Outcome.limits`; else empty
 
     Raises Unsupported, NotCompiled, OrderMatters, NoCheckpoint, NoCluster.
     """
@@ -216,13 +218,13 @@ class Run:
         return search.run(initial)
 
     def close(self) -> None:
-        """Let the cluster go, if one still holds states. No trace can be had after that."""
+        """Release the cluster, if one still holds states. No trace can be built afterwards."""
         self._opened.close()
 
     def pinning(
         self, members: Collection[Member], seconds: float | None, progress: Progress
     ) -> Run:
-        """Another search of all states, in which these keep their names."""
+        """Search all states again, with symmetry reduction leaving `members` unrenamed."""
         program, other = self.prepared.program, copy(self)
         other.explored = explore(
             program,
@@ -236,7 +238,7 @@ class Run:
         return other
 
     def check_order(self, kinds: Collection[ErrorKind]) -> None:
-        """Raises OrderMatters if a renamed state may have another error than one of these."""
+        """Raise OrderMatters if symmetry reduction may have hidden other errors behind `kinds`."""
         if kinds and self.shape.symmetry.in_history:  # operations take effect caller by caller
             raise OrderMatters
         if kinds and self.shape.symmetry and errors_that_hide_each_other(self.model) & set(kinds):
@@ -246,7 +248,7 @@ class Run:
 
     @property
     def stats(self) -> Stats:
-        """The counts; of a run that was cut inside a level there are at least so many."""
+        """The statistics of the search. The counts are lower bounds if it ended within a level."""
         counts = self.explored.counts
         names = [action.name for action in self.model.actions]
         enabled = tuple(zip(names, counts.enabled, strict=False))
@@ -277,7 +279,7 @@ class Run:
     # --- while it runs ---
 
     def _beside(self) -> int:
-        """Bytes that are not in the store."""
+        """Return the bytes used outside the state store, which is by the history tracker."""
         history = self.model.history
         return 0 if history is None else histories_of(history).tracker.bytes
 
@@ -285,11 +287,14 @@ class Run:
         return self.watch.is_over(lambda name: self._steps(name, first_hit))
 
     def is_seen(self, name: str) -> bool:
-        """Whether something was seen that decides a property, `deadlock` or an error."""
+        """Return true if the search saw a violation or witness of the named property.
+
+        `name` may also be `deadlock` or a kind of runtime error.
+        """
         return self._steps(name, self.explored.first_hit) is not None
 
     def _steps(self, name: str, first_hit: Sequence[int]) -> int | None:
-        """How far away something is that decides a property, `deadlock` or an error."""
+        """Return the steps to the nearest violation or witness of `name`; None if none was seen."""
         events = self.events
         if name == "deadlock":
             return _at(first_hit[events.deadlock], 0)
@@ -303,10 +308,10 @@ class Run:
             return min((steps for steps in found if steps is not None), default=None)
         return _at(first_hit[self._numbers[name]], 1)
 
-    # --- findings ---
+    # --- results ---
 
     def found(self) -> tuple[Answer, ...]:
-        """For every property, in the order of the file."""
+        """Return the result for each property in file order; None for whole-graph properties."""
         return tuple(self._of_property(i, each) for i, each in enumerate(self.model.properties))
 
     def _of_property(self, number: int, each: Property) -> Answer:
@@ -339,7 +344,7 @@ class Run:
         return PropertyResult(each.name, kind, Verdict.FAILS, steps, way.trace, part, coverage=said)
 
     def _broken_line(self, number: int, parts: Sequence[Term], way: ShortestPath) -> Term | None:
-        """The first line that is false; None if there is only one."""
+        """Return the property's first false line; None if it has one line or none is known."""
         if len(parts) < 2:
             return None
         if way.end is None:
@@ -364,11 +369,11 @@ class Run:
         return PropertyResult(each.name, "reachable", verdict, reason=reason)
 
     def _is_foreseen(self, name: str, steps: int) -> bool:
-        """Whether the trace of a violation is left out, since it is no surprise."""
+        """Return true if the trace of a violation is skipped because the check expects it."""
         if not self.options.unexpected_only:
             return False
         if name in ERROR_KINDS and not matters(self.check, name):
-            # If the check does not come out, this may be why.
+            # If some expectation is undecided, this error may be the cause, so keep its trace.
             return all_decided(self.check, self.is_seen)
         return foresees(self.check, name, steps)
 
@@ -376,14 +381,14 @@ class Run:
         return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
 
     def coverage_of(self, number: int) -> tuple[Coverage, ...]:
-        """What came up of the lines of a property."""
+        """Return, for each line of property `number`, which of its cases the search exercised."""
         return self.events.coverage_of(number, self._was_hit)
 
     def _was_hit(self, event: int) -> bool:
         return self.explored.first_hit[event] != NEVER
 
     def deadlock(self) -> PropertyResult:
-        """What was found of deadlock."""
+        """Return the verdict on deadlock, with a trace if a deadlock was found."""
         steps = self._steps("deadlock", self.explored.first_hit)
         if steps is None:
             return self._absent("deadlock")
@@ -395,7 +400,7 @@ class Run:
         return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
 
     def error(self, kind: ErrorKind) -> PropertyResult:
-        """What was found of one of the four errors, while the search ran."""
+        """Return the verdict on one kind of runtime error, with a trace if the error occurred."""
         number = ERROR_KINDS.index(kind)
         if self._was_hit(self.events.initial + number):
             if (first := self.in_time(lambda: self._no_initial(kind))) is None:
@@ -419,10 +424,10 @@ class Run:
         )
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
-        """The places where the error occurs that are so far away."""
+        """Build the trace goal that matches a runtime error of `kind` at depth `steps`."""
         events, number = self.events, ERROR_KINDS.index(kind)
         expanding = events.expanding + number
-        # States so far away count only if they were expanded.
+        # States at this depth count only if the search expanded them.
         expanded = _at(self.explored.first_hit[expanding], 0) == steps
         return Goal(
             steps,
@@ -439,53 +444,53 @@ class Run:
 
     @property
     def store(self) -> Store:
-        """What the search has stored; there is nothing if it was refused its memory."""
+        """The store of visited states. Must not be used if the search could not allocate one."""
         store = self.explored.store
         assert store is not None
         return store
 
     @property
     def shape(self) -> Shape:
-        """What the code of the search was made for."""
+        """The sizes and options for which the search's machine code was compiled."""
         return self.prepared.program.shape
 
     def codes(self, depth: int) -> Iterator[int]:
-        """The stored states of a level, as bits, in the order of the arena."""
+        """Yield the packed states stored at one depth of the search, in arena order."""
         for first, stop in self.explored.levels.ranges(depth):
             for index in range(first, stop):
                 yield joined(self.store.state(index))
 
     def unpack(self, code: int) -> State:
-        """The state that has these bits."""
+        """Decode a packed state into its Python values."""
         return self.prepared.lowered.layout.unpack(code)
 
     def index(self, code: int) -> int:
-        """Where the representative of a reachable state lies; the table must know."""
+        """Return the store index of a packed state's representative, which must be stored."""
         words = self.prepared.lowered.layout.words
         index = self.store.find([code >> (WORD * i) & MASK for i in range(words)])
         assert index is not None
         return index
 
-    # --- ways ---
+    # --- paths ---
 
     @property
     def has_many_steps(self) -> bool:
-        """Whether code that steps the stored states again is worth being optimised."""
+        """True if the stored states have enough steps to justify optimised code for a pass."""
         counts, stored = self.explored.counts, self.explored.levels.states
         return counts.generated * stored > _MANY_STEPS * (counts.distinct + counts.outside)
 
     @property
     def stepper(self) -> Stepper:
-        """Detailed code, compiled when it is first asked for."""
+        """The stepper that reports each step of a state in detail, compiled on first use."""
         if self._stepper is None:
             optimised = self.has_many_steps and not self._interruptible.is_over()
             level = FOR_LONG_SEARCHES if optimised else AT_ONCE
-            with Budget().applied():  # memory is not limited here, and time is by `in_time`
+            with Budget().applied():  # no memory limit here; `in_time` limits the time
                 self._stepper = Stepper(self.model, level, self.shape)
         return self._stepper
 
     def in_time(self, work: Callable[[], T]) -> T | None:
-        """The result of some work for a trace; None if the time limit has ended it.
+        """Run `work` for a trace and return its result, or None if the time limit ends it.
 
         After the limit, all such work together gets `TRACE_GRACE_SECONDS` more.
         """
@@ -497,13 +502,13 @@ class Run:
             return None
 
     def path_to(self, goal: Goal) -> ShortestPath:
-        """The one trace to a goal. Raises StatesLost, OutOfTime."""
+        """Build a shortest trace to a goal. Raises StatesLost, OutOfTime."""
         if self.explored.cancelled and goal.steps >= len(self.explored.levels):
             raise OutOfTime
         return Backtracker(self.stepper, self.explored, least=self.options.least).path_to(goal)
 
     def path_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
-        """The same, or why there is none."""
+        """Build a shortest trace to a goal, or return the reason why it cannot be built."""
         if goal.steps > MOST_STEPS:
             return TraceTooLong(goal.steps)
         try:
@@ -514,7 +519,7 @@ class Run:
     def _explain(
         self, kind: ErrorKind, way: ShortestPath, steps: int
     ) -> tuple[Failure, Where | None]:
-        """The failure at the end of a way, and where it is if the trace does not show it."""
+        """Return the failure at the end of a path, and its place if the trace does not show it."""
         if way.end is not None:
             return self.explain_step(kind, way)
         for seen, where in self.failures_at(way.last, expanded=True):
@@ -523,7 +528,7 @@ class Run:
         raise AssertionError("the last state has the failure that was seen there")
 
     def explain_step(self, kind: ErrorKind, way: ShortestPath) -> tuple[Failure, Where | None]:
-        """The failure of the step that a way ends with, or of a property of it, and where it is."""
+        """Return the runtime error in a path's last step, and its step property, if any."""
         assert way.end is not None
         if way.end.failure is not None:
             return way.end.failure, None
@@ -540,7 +545,11 @@ class Run:
         raise AssertionError("the last step has the failure that was seen there")
 
     def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
-        """The failures that a state itself has, in the order in which they are met."""
+        """Yield the runtime errors in evaluating a state, each with its place, in order.
+
+        These are errors in the constraint and the properties and, if `expanded`, in guards and
+        `stops when`.
+        """
         for seen in self.stepper.check(state):
             if seen.what == record.CONSTRAINT:
                 yield seen, IN_CONSTRAINT
@@ -555,7 +564,7 @@ class Run:
                     yield seen, IN_STOPS
 
     def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
-        """The first combination of which `init` does not say whether it is initial."""
+        """Return the first candidate initial state in which `init` fails, and the failure."""
         lowered = self.prepared.lowered
         first = combinations(lowered, self.prepared.program.native)
         for values in itertools.product(*(choice.values for choice in first.choices)):
@@ -571,7 +580,10 @@ class Run:
 
 
 def _at(expansion: int, later: int) -> int | None:
-    """Steps to what an expansion saw in its own states (0 later) or beyond them (1 later)."""
+    """Convert the level whose expansion saw an event to a number of steps; None for NEVER.
+
+    `later` is 0 for an event in the expanded states, and 1 for an event in their successors.
+    """
     if expansion == NEVER:
         return None
     return max(0, expansion + later)

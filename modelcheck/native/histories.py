@@ -1,14 +1,13 @@
-"""The histories of a model's calls and returns, as machine code asks for them.
+"""Gives machine code access to the histories of calls and returns, for consistency claims.
 
-What comes after a history and an event is remembered in a table that code reads.
-Only what is not there yet is asked of the tracker, through a function that code
-may call: so the meaning is written once, and in a search of some length nearly
-every answer is found without Python.
+The history that follows from a history and an event is cached in a table that machine code reads.
+On a cache miss it calls back into the Python tracker. So the semantics is written once, and in a
+long search nearly every lookup succeeds without Python.
 
     @history(number, marker, words, count)
-        the number of the history after an event: of the marker, with these words for
-        its caller and arguments; above its bits, for a return, the position of the
-        claim of whose object it is; below 0 a failure
+        returns the number of the history after an event. The event is given by its marker, and
+        by `count` words for its caller and arguments. For a return, the bits above the number
+        hold the position of the claim whose object returned. A negative result is a failure.
 """
 
 from __future__ import annotations
@@ -42,10 +41,10 @@ _BROKEN = Failure("undefined", "the history could not be followed")
 
 @frozen
 class Marker:
-    """What stands in the code for `call`, `return`, `abandon`, or a renaming.
+    """Describes how to decode one `call`, `return`, `abandon` or renaming from machine code.
 
-    make   from the values to the event
-    types  of the values
+    types  the types of the values that machine code passes
+    make   builds the event from these values
     """
 
     types: tuple[Type, ...]
@@ -53,14 +52,15 @@ class Marker:
 
     @property
     def words(self) -> int:
-        """The length of its events."""
+        """The number of words that machine code passes for one event of this marker."""
         return sum(map(words_of, self.types))
 
 
 class Histories:
-    """A tracker, and the table of its answers.
+    """The bridge between machine code and a history tracker, with a cache of its transitions.
 
-    broken  what went wrong in the tracker; code was told of a failure, and goes on
+    broken  an exception that the tracker raised in a callback. Machine code was given a failure
+            instead, and went on
     """
 
     def __init__(self, tracker: Tracker) -> None:
@@ -71,7 +71,7 @@ class Histories:
         self._failures: list[Failure] = []
         self._lock = threading.Lock()
         self._follow: Callable[[HistoryQuery], int | Failure] = self.follow
-        # Pages of it that nobody writes take no memory.
+        # The cache is large, but pages that are never written take no memory.
         self._table = allocate(C.HISTORY_ENTRIES * struct("Transition").bytes // 8)
         kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * 3)
         self._function = kind(self._answer)
@@ -79,7 +79,7 @@ class Histories:
     # --- markers ---
 
     def call(self, claim: int, operation: int, types: Sequence[Type], caller: Type) -> int:
-        """The number of a marker: a call with arguments of these types."""
+        """Return the marker number for a call of an operation with arguments of these types."""
         return self._number(
             ("call", claim, operation),
             (caller, *types),
@@ -87,7 +87,7 @@ class Histories:
         )
 
     def give_back(self, result: Type | None, caller: Type) -> int:
-        """The number of a marker: a return of a value of this type, or of nothing."""
+        """Return the marker number for a `return` with a value of type `result`, or with none."""
         kind = -1 if result is None else self.tracker.kind(result)
         return self._number(
             ("return",),
@@ -96,7 +96,7 @@ class Histories:
         )
 
     def abandon(self, caller: Type) -> int:
-        """The number of a marker: an operation is abandoned."""
+        """Return the marker number for a caller abandoning its pending operation."""
         return self._number(("abandon",), (caller,), lambda who, values: Abandoned(who))
 
     def _number(
@@ -110,7 +110,7 @@ class Histories:
         return self._add((*key, caller, types), marker)
 
     def renaming(self, sorts: tuple[Sort, ...]) -> int:
-        """The number of a marker: members are renamed, by a map for each sort."""
+        """Return the marker number for a renaming of members, given as one map for each sort."""
         return self._add(sorts, Marker(tuple(Map(s, s) for s in sorts), partial(Renaming, sorts)))
 
     def _add(self, key: tuple[object, ...], marker: Marker) -> int:
@@ -121,15 +121,15 @@ class Histories:
             return self._numbers[key]
 
     def words(self, marker: int) -> int:
-        """The length of a marker's events."""
+        """Return the number of words that machine code passes for an event of this marker."""
         return self._markers[marker].words
 
     # --- answers ---
 
     def _answer(self, number: int, marker: int, address: int) -> int:
-        """Called by machine code, from any thread."""
+        """Compute a transition that is not cached. Machine code calls this from any thread."""
         interrupted = False
-        # Only a cancelled call may be left without an answer: any other would go on with it.
+        # Only a cancelled call may get a dummy result. Any other call would go on to use it.
         cancellation = current_cancellation()
         while True:
             try:
@@ -137,9 +137,9 @@ class Histories:
                     answer = self._ask(number, self._markers[marker], address)
                 break
             except OutOfTime:
-                return 0  # `history.c` polls next, and so never uses it
+                return 0  # `history.c` polls next, and so never uses the result
             except KeyboardInterrupt:
-                interrupted = True  # code cannot be left from here
+                interrupted = True  # raised later, since it cannot unwind machine code
             except BaseException as error:
                 self.broken = error
                 answer = self._as_failure(_BROKEN)
@@ -158,7 +158,7 @@ class Histories:
         return self._as_failure(known) if isinstance(known, Failure) else known
 
     def follow(self, question: HistoryQuery) -> int | Failure:
-        """The answer of `@history`, or the failure."""
+        """Return the history that follows an event, encoded as by `@history`, or the failure."""
         number, event = question
         known = self.tracker.answer(number, event)
         if isinstance(known, Failure) or not isinstance(event, Returned):
@@ -166,13 +166,13 @@ class Histories:
         return known | (self.tracker.holder(number, event.caller) or 0) << BITS
 
     def answers(self) -> dict[HistoryQuery, int | Failure]:
-        """All that the tracker knows so far."""
+        """Return all history transitions that the tracker has computed so far."""
         return {question: self.follow(question) for question in self.tracker.questions}
 
     def rely_on(
         self, ask: Callable[[HistoryQuery], int | Failure], known: dict[HistoryQuery, int | Failure]
     ) -> None:
-        """Let another process number the histories: `ask` reaches its `follow`."""
+        """Let another process number the histories. `ask` must call that process's `follow`."""
 
         def follow(question: HistoryQuery) -> int | Failure:
             if question not in known:
@@ -189,20 +189,20 @@ class Histories:
         return -1 - (position * _KINDS + ERROR_KINDS.index(failure.kind))
 
     def raise_if_broken(self) -> None:
-        """Raise what went wrong in the tracker, where code was running that could not."""
+        """Re-raise an exception that the tracker raised in a callback from machine code, if any."""
         broken, self.broken = self.broken, None
         if broken is not None:
-            ctypes.memset(self._table, 0, ctypes.sizeof(self._table))  # it has cached the failure
+            ctypes.memset(self._table, 0, ctypes.sizeof(self._table))  # drop the cached failure
             raise broken
 
     def failure(self, answer: int) -> Failure:
-        """The failure that machine code was given this negative answer for."""
+        """Decode a negative result of `@history` into the failure that it stands for."""
         return self._failures[(-1 - answer) // _KINDS]
 
     # --- code ---
 
     def add_code(self, module: Module) -> None:
-        """Let the module call `history` of `kernel/history.c`."""
+        """Link `kernel/history.c` into an LLVM module, with this object's cache and callback."""
         module.parts.append("history")
         module.address("POLL", poll_address())
         module.address("HISTORY_CACHE", ctypes.addressof(self._table))
@@ -214,7 +214,7 @@ _HISTORIES_LOCK = threading.Lock()
 
 
 def histories_of(history: History) -> Histories:
-    """The one table of these claims."""
+    """Return the shared `Histories` object for a model's history, creating it on first use."""
     with _HISTORIES_LOCK:
         if history not in _HISTORIES:
             _HISTORIES[history] = Histories(tracker_of(history))

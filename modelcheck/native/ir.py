@@ -1,14 +1,14 @@
-"""Writing LLVM IR as text, with constants folded while it is written.
+"""A builder of LLVM IR text that folds constants as it goes.
 
-An operand of type i64 is a Python int or the name of an SSA value; one of type
-i1 is a bool or a name. An operation on constants is done at once and writes
-nothing, so that unrolled code costs the time of what is left of it.
+An operand of type i64 is a Python int or the name of an SSA value; one of type i1 is a bool or a
+name. An operation on constants is computed at once and emits nothing, so unrolled code costs only
+the time for the instructions that remain.
 
-Code after a terminator, and blocks to which nothing jumps, are not written:
-operations there give 0. A caller need not ask whether a condition was constant.
+Code after a terminator, and blocks to which nothing jumps, are not emitted, and operations there
+return a dummy value. So a caller need not test whether a condition was constant.
 
-Integers are 64 bits wide and wrap; the intervals of the model's terms are
-checked before, so nothing does.
+Integers are 64 bits wide and wrap around. The ranges of the model's expressions are checked
+beforehand, so none of them overflows.
 """
 
 from __future__ import annotations
@@ -20,31 +20,31 @@ from modelcheck.native.budget import current_budget
 from modelcheck.native.layout import Unsupported
 
 Operand: TypeAlias = int | str
-"""An i64: a constant or the name of a value."""
+"""An LLVM i64 operand: a constant, or the name of an SSA value."""
 
 Flag: TypeAlias = bool | str
-"""An i1."""
+"""An LLVM i1 operand: a constant, or the name of an SSA value."""
 
 WORD = 64
 MASK = (1 << WORD) - 1
 
 _MOST_ROOM = 1 << 18
-"""Words in the frames of a module's functions, which call each other: half of a thread's stack."""
+"""The limit on words in all stack frames of a module's functions: half of a thread's stack."""
 
 
 def signed(value: int) -> int:
-    """The constant as LLVM writes an i64: in -2^63 .. 2^63 - 1."""
+    """Wrap an integer to a signed 64-bit value, as LLVM prints an i64."""
     value &= MASK
     return value - (1 << WORD) if value >> (WORD - 1) else value
 
 
 def low_bits(count: int) -> int:
-    """A mask of `count` ones."""
+    """Return a mask with the lowest `count` bits set."""
     return (1 << count) - 1
 
 
 class Module:
-    """The text of a module: declarations, global constants, functions."""
+    """An LLVM module under construction: declarations, global constants and functions."""
 
     def __init__(self) -> None:
         self._declarations: dict[str, str] = {}
@@ -52,26 +52,26 @@ class Module:
         self._functions: list[str] = []
         self._frame_words = 0
         self.parts: list[str] = []
-        """The parts of the kernel that it calls by itself."""
+        """The kernel files that the module's own code calls."""
         self.addresses = ""
-        """Their definitions stand apart, so that the text is the same in every run."""
+        """IR that defines the address constants. Kept apart so that `text` can be cached."""
         self.polls = False
-        """Whether some of its code may run for long, and can be cancelled."""
+        """True if some of the module's code may run for long, and polls for cancellation."""
         self.budget = current_budget()
 
     def declare(self, name: str, text: str) -> str:
-        """A declaration or global, written once; returns `@name`."""
+        """Add a declaration or global to the module unless it is there; return `@name`."""
         self._declarations.setdefault(name, text)
         return f"@{name}"
 
     def address(self, name: str, value: int) -> str:
-        """A constant that holds an address in this process; returns `@name`."""
+        """Declare a global constant that holds an address in this process; return `@name`."""
         if name not in self._declarations:
             self.addresses += f"@{name} = constant i64 {value}\n"
         return self.declare(name, f"@{name} = external constant i64")
 
     def table(self, values: Iterable[int]) -> str:
-        """A constant array of i64; equal ones are shared."""
+        """Add a constant array of i64 and return its name. Equal arrays are shared."""
         key = tuple(signed(value) for value in values)
         name = self._tables.get(key)
         if name is None:
@@ -83,22 +83,22 @@ class Module:
         return f"@{name}"
 
     def add(self, function: Function) -> None:
-        """A function that has been written to its end. Raises Unsupported if it needs much room."""
+        """Add a finished function. Raises Unsupported if the stack frames become too large."""
         self._frame_words += function.frame_words
         if self._frame_words > _MOST_ROOM:
             raise Unsupported(f"terms whose values take {self._frame_words * 8:,} bytes at a time")
         self._functions.append(function.text())
 
     def text(self) -> str:
-        """The whole module."""
+        """Return the LLVM IR text of the whole module."""
         return "\n".join([*self._declarations.values(), "", *self._functions, ""])
 
 
 class Function:
-    """One function, written from its entry block on.
+    """A builder for one LLVM function, which emits instructions into the current basic block.
 
-    frame_words  how many words its frame has
-    heading      all between `define` and the brace:
+    frame_words  the size of the stack frame in words
+    heading      the text between `define` and the brace:
                  `internal i64 @twice(i64 %x) alwaysinline`
     """
 
@@ -115,16 +115,16 @@ class Function:
         self.reachable = True
 
     def text(self) -> str:
-        """The function's text; its last block must be terminated."""
+        """Return the function's LLVM IR text. Its last block must be terminated."""
         assert not self.reachable, f"{self._heading}: the last block has no end"
         lines = "\n".join(self._lines)
         allocas = "\n".join(self._allocas)
         return f"define {self._heading} {{\nentry:\n{allocas}\n{lines}\n}}\n"
 
     def draft(self) -> Function:
-        """A function to be thrown away, which may use the values of this one.
+        """Return a scratch function whose code is discarded, and which may use this one's values.
 
-        Its own have other names: two values of one name count as equal.
+        The draft continues this function's numbering, because values with one name count as equal.
         """
         other = Function(self.module, "")
         other._numbers = self._numbers
@@ -133,17 +133,17 @@ class Function:
     # --- names, raw lines ---
 
     def name(self, hint: str = "v") -> str:
-        """A new value's name."""
+        """Return a fresh name for an SSA value."""
         self._numbers += 1
         return f"%{hint}.{self._numbers}"
 
     def line(self, text: str) -> None:
-        """An instruction without a result."""
+        """Emit an instruction that has no result."""
         if self.reachable:
             self._lines.append(f"  {text}")
 
     def value(self, text: str, hint: str = "v") -> str:
-        """The result of an instruction."""
+        """Emit an instruction, and return the name of its result."""
         if not self.reachable:
             return "poison"
         name = self.name(hint)
@@ -151,15 +151,15 @@ class Function:
         return name
 
     def mark(self) -> int:
-        """The place reached, for `insert`."""
+        """Return the current position in the emitted code, for a later `insert`."""
         return len(self._lines)
 
     def insert(self, mark: int, lines: Sequence[str]) -> None:
-        """Instructions at a place that was marked, in the block that was open there."""
+        """Insert instructions at an earlier position that `mark` returned."""
         self._lines[mark:mark] = [f"  {line}" for line in lines]
 
     def alloca(self, words: int = 1, hint: str = "cell") -> str:
-        """Room for `words` i64 in the function's frame, one for all passes of a loop."""
+        """Reserve `words` words in the stack frame, shared by all iterations of a loop."""
         name = self.name(hint)
         self.frame_words += words
         kind = "i64" if words == 1 else f"[{words} x i64]"
@@ -167,7 +167,7 @@ class Function:
         return name
 
     def countdown(self) -> str:
-        """The cell that counts down to the function's next poll. It is 0 on entry."""
+        """Return the stack cell that counts down to the next cancellation poll; 0 on entry."""
         if self._countdown is None:
             self._countdown = self.alloca(hint="countdown")
             self._allocas.append(f"  store i64 0, ptr {self._countdown}, align 8")
@@ -176,13 +176,13 @@ class Function:
     # --- blocks ---
 
     def label(self, hint: str = "b") -> str:
-        """A new block's name, to be jumped to and then begun."""
+        """Return a fresh label for a basic block, to be jumped to and then passed to `begin`."""
         self.module.budget.count_block()
         self._numbers += 1
         return f"{hint}.{self._numbers}"
 
     def begin(self, label: str) -> None:
-        """Write on in this block; from the current one, if it is open, it is jumped to."""
+        """Start the basic block `label`. An unterminated current block falls through to it."""
         self.jump(label)
         self.block = label
         self.reachable = label in self._targets
@@ -190,16 +190,18 @@ class Function:
             self._lines.append(f"{label}:")
 
     def jump(self, label: str) -> None:
+        """End the current block with an unconditional branch to `label`."""
         self._end(f"br label %{label}", label)
 
     def branch(self, condition: Flag, then: str, otherwise: str) -> None:
-        """To `then` if the condition holds."""
+        """End the current block with a conditional branch to `then` or `otherwise`."""
         if isinstance(condition, bool):
             self.jump(then if condition else otherwise)
         else:
             self._end(f"br i1 {condition}, label %{then}, label %{otherwise}", then, otherwise)
 
     def switch(self, value: Operand, cases: Sequence[tuple[int, str]], otherwise: str) -> None:
+        """End the current block with a jump to the case for `value`, or else to `otherwise`."""
         if isinstance(value, int):
             self.jump(next((label for number, label in cases if number == value), otherwise))
             return
@@ -208,10 +210,11 @@ class Function:
         self._end(f"switch i64 {value}, label %{otherwise} [ {arms} ]", otherwise, *targets)
 
     def unreachable(self) -> None:
+        """End the current block with an `unreachable` instruction."""
         self._end("unreachable")
 
     def ret(self, value: str = "void") -> None:
-        """`void`, or type and value: `i64 %x`."""
+        """Emit a return instruction. `value` is `void`, or a type and a value such as `i64 %x`."""
         self._end(f"ret {value}")
 
     def _end(self, text: str, *targets: str) -> None:
@@ -223,12 +226,13 @@ class Function:
     # --- structure ---
 
     def when(self, condition: Flag, then: Callable[[], object]) -> None:
-        """`if` without `else`."""
+        """Emit an `if` without `else`. The callback `then` emits the body."""
         self.either(condition, then, lambda: None)
 
     def either(
         self, condition: Flag, then: Callable[[], object], otherwise: Callable[[], object]
     ) -> None:
+        """Emit an `if` with `else`. The callbacks emit the two branches."""
         if isinstance(condition, bool):
             (then if condition else otherwise)()
             return
@@ -244,7 +248,7 @@ class Function:
     def choose(
         self, condition: Flag, then: Callable[[], Operand], otherwise: Callable[[], Operand]
     ) -> Operand:
-        """`if` as an i64, of which only one side is evaluated."""
+        """Emit a conditional i64 expression, of which only one branch is evaluated at run time."""
         if isinstance(condition, bool):
             return (then if condition else otherwise)()
         yes, no, end = self.label("then"), self.label("else"), self.label("end")
@@ -260,7 +264,7 @@ class Function:
         return self.phi(arms)
 
     def phi(self, arms: Sequence[tuple[Operand, str]], hint: str = "v") -> Operand:
-        """The value by the block from which control came; only open blocks may be listed."""
+        """Emit an i64 phi node from (value, block) pairs. Only reachable blocks may be listed."""
         if not arms or not self.reachable:
             return 0
         values = {value for value, _ in arms}
@@ -270,7 +274,7 @@ class Function:
         return self.value(f"phi i64 {listed}", hint)
 
     def phi_flag(self, arms: Sequence[tuple[Flag, str]]) -> Flag:
-        """As `phi`."""
+        """Emit an i1 phi node from (flag, block) pairs. Only reachable blocks may be listed."""
         if not arms or not self.reachable:
             return False
         if len({value for value, _ in arms}) == 1 and isinstance(arms[0][0], bool):
@@ -283,7 +287,7 @@ class Function:
     def loop(
         self, low: Operand, high: Operand, body: Callable[[str], None], hint: str = "i"
     ) -> None:
-        """`body(i)` for i from `low` to below `high` (signed)."""
+        """Emit a loop that runs `body(i)` for `low <= i < high` (signed)."""
         head, inside, end = self.label("head"), self.label("body"), self.label("done")
         cell = self.alloca(hint=hint)
         self.store(low, cell)
@@ -297,7 +301,7 @@ class Function:
         self.begin(end)
 
     def loop_through(self, first: Operand, last: Operand, body: Callable[[str], None]) -> None:
-        """`body(i)` for i from `first` to `last` (signed), which may be the greatest i64."""
+        """Emit a loop that runs `body(i)` for `first <= i <= last`; `last` may be the top i64."""
         inside, end = self.label("body"), self.label("done")
         cell = self.alloca(hint="n")
         self.store(first, cell)
@@ -312,36 +316,41 @@ class Function:
     # --- memory ---
 
     def load(self, pointer: str, hint: str = "v") -> str:
+        """Emit a load of the i64 at `pointer`."""
         return self.value(f"load i64, ptr {pointer}, align 8", hint)
 
     def store(self, value: Operand, pointer: str) -> None:
+        """Emit a store of an i64 to `pointer`."""
         self.line(f"store i64 {constant(value)}, ptr {pointer}, align 8")
 
     def load_pointer(self, cell: str, hint: str = "p") -> str:
+        """Emit a load of the pointer that `cell` holds."""
         return self.value(f"load ptr, ptr {cell}, align 8", hint)
 
     def store_pointer(self, pointer: str, cell: str) -> None:
+        """Emit a store of a pointer into `cell`."""
         self.line(f"store ptr {pointer}, ptr {cell}, align 8")
 
     def word(self, base: str, index: Operand) -> str:
-        """The address of word `index` behind `base`."""
+        """Emit the address of word `index` of the array at `base`."""
         if index == 0:
             return base
         return self.value(f"getelementptr inbounds i64, ptr {base}, i64 {index}", "p")
 
     def byte(self, base: str, offset: Operand) -> str:
-        """The address `offset` bytes behind `base`."""
+        """Emit the address `base + offset`, counted in bytes."""
         if offset == 0:
             return base
         return self.value(f"getelementptr inbounds i8, ptr {base}, i64 {offset}", "p")
 
     def fetch(self, base: str, index: Operand, hint: str = "v") -> str:
-        """Word `index` behind `base`."""
+        """Emit a load of word `index` of the array at `base`."""
         return self.load(self.word(base, index), hint)
 
     # --- arithmetic ---
 
     def add(self, a: Operand, b: Operand) -> Operand:
+        """Emit the 64-bit sum `a + b`."""
         if isinstance(a, int) and isinstance(b, int):
             return signed(a + b)
         if a == 0:
@@ -349,11 +358,13 @@ class Function:
         return a if b == 0 else self.value(f"add i64 {a}, {b}")
 
     def sub(self, a: Operand, b: Operand) -> Operand:
+        """Emit the 64-bit difference `a - b`."""
         if isinstance(a, int) and isinstance(b, int):
             return signed(a - b)
         return a if b == 0 else self.value(f"sub i64 {a}, {b}")
 
     def mul(self, a: Operand, b: Operand) -> Operand:
+        """Emit the 64-bit product `a * b`."""
         if isinstance(a, int) and isinstance(b, int):
             return signed(a * b)
         if a == 0 or b == 0:
@@ -363,18 +374,19 @@ class Function:
         return a if b == 1 else self.value(f"mul i64 {a}, {b}")
 
     def udiv(self, a: Operand, b: int) -> Operand:
-        """Unsigned, by a positive constant."""
+        """Emit the unsigned quotient of `a` by the positive constant `b`."""
         if isinstance(a, int):
             return signed((a & MASK) // b)
         return a if b == 1 else self.value(f"udiv i64 {a}, {b}")
 
     def urem(self, a: Operand, b: int) -> Operand:
-        """Unsigned, by a positive constant."""
+        """Emit the unsigned remainder of `a` by the positive constant `b`."""
         if isinstance(a, int):
             return signed((a & MASK) % b)
         return 0 if b == 1 else self.value(f"urem i64 {a}, {b}")
 
     def and_(self, a: Operand, b: Operand) -> Operand:
+        """Emit the bitwise and of two words."""
         if isinstance(a, int) and isinstance(b, int):
             return signed(a & b)
         if a == 0 or b == 0:
@@ -384,6 +396,7 @@ class Function:
         return a if b == -1 else self.value(f"and i64 {a}, {b}")
 
     def or_(self, a: Operand, b: Operand) -> Operand:
+        """Emit the bitwise or of two words."""
         if isinstance(a, int) and isinstance(b, int):
             return signed(a | b)
         if a == 0:
@@ -391,6 +404,7 @@ class Function:
         return a if b == 0 else self.value(f"or i64 {a}, {b}")
 
     def xor(self, a: Operand, b: Operand) -> Operand:
+        """Emit the bitwise exclusive or of two words."""
         if isinstance(a, int) and isinstance(b, int):
             return signed(a ^ b)
         if a == 0:
@@ -398,7 +412,7 @@ class Function:
         return a if b == 0 else self.value(f"xor i64 {a}, {b}")
 
     def shl(self, a: Operand, b: Operand) -> Operand:
-        """By less than 64; a constant may be any where control never comes."""
+        """Emit the left shift `a << b`. `b` must be below 64, except a constant in dead code."""
         if isinstance(b, int) and not 0 <= b < WORD:
             return 0
         if isinstance(a, int) and isinstance(b, int):
@@ -408,7 +422,7 @@ class Function:
         return a if b == 0 else self.value(f"shl i64 {a}, {b}")
 
     def lshr(self, a: Operand, b: Operand) -> Operand:
-        """By less than 64; a constant may be any where control never comes."""
+        """Emit the logical shift `a >> b`. `b` must be below 64, except a constant in dead code."""
         if isinstance(b, int) and not 0 <= b < WORD:
             return 0
         if isinstance(a, int) and isinstance(b, int):
@@ -418,11 +432,11 @@ class Function:
         return a if b == 0 else self.value(f"lshr i64 {a}, {b}")
 
     def mask(self, a: Operand, count: int) -> Operand:
-        """The lowest `count` bits."""
+        """Emit code that keeps only the lowest `count` bits of `a`."""
         return a if count >= WORD else self.and_(a, low_bits(count))
 
     def icmp(self, predicate: str, a: Operand, b: Operand) -> Flag:
-        """A comparison: eq ne slt sle sgt sge ult ule ugt uge."""
+        """Emit an integer comparison: eq, ne, slt, sle, sgt, sge, ult, ule, ugt or uge."""
         if isinstance(a, int) and isinstance(b, int):
             return _COMPARE[predicate](a, b)
         if a == b:
@@ -430,6 +444,7 @@ class Function:
         return self.value(f"icmp {predicate} i64 {constant(a)}, {constant(b)}", "c")
 
     def select(self, condition: Flag, a: Operand, b: Operand) -> Operand:
+        """Emit `a if condition else b`, without a branch."""
         if isinstance(condition, bool):
             return a if condition else b
         if a == b and type(a) is type(b):
@@ -437,23 +452,25 @@ class Function:
         return self.value(f"select i1 {condition}, i64 {constant(a)}, i64 {constant(b)}")
 
     def widen(self, flag: Flag) -> Operand:
-        """1 for true, 0 for false."""
+        """Convert an i1 flag to an i64: 1 for true, 0 for false."""
         if isinstance(flag, bool):
             return int(flag)
         return self.value(f"zext i1 {flag} to i64")
 
     def truth(self, value: Operand) -> Flag:
-        """Whether the lowest bit is set."""
+        """Convert an i64 to an i1 flag that is true if its lowest bit is set."""
         if isinstance(value, int):
             return bool(value & 1)
         return self.value(f"trunc i64 {value} to i1", "c")
 
     def not_(self, flag: Flag) -> Flag:
+        """Emit the negation of an i1 flag."""
         if isinstance(flag, bool):
             return not flag
         return self.value(f"xor i1 {flag}, true", "c")
 
     def both(self, a: Flag, b: Flag) -> Flag:
+        """Emit the logical and of two i1 flags."""
         if isinstance(a, bool):
             return b if a else False
         if isinstance(b, bool):
@@ -461,6 +478,7 @@ class Function:
         return self.value(f"and i1 {a}, {b}", "c")
 
     def any_of(self, a: Flag, b: Flag) -> Flag:
+        """Emit the logical or of two i1 flags."""
         if isinstance(a, bool):
             return True if a else b
         if isinstance(b, bool):
@@ -470,13 +488,14 @@ class Function:
     # --- bits ---
 
     def popcount(self, a: Operand) -> Operand:
+        """Emit the number of set bits in a word."""
         if isinstance(a, int):
             return (a & MASK).bit_count()
         name = self.module.declare("llvm.ctpop.i64", "declare i64 @llvm.ctpop.i64(i64)")
         return self.value(f"call i64 {name}(i64 {a})")
 
     def lowest_bit(self, a: Operand) -> Operand:
-        """The position of the lowest one; 64 if there is none."""
+        """Emit the position of the lowest set bit of a word; 64 if the word is zero."""
         if isinstance(a, int):
             a &= MASK
             return (a & -a).bit_length() - 1 if a else WORD
@@ -484,7 +503,7 @@ class Function:
         return self.value(f"call i64 {name}(i64 {a}, i1 false)")
 
     def highest_bit(self, a: Operand) -> Operand:
-        """The position of the highest one; -1 if there is none."""
+        """Emit the position of the highest set bit of a word; -1 if the word is zero."""
         if isinstance(a, int):
             return (a & MASK).bit_length() - 1
         name = self.module.declare("llvm.ctlz.i64", "declare i64 @llvm.ctlz.i64(i64, i1)")
@@ -493,7 +512,7 @@ class Function:
 
 
 def constant(value: Operand | Flag) -> str:
-    """The operand as LLVM writes it."""
+    """Format an operand or flag as LLVM IR text."""
     if isinstance(value, bool):
         return "true" if value else "false"
     return str(value)

@@ -1,4 +1,4 @@
-"""IR text becomes machine code in this process."""
+"""Compiles LLVM IR text to machine code with llvmlite, and loads it into this process."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.native.kernel.abi import CHECKSUM, FOLDER
 
 NativeFunction: TypeAlias = Callable[..., int]
-"""Takes addresses and integers; gives an i64. It runs without Python's lock."""
+"""A compiled function that takes addresses and integers and returns an i64. Releases the GIL."""
 
 
 _BITCODE = FOLDER / "bitcode"
@@ -40,26 +40,26 @@ _INTERFACE = (
     "number_of_value",
     "value_of_number",
 )
-"""What model and kernel call of each other. Nobody else does, so LLVM may inline and drop them."""
+"""Functions that only the model and the kernel call, so that LLVM may inline and drop them."""
 
 
 class BadIR(Exception):
-    """The text is not a module: a mistake of ours."""
+    """Raised when the generated LLVM IR is invalid or the kernel's bitcode is stale: our bug."""
 
 
 @define(eq=False)
 class Native:
-    """Machine code, which lives as long as this does."""
+    """Loaded machine code, which stays valid for as long as this object lives."""
 
     _engine: llvm.ExecutionEngine = field(repr=False)
     _functions: dict[str, NativeFunction] = field(factory=dict, repr=False)
 
     def address(self, name: str) -> int:
-        """Where a function is."""
+        """Return the address of the compiled function with this name."""
         return int(self._engine.get_function_address(name))
 
     def function(self, name: str, arguments: int) -> NativeFunction:
-        """A function of `arguments` words that gives a word."""
+        """Return a Python callable for a compiled function that takes `arguments` words."""
         found = self._functions.get(name)
         if found is None:
             kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * arguments)
@@ -68,8 +68,8 @@ class Native:
 
 
 def _give_back() -> None:
-    """Have the C library return what the compiler has freed to the system."""
-    with contextlib.suppress(OSError, AttributeError, TypeError):  # not every C library can
+    """Make the C library return the memory that the compiler has freed to the system."""
+    with contextlib.suppress(OSError, AttributeError, TypeError):  # only glibc has it
         ctypes.CDLL(None).malloc_trim(0)
 
 
@@ -81,12 +81,12 @@ def _initialize() -> None:
 
 @cache
 def _processor() -> tuple[str, str]:
-    """Its name and its features."""
+    """Return the name and the feature string of the host CPU."""
     return llvm.get_host_cpu_name(), llvm.get_host_cpu_features().flatten()
 
 
 def _machine(level: int) -> llvm.TargetMachine:
-    """Code for the processor this runs on."""
+    """Create an LLVM target machine for the host CPU."""
     _initialize()
     target = llvm.Target.from_default_triple()
     cpu, features = _processor()
@@ -101,7 +101,7 @@ def _bitcode(part: str) -> bytes:
 
 
 def cache_key(text: str, level: int, parts: Sequence[str]) -> list[str]:
-    """All that `object_code` depends on. Raises BadIR."""
+    """Return the cache key of an object file: every input of `object_code`. Raises BadIR."""
     return [*_compiler(), *_processor(), text, str(level), *(_bitcode(p).hex() for p in parts)]
 
 
@@ -113,7 +113,7 @@ def _compiler() -> tuple[str, ...]:
 
 @contextmanager
 def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, Any]]:
-    """A module with parts of the kernel, and the target machine.
+    """Parse a module, link kernel files into it, and yield it with the target machine.
 
     Modules take more memory than a small search, and must not outlive their context. So they are
     closed here, and not by the garbage collector.
@@ -137,22 +137,22 @@ def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, 
 
 
 def linked_text(text: str, parts: Sequence[str]) -> str:
-    """A module with parts of the kernel, as the optimiser gets it. Raises BadIR."""
+    """Return a module's IR with kernel files linked in, before optimisation. Raises BadIR."""
     with _linked(text, parts, 0) as (module, _):
         return str(module)
 
 
 def object_code(text: str, level: int, parts: Sequence[str] = ()) -> bytes:
-    """A module with parts of the kernel, as an object file for this processor. Raises BadIR."""
+    """Compile LLVM IR and kernel files to an object file for the host CPU. Raises BadIR."""
     with _linked(text, parts, level) as (module, machine):
-        if text:  # clang has optimised the kernel by itself
+        if text:  # the kernel alone is already optimised by clang
             builder = llvm.create_pass_builder(machine, llvm.create_pipeline_tuning_options(level))
             builder.getModulePassManager().run(module, builder)
         return bytes(machine.emit_object(module))
 
 
 def link(*codes: bytes) -> Native:
-    """Object files as functions of this process."""
+    """Load object files into this process, so that their functions can be called."""
     engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
     for code in codes:
         engine.add_object_file(llvm.ObjectFileRef.from_data(code))

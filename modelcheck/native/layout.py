@@ -1,18 +1,17 @@
-"""How values become bits.
+"""The bit layout of values and states in the native engine.
 
-A type has a width in bits, and every value of it one pattern of that width, so
-equal values are equal bits. Unused bits are zero.
+Each type has a width in bits, and each value has exactly one bit pattern of that width, its
+*code*. So equal values have equal bits. Unused bits are zero.
 
-Types with few plain values (booleans, ranges, sorts, enums, and options of
-these) are *dense*: a value's code is its rank among the type's values. Records
-and unions put the form's number first, then the fields; options a bit, then the
-item. A set over few values, or without a bound, has a bit for each, by rank;
-other sets, bags and sequences have their length, then their elements, ascending
-but for sequences. Maps have a value per key.
+Booleans, ranges, sorts, enums, and options of these are *dense*: a value's code is its rank (its
+position among the type's values). Records and unions hold the variant's tag, then the fields.
+Other options hold a presence bit, then the item. A set over few values, or without a bound, is a
+*bit set* with one bit per rank. Other sets, bags and sequences are *lists*: the length, then the
+elements, in ascending order except in sequences. A map holds one value per key.
 
-A value of at most 64 bits is one integer, its first part in the highest bits:
-then integers compare as the values do (but for sequences). A wider one lies in
-memory, its first part in the lowest bits.
+A value of at most 64 bits is *small*: one integer, with its first part in the highest bits, so
+that integers compare as the values do (except for collections). A *wide* value is kept in memory,
+with its first part in the lowest bits.
 """
 
 from __future__ import annotations
@@ -48,20 +47,20 @@ from modelcheck.source import Span
 
 WORD = 64
 WIDEST_BIT_SET = 256
-"""Above, a set with a bound is a list."""
+"""A bounded set over more possible elements than this is always stored as a list."""
 
 WIDEST_VALUE = 1 << 20
-"""In bits. A wider variable would not be searched in anybody's lifetime."""
+"""The limit on the bits of a value or a state. No search of wider states would ever finish."""
 
 
 _MOST_KNOWN = 1 << 14
 
 
 class Unsupported(Exception):
-    """A model that this engine cannot take; the referee can.
+    """Raised for a model that the native engine cannot compile, but the reference engine can run.
 
-    what  a clause for people: "a value of more than 1,048,576 bits"
-    span  where that stands in the file
+    what  the unsupported feature, for a message: "a value of more than 1,048,576 bits"
+    span  its location in the file
     """
 
     def __init__(self, what: str, span: Span | None = None) -> None:
@@ -71,7 +70,7 @@ class Unsupported(Exception):
 
 @contextmanager
 def placed(span: Span | None) -> Iterator[None]:
-    """What cannot be compiled inside stands there, unless a place in that is known."""
+    """Attach `span` to any Unsupported raised inside the block that has no location yet."""
     try:
         yield
     except Unsupported as unsupported:
@@ -84,7 +83,7 @@ def placed(span: Span | None) -> Iterator[None]:
 
 @lru_cache(maxsize=65536)
 def is_dense(type_: Type) -> bool:
-    """Whether a value's code is its rank."""
+    """Return true if a value of the type is encoded as its position among the type's values."""
     match type_:
         case Bool() | Range() | Sort():
             return True
@@ -98,7 +97,7 @@ def is_dense(type_: Type) -> bool:
 
 @lru_cache(maxsize=65536)
 def width(type_: Type) -> int:
-    """How many bits a value has. Raises Unsupported above WIDEST_VALUE."""
+    """Return the number of bits in a packed value. Raises Unsupported above WIDEST_VALUE."""
     bits = _width(type_)
     if bits > WIDEST_VALUE:
         raise Unsupported(f"a value of more than {WIDEST_VALUE:,} bits")
@@ -126,23 +125,23 @@ def _width(type_: Type) -> int:
 
 
 def form_width(form: Form) -> int:
-    """The bits of all fields of a form."""
+    """Return the total number of bits in the fields of a union variant."""
     return sum(width(field.type) for field in form.fields)
 
 
 def tag_width(union: Union) -> int:
-    """The bits that tell the form."""
+    """Return the number of bits in a union's tag, which identifies the variant."""
     return max(0, len(union.forms) - 1).bit_length()
 
 
 def is_small(type_: Type) -> bool:
-    """Whether a value is one integer."""
+    """Return true if a packed value of the type fits in one 64-bit word."""
     return width(type_) <= WORD
 
 
 @lru_cache(maxsize=65536)
 def is_bit_set(set_: Set) -> bool:
-    """Whether the set has a bit per possible element, and no list of elements."""
+    """Return true if the set is stored as one bit per possible element, and not as a list."""
     bits, count = width(set_.element), cardinality(set_.element)
     if count <= WORD or set_.bound is None:
         return True
@@ -153,7 +152,7 @@ def is_bit_set(set_: Set) -> bool:
 
 @lru_cache(maxsize=65536)
 def capacity(collection: Set | Bag | Seq) -> int:
-    """The most elements that a list of them has room for."""
+    """Return the number of element slots in a collection stored as a list. Raises Unsupported."""
     if collection.bound is None:
         raise Unsupported("a collection without a bound")
     if isinstance(collection, Set):
@@ -162,7 +161,7 @@ def capacity(collection: Set | Bag | Seq) -> int:
 
 
 def length_width(collection: Set | Bag | Seq) -> int:
-    """The bits of the length of a list."""
+    """Return the number of bits in the length field of a collection stored as a list."""
     return capacity(collection).bit_length()
 
 
@@ -170,13 +169,13 @@ def length_width(collection: Set | Bag | Seq) -> int:
 
 
 def part(whole: int, before: int, bits: int) -> int:
-    """Where a part begins in a value of `whole` bits, `before` bits of parts preceding it."""
+    """Return the offset of a `bits`-wide part that follows `before` bits in a `whole`-bit value."""
     return whole - before - bits if whole <= WORD else before
 
 
 @lru_cache(maxsize=65536)
 def field_offsets(union: Union, form: int) -> tuple[int, ...]:
-    """For each field of a form, the bit at which it begins."""
+    """Return the bit offset of each field of a union variant."""
     whole, tag = width(union), tag_width(union)
     widths = [width(field.type) for field in union.forms[form].fields]
     starts = accumulate(widths, initial=tag)
@@ -184,29 +183,29 @@ def field_offsets(union: Union, form: int) -> tuple[int, ...]:
 
 
 def tag_offset(union: Union) -> int:
-    """The bit at which the form's number begins."""
+    """Return the bit offset of a union's variant tag."""
     return part(width(union), 0, tag_width(union))
 
 
 def length_offset(collection: Set | Bag | Seq) -> int:
-    """The bit at which the length of a list begins."""
+    """Return the bit offset of the length field of a collection stored as a list."""
     return part(width(collection), 0, length_width(collection))
 
 
 def element_offset(collection: Set | Bag | Seq, index: int) -> int:
-    """The bit at which element `index` (from 0) of a list begins."""
+    """Return the bit offset of element `index` (from 0) of a collection stored as a list."""
     bits = width(collection.element)
     return part(width(collection), length_width(collection) + index * bits, bits)
 
 
 def entry_offset(map_: Map, index: int) -> int:
-    """The bit at which the value of key number `index` begins."""
+    """Return the bit offset of a map's value for the key at position `index`."""
     bits = width(map_.value)
     return part(width(map_), index * bits, bits)
 
 
 def contains_sequence(type_: Type) -> bool:
-    """Whether integers do not compare as the values do."""
+    """Return true if the type contains a collection or map, so its codes do not sort as values."""
     match type_:
         case Union(_, forms):
             return any(contains_sequence(f.type) for form in forms for f in form.fields)
@@ -222,7 +221,7 @@ def contains_sequence(type_: Type) -> bool:
 
 
 def pack(type_: Type, value: Any) -> int:
-    """The bits of a value, the lowest first in memory."""
+    """Encode a value of the given type as an integer bit pattern."""
     match type_:
         case Bool() | Sort():
             return int(value)
@@ -262,7 +261,7 @@ def pack(type_: Type, value: Any) -> int:
 
 
 def unpack(type_: Type, code: int) -> Value:
-    """The value that has these bits."""
+    """Decode an integer bit pattern into a value of the given type."""
     match type_:
         case Bool():
             return bool(code)
@@ -309,7 +308,7 @@ def _cut(code: int, offset: int, bits: int) -> int:
 
 
 def rank(type_: Type, value: Any) -> int:
-    """The position of a value among all of its type."""
+    """Return the position of a value in the canonical order of all values of its type."""
     return _ranks(type_)[value]
 
 
@@ -323,13 +322,13 @@ def _ranks(type_: Type) -> dict[Value, int]:
 
 @frozen
 class Entry:
-    """Where a variable, or a fault's counter, is in a state.
+    """The location in a packed state of a variable, a fault counter or the history number.
 
-    name    for people
-    type    of one copy; of a counter a range
-    offset  the bit at which the first copy begins; copies follow each other
-    stride  the bits of one copy
-    copies  how many: members of an `each` group; None for a single one
+    name    the name to display
+    type    the type of one copy; a range for a counter
+    offset  the bit at which the first copy begins; the copies are adjacent
+    stride  the number of bits in one copy
+    copies  the number of members of the variable's `each` group; None for a single variable
     """
 
     name: str
@@ -340,12 +339,18 @@ class Entry:
 
     @property
     def bits(self) -> int:
+        """The total number of bits in all copies of the variable."""
         return self.stride * (1 if self.copies is None else self.copies)
 
 
 @frozen
 class Layout:
-    """The state of a model as `words` words of 64 bits; `entries` as in a State."""
+    """The placement of a model's variables in a packed state.
+
+    entries  the location of each item of a `State`, in the same order
+    bits     the number of bits in use
+    words    the length of a packed state in 64-bit words
+    """
 
     entries: tuple[Entry, ...]
     bits: int
@@ -357,7 +362,7 @@ class Layout:
         return tuple({} for _ in self.entries)
 
     def pack(self, state: State) -> int:
-        """A state's bits, as one integer, the first word lowest."""
+        """Encode a state as one integer, with the first word in the lowest bits."""
         code = 0
         for entry, value in zip(self.entries, state, strict=True):
             copies: Any = [value] if entry.copies is None else value
@@ -366,7 +371,7 @@ class Layout:
         return code
 
     def table(self) -> str:
-        """For people: what lies where."""
+        """Format the layout as a text table that shows which bits each variable occupies."""
         plural = "word" if self.words == 1 else "words"
         lines = [f"{self.bits} bits in {self.words} {plural} of 64"]
         rows = [("bits", "each", "copies", "name")]
@@ -382,7 +387,7 @@ class Layout:
         return "\n".join(lines)
 
     def unpack(self, code: int) -> State:
-        """The state that has these bits."""
+        """Decode a packed state into its Python values."""
         return tuple(self._entries(code))
 
     def _entries(self, code: int) -> Iterator[Value]:
@@ -401,7 +406,7 @@ class Layout:
 
 
 def _unpacked(entry: Entry, known: dict[int, Value], code: int) -> Value:
-    """A value of the entry; variables take few values, each many times."""
+    """Decode one value of an entry, with a cache: variables take few values, each many times."""
     value = known.get(code)
     if value is None:
         value = unpack(entry.type, code)
@@ -411,8 +416,8 @@ def _unpacked(entry: Entry, known: dict[int, Value], code: int) -> Value:
 
 
 def layout_of(model: Model) -> Layout:
-    """Where everything is in a state. Raises Unsupported."""
-    # An earlier model has equal types, and to find that they are equal takes long.
+    """Compute the bit layout of a model's states. Raises Unsupported."""
+    # The caches may hold equal types of an earlier model, and comparing those is slow.
     for cached in (is_dense, width, is_bit_set, capacity, field_offsets):
         cached.cache_clear()
     wanted: list[tuple[str, Type, int | None]] = [
@@ -440,13 +445,13 @@ def layout_of(model: Model) -> Layout:
 
 
 def ghost_bits(model: Model, layout: Layout) -> int:
-    """The bits of a packed state that belong to ghost variables, as a mask."""
+    """Return a mask of the bits of a packed state that belong to ghost variables."""
     entries = (layout.entries[each.position] for each in model.variables if each.ghost)
     return sum(((1 << entry.bits) - 1) << entry.offset for entry in entries)
 
 
 def _place(sizes: Sequence[int]) -> list[int]:
-    """An offset for each size: within a word where that costs no more words, else on end."""
+    """Assign an offset to each size, avoiding word boundaries if that costs no extra word."""
     words = max(1, -(-sum(sizes) // WORD))
     offsets = [0] * len(sizes)
     large = [i for i, size in enumerate(sizes) if size > WORD]

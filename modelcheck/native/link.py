@@ -1,4 +1,4 @@
-"""Joins a model's code with a part of the kernel."""
+"""Links a model's generated code with a file of the C kernel, and compiles them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ declare i64 @history(i64, i64, ptr, i64)
 
 
 def text_for_kernel(module: Module, shape: Shape, **constants: int) -> str:
-    """The model's IR, with what the kernel expects beside it: its `extern const`s, and `arrive`."""
+    """Return the model's IR plus the definitions that the kernel needs: constants and `arrive`."""
     values = (shape.constants | constants).items()
     lines = [f"@{name} = constant i64 {value:d}" for name, value in values]
     if not shape.arrives:
@@ -25,12 +25,12 @@ def text_for_kernel(module: Module, shape: Shape, **constants: int) -> str:
 
 
 def with_kernel(part: str, module: Module, shape: Shape, level: int, **constants: int) -> Native:
-    """Machine code for the model and `part`.c. Raises what `compile_ir` does."""
+    """Compile the model's code together with the kernel file `part`.c. Raises as `compile_ir`."""
     return compile_ir(
         text_for_kernel(module, shape, **constants), level, (part, *module.parts), module.addresses
     )
 
 
 def kernel_alone(part: str) -> Native:
-    """Machine code for a `part`.c that needs no model."""
+    """Compile a kernel file `part`.c that needs no model code."""
     return compile_ir("", 0, (part,), "")

@@ -1,4 +1,4 @@
-"""The free memory of the process, and raw memory for machine code."""
+"""Measures the memory available to the process, and allocates raw memory for machine code."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ except ImportError:  # not on Windows
     resource = None  # type: ignore[assignment]
 
 SHARE = 0.8
-"""Of the available memory, what a search may take unless it is told otherwise."""
+"""The fraction of the available memory that a search may use by default."""
 
 _M_ARENA_MAX = -8
 _PAGE = mmap.PAGESIZE
@@ -33,14 +33,17 @@ _NO_RESERVE = 0x4000 if sys.platform == "linux" else 0
 
 
 def available_memory() -> int:
-    """Bytes that this process can still take: the least of what the machine, its control group
-    and its address space leave free."""
+    """Return the number of bytes that this process can still allocate.
+
+    This is the least of what the machine, the control group and the address space leave free.
+    """
     free = [int(psutil.virtual_memory().available)]
     free += [limit for limit in (_left_in_group(), _left_in_address_space()) if limit is not None]
     return max(0, min(free))
 
 
 def address_space_is_limited() -> bool:
+    """Return true if the process has a limit on its address space (`ulimit -v`)."""
     return _address_space_limit() is not None
 
 
@@ -68,7 +71,7 @@ _OWN_GROUPS = Path("/proc/self/cgroup")
 
 
 def _left_in_group() -> int | None:
-    """What the control group and those around it leave free; None without a limit."""
+    """Return the bytes left by the control group and its ancestors; None without a limit."""
     left = []
     for line in _text(_OWN_GROUPS).splitlines():
         number, _, rest = line.partition(":")
@@ -90,7 +93,7 @@ def _left_in_group() -> int | None:
 
 
 def _reclaimable(group: Path) -> int:
-    """File pages that count as used, and that the system drops when it needs room."""
+    """Return the bytes of file cache that count as used, but that the system can drop."""
     for line in _text(group / "memory.stat").splitlines():
         name, _, value = line.partition(" ")
         if name in ("inactive_file", "total_inactive_file") and value.isdigit():
@@ -112,7 +115,7 @@ def _text(path: Path) -> str:
 
 @define(eq=False)
 class Region:
-    """Zeroed memory at a fixed address, in whole pages; given back with the object.
+    """A zeroed memory mapping of whole pages at a fixed address, freed with this object.
 
     Pages take memory only when they are written to.
     """
@@ -123,9 +126,9 @@ class Region:
 
     @classmethod
     def of(cls, size: int, *, reserved: bool = False) -> Region:
-        """At least `size` bytes. Raises OutOfMemory.
+        """Map a region of at least `size` bytes. Raises OutOfMemory.
 
-        reserved  most of it will perhaps never be used, and should not count before
+        reserved  most of the region may never be used, so the system should not reserve swap for it
         """
         size = max(1, -(-size // _PAGE)) * _PAGE
         try:
@@ -136,27 +139,28 @@ class Region:
                 memory = mmap.mmap(-1, size, flags=flags | (_NO_RESERVE if reserved else 0))
         except (OSError, ValueError, OverflowError, MemoryError) as error:
             raise OutOfMemory(str(error)) from error
-        # The object that gives the address would forbid to give the memory back: it goes at once.
+        # Drop the ctypes view at once: while it exists, the mapping cannot be closed.
         address = ctypes.addressof(ctypes.c_char.from_buffer(memory))
         return cls(size, memory, address)
 
     def use_huge_pages(self, after: int = 0) -> None:
-        """Prefer pages of 2 MiB, where the system has them, from `after` bytes on."""
+        """Ask the system for 2 MiB pages, where it has them, from byte `after` of the region on."""
         start = -(-after // _HUGE_PAGE) * _HUGE_PAGE
         if start < self.size and hasattr(mmap, "MADV_HUGEPAGE"):
             with contextlib.suppress(OSError):
                 self._map.madvise(mmap.MADV_HUGEPAGE, start, self.size - start)
 
     def close(self) -> None:
+        """Unmap the region and return its memory to the system."""
         self._map.close()
 
 
 Words: TypeAlias = "ctypes.Array[Any]"
-"""Of signed 64-bit words."""
+"""A ctypes array of signed 64-bit words."""
 
 
 def allocate(words: int) -> Words:
-    """Zeroed words in cache lines of their own, freed with the array. Raises OutOfMemory."""
+    """Allocate an array of zeroed words that shares no cache line. Raises OutOfMemory."""
     kind, size = ctypes.c_int64 * words, 8 * words
     if size >= _MAPPED_FROM:
         return kind.from_buffer(Region.of(size)._map)
@@ -165,10 +169,10 @@ def allocate(words: int) -> Words:
 
 
 def as_bytes(words: Words) -> memoryview:
-    """The same memory, byte by byte."""
+    """Return a byte view of an array of words, without copying."""
     return memoryview(words).cast("B")
 
 
 def state_words(code: int, words: int) -> Words:
-    """A packed state as machine code reads it, with the spare word."""
+    """Convert a packed state to the word array that machine code reads, with one spare word."""
     return (ctypes.c_int64 * (words + 1)).from_buffer_copy(code.to_bytes(8 * words + 8, "little"))

@@ -58,12 +58,12 @@ class SearchOptions:
     hand_over: int = field(default=HAND_OVER, metadata=NOT_IN_CACHE_KEY)
 
     def cache_key(self) -> str:
-        """The options' part of a key in the verdict cache: all that a result may depend on."""
+        """Return the options that can affect a result, as a key for the verdict cache."""
         return repr(_key(self))
 
 
 def _key(value: Any) -> object:
-    """The value without the fields marked `NOT_IN_CACHE_KEY`, at any depth."""
+    """Return the value without the fields marked `NOT_IN_CACHE_KEY`, at any depth."""
     if not has(type(value)):
         return value
     included = (each.name for each in fields(type(value)) if each.metadata.get("in_key", True))

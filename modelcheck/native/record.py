@@ -1,15 +1,17 @@
-"""The record that detailed code writes for each step and each failure.
+"""The format of the record that machine code in detailed mode writes for each step or failure.
 
-WHAT      one of the kinds below
+A record is an array of words with these fields:
+
+WHAT      the kind of record: TAKEN, NOT_TAKEN and so on
 INDEX     the number of the action, or of the property
-KIND      of the failure, a position in ERROR_KINDS; -1 where there is none
-SITE      the number of the site of the failure
-PROCESS   who acts: a position in `processes`
-BOUND     how many arguments are there
-RESULT    0 the step returned nothing, 1 it returned without a value, 2 with one
-PROPERTY  of a step property that has no value for a step
+KIND      the kind of failure, as a position in ERROR_KINDS; -1 if there is none
+SITE      the number of the failure's `Site`
+PROCESS   the process that acts, as a position in `processes`
+BOUND     the number of arguments that have been bound
+RESULT    0 if the step did not return, 1 if it returned without a value, 2 with a value
+PROPERTY  the number of the step property whose evaluation failed
 ARGUMENTS the arguments, each in a whole number of words; then the result, then the values
-          that the failure shows
+          that the failure's message shows
 
 `kernel/stepper.c` reads it as `struct record`.
 """
@@ -32,14 +34,14 @@ TAKEN, NOT_TAKEN, STEP_PROPERTY, GUARD, STATE_PROPERTY, STOPS, CONSTRAINT, INIT 
 
 
 def words_of(type_: Type) -> int:
-    """How many words a value takes in a record; a number takes one, as it is."""
+    """Return the number of words that a value takes in a record. An integer takes one, unpacked."""
     if isinstance(type_, Int | Range):
         return 1
     return max(1, -(-width(type_) // WORD))
 
 
 def processes(model: Model) -> tuple[Process, ...]:
-    """Everybody who may act: each owner by itself, followed by its members."""
+    """List all processes that can take a step: each owner of variables, followed by its members."""
     found = list[Process]()
     for owner in model.owners:
         found.append(Process(owner.name))
@@ -49,7 +51,7 @@ def processes(model: Model) -> tuple[Process, ...]:
 
 
 def first_processes(model: Model) -> dict[str, int]:
-    """For each owner its position in `processes`; its members follow, by their positions."""
+    """Map each owner's name to its position in `processes`. Its members follow it in order."""
     first, at = dict[str, int](), 0
     for owner in model.owners:
         first[owner.name] = at
@@ -58,12 +60,12 @@ def first_processes(model: Model) -> dict[str, int]:
 
 
 def value_at(type_: Type, words: Sequence[int], at: int) -> Value:
-    """The value whose words begin at `at`."""
+    """Decode the value that starts at word `at` of a record."""
     if isinstance(type_, Int | Range):
         return words[at]
     return unpack(type_, joined(words[at : at + record.words_of(type_)]))
 
 
 def joined(words: Sequence[int]) -> int:
-    """One integer, the first word lowest."""
+    """Combine 64-bit words into one integer, with the first word in the lowest bits."""
     return sum((word & MASK) << (WORD * i) for i, word in enumerate(words))

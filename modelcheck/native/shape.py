@@ -1,4 +1,4 @@
-"""What a kernel is made for, and the sizes that follow."""
+"""The parameters for which the search kernel is compiled, and the sizes derived from them."""
 
 from __future__ import annotations
 
@@ -23,21 +23,21 @@ def _power_of_two_at_most(number: int) -> int:
 
 @frozen
 class Tuning:
-    """Sizes and switches. None is a default for the width of the state.
+    """Tuning parameters of the search kernel. None selects a default for the width of the state.
 
-    A sanity build makes everything small and every hash bad: all results must be the same.
+    Tests use `SANITY`, with tiny sizes and a bad hash function, and expect identical results.
 
-    buffer     successors that are looked up together, at least 2
-    block      indices a thread reserves at once, a power of two
-    segment    states in a segment of the arena, a power of two and at least `block`
-    recent     how many states a thread remembers to have looked up, a power of two; 0 is none
-    short      a table of fewer slots has short indices
-    tag_bits   of the hash beside a long index, 1 to 24
-    same_hash  every state has the same hash
-    direct     a state of fewer than 64 bits may itself be the table's entry
-    lines      of the first table
-    listed     a group of at most so many renamings is tried in full
-    wide       states of so many words, or more, are compressed
+    buffer     the number of successors that are looked up in one batch, at least 2
+    block      the number of state indices that a thread reserves at once, a power of two
+    segment    the number of states in a segment of the arena, a power of two and at least `block`
+    recent     the size of each thread's cache of recently seen states, a power of two; 0 for none
+    short      a hash table with fewer slots than this uses short indices
+    tag_bits   the number of hash bits stored beside a long index, 1 to 24
+    same_hash  give every state the same hash
+    direct     allow a state of fewer than 64 bits to be the hash table's entry itself
+    lines      the number of cache lines in the initial hash table
+    listed     a symmetry group with at most this many renamings is tried exhaustively
+    wide       states with at least this many words are compressed
     """
 
     buffer: int | None = None
@@ -66,21 +66,22 @@ SANITY = Tuning(
     listed=0,
     wide=2,
 )
-"""Everything collides, nothing has room."""
+"""A tuning for tests, in which all hashes collide and all buffers are tiny."""
 
 
 @frozen
 class Shape:
-    """What a kernel is made for.
+    """The model-dependent sizes and options for which the search kernel is compiled.
 
-    words       of a state
-    bits        of a state that may be 1, counted from the lowest of the first word
-    hits        how many events the model's functions report
-    actions     how many counts `step` keeps
-    limits      how many of these, the last ones, count states at a limit and not steps
-    constraint  whether states may lie outside
-    arrives     the model's `@arrive` completes a state before anybody looks at it
-    dictionaries  if states are compressed, the words of a value in each
+    words         the length of a packed state in words
+    bits          the number of low bits of a state that may be nonzero
+    hits          the number of events that the model's functions can report
+    actions       the number of counters that `step` keeps
+    limits        how many of these counters, the last ones, count states at a limit and not steps
+    constraint    true if the model has a constraint, which states may fail to satisfy
+    arrives       true if the model's `@arrive` completes each state before it is used
+    dictionaries  the length in words of a value in each compression dictionary; None if states
+                  are not compressed
     """
 
     words: int
@@ -96,36 +97,39 @@ class Shape:
 
     @property
     def compressed(self) -> bool:
+        """True if states are stored in compressed form."""
         return self.dictionaries is not None
 
     @property
     def stored_words(self) -> int:
+        """The length of a stored state in words, after any compression."""
         return STORED_WORDS if self.compressed else self.words
 
     @property
     def stride(self) -> int:
-        """Bytes of a stored state."""
+        """The size of a stored state in bytes."""
         return _WORD_BYTES * self.stored_words
 
     @property
     def direct(self) -> bool:
-        """The table holds the states themselves, plus 1; it does not know their indices."""
+        """True if the hash table holds the states themselves (plus 1) instead of their indices."""
         return self.tuning.direct and self.words == 1 and self.bits < 64
 
     @property
     def buffer(self) -> int:
-        """Entries of a batch."""
+        """The number of successor states that are looked up in one batch."""
         if self.tuning.buffer is not None:
             return self.tuning.buffer
         return min(256 if self.compressed else 1024, max(64, _BUFFER_BYTES // self.stride))
 
     @property
     def block(self) -> int:
+        """The number of state indices that a thread reserves at once."""
         return min(self.tuning.block, self.segment)
 
     @property
     def segment(self) -> int:
-        """States in a segment of the arena."""
+        """The number of states in one segment of the arena that stores them."""
         if self.tuning.segment is not None:
             return self.tuning.segment
         size = _SEGMENT_BYTES // 2 if self.compressed else _SEGMENT_BYTES
@@ -133,38 +137,39 @@ class Shape:
 
     @property
     def segment_bits(self) -> int:
+        """The base-2 logarithm of the number of states in an arena segment."""
         return self.segment.bit_length() - 1
 
     @property
     def segment_bytes(self) -> int:
-        """In whole pages, with the spare word behind the last state."""
+        """The size of an arena segment in bytes: whole pages, with a spare word at the end."""
         return -(-(self.segment * self.stride + _WORD_BYTES) // _PAGE_BYTES) * _PAGE_BYTES
 
     @property
     def recent(self) -> int:
-        """Entries of the memory of recent states."""
+        """The number of entries in each thread's cache of recently seen states."""
         if self.tuning.recent is not None:
             return self.tuning.recent
         return _power_of_two_at_most(max(16, _RECENT_BYTES // self.recent_stride))
 
     @property
     def recent_stride(self) -> int:
-        """Bytes of an entry of that memory: the state, and its hash unless it is short."""
+        """The bytes per entry in the cache of recent states: the state, and usually its hash."""
         return _WORD_BYTES if self.direct and not self.symmetry else self.stride + _WORD_BYTES
 
     @property
     def counts_length(self) -> int:
-        """The words of a search's counts: see `Thread` in `search.h`."""
+        """The length in words of a search's array of counters: see `Thread` in `search.h`."""
         return (self.actions + 2) * self.symmetry.count_words
 
     @property
     def hit_words(self) -> int:
-        """The length of an array with a byte for each event."""
+        """The length in words of the `hits` array, which has one byte for each event."""
         return self.hits // _WORD_BYTES + 1
 
     @property
     def constants(self) -> dict[str, int]:
-        """The values of the kernel's `extern const`s."""
+        """The values of the C kernel's `extern const` parameters, by name."""
         return {
             "WORDS": self.words,
             "STORED_WORDS": self.stored_words,
@@ -185,6 +190,6 @@ class Shape:
         }
 
     def allocate_reports(self, context: Struct) -> tuple[memoryview, Words]:
-        """Give a struct the `hits` and `counts` into which the model reports."""
+        """Allocate a kernel struct's `hits` and `counts` arrays, which the model's code fills."""
         hits = as_bytes(context.allocate("hits", self.hit_words))
         return hits[: self.hits], context.allocate("counts", self.actions)

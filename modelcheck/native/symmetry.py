@@ -1,4 +1,4 @@
-"""Which members a search may rename, and the group of these renamings for the kernel."""
+"""Symmetry reduction: finds the sorts whose members may be permuted, and builds their group."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from modelcheck.native.kernel.abi import C, struct
 
 @frozen
 class Symmetry:
-    """The sorts whose members are renamed; false if there is none.
+    """The sorts whose members are permuted by symmetry reduction. False if there are none.
 
-    The kernel numbers the members of all these sorts through.
+    The kernel numbers the members of all these sorts consecutively.
 
-    in_history  those of them that a history of calls and returns may name
+    in_history  the sorts among them whose members can occur in a history of calls and returns
     """
 
     sorts: tuple[Sort, ...] = ()
@@ -34,25 +34,29 @@ class Symmetry:
 
     @property
     def members(self) -> int:
+        """The total number of members of all symmetric sorts."""
         return sum(map(cardinality, self.sorts))
 
     @property
     def count_words(self) -> int:
-        """Of a count of states or steps: one word more than the size of the group takes."""
+        """The words in a counter of states or steps: one more than the group's size needs.
+
+        Without symmetry a counter is one word.
+        """
         size = prod(factorial(cardinality(sort)) for sort in self.sorts)
         return -(-size.bit_length() // 64) + bool(self)
 
     def numbers(self, sort: Sort) -> range:
-        """The kernel's numbers for the members of a sort."""
+        """Return the range of numbers that the kernel uses for the members of a sort."""
         first = sum(map(cardinality, self.sorts[: self.sorts.index(sort)]))
         return range(first, first + cardinality(sort))
 
     def changes(self, type_: Type) -> bool:
-        """Whether a renaming may change a value of the type."""
+        """Return true if permuting the symmetric sorts can change a value of the type."""
         return any(sort in self.sorts for sort in sorts_in(type_))
 
     def members_in(self, type_: Type, value: Value) -> list[Member]:
-        """Those that a value names, each once."""
+        """List the members of symmetric sorts that occur in a value, each once."""
         found: dict[Member, int] = {}
         renamed(type_, value, lambda member: found.setdefault(member, member[1]))
         return [member for member in found if member[0] in self.sorts]
@@ -62,7 +66,7 @@ NO_SYMMETRY = Symmetry()
 
 
 def symmetry_of(model: Model) -> Symmetry:
-    """The sorts in the state that have several members, as far as the kernel has room."""
+    """Choose the sorts to use for a model's symmetry reduction, up to the kernel's member limit."""
     types = (type_ for each in model.variables for type_ in (each.owner.key, each.type) if type_)
     fixed, found = set(_fixed_sorts(model)), NO_SYMMETRY
     for sort in dict.fromkeys(chain.from_iterable(map(sorts_in, types))):
@@ -76,7 +80,7 @@ _Marker = CallOperation | ReturnOperation | AbandonOperation
 
 
 def _history_sorts(model: Model) -> Iterator[Sort]:
-    """Those of callers, and those that an object holds, takes or answers."""
+    """Yield the sorts of callers, and of the objects' variables, parameters and results."""
     if model.history is None:
         return
     markers = (each for each in walk(model.actions) if isinstance(each, _Marker))
@@ -89,16 +93,16 @@ def _history_sorts(model: Model) -> Iterator[Sort]:
 
 
 def _fixed_sorts(model: Model) -> Iterator[Sort]:
-    """Those over which a loop calls or returns: it does so in the order of the members."""
+    """Yield the sorts over which a loop calls or returns. The order of their members matters."""
     for loop in member_loops(model.actions):
         if any(isinstance(each, _Marker) for each in walk(loop)):
             yield from (sort for each in loop.binders for sort in sorts_in(each.type))
 
 
 class Group:
-    """The kernel's `Group`: all renamings that leave the `pinned` members as they are.
+    """The kernel's symmetry group: all permutations of members that leave `pinned` ones fixed.
 
-    listed  a group of at most this size is tried in full, which is quicker than sorting members
+    listed  a group of at most this size is tried exhaustively, which is faster than sorting members
     """
 
     def __init__(self, symmetry: Symmetry, pinned: Collection[Member], listed: int) -> None:

@@ -21,13 +21,13 @@ R = TypeVar("R")
 
 _TICK_SECONDS = 0.05
 _STACK_BYTES = 1 << 22
-"""What native code needs of it is known and small; the default is taken from scarce addresses."""
+"""The stack size of a thread. Native code needs little, and address space may be scarce."""
 
 
 def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
-    """A pool whose threads all run, and how many they are: fewer where there is no room for more.
+    """Start a pool of up to `wanted` threads, and return it with the number that could start.
 
-    Raises MemoryError if there is none for even one.
+    Raises MemoryError if not even one thread can start.
     """
     share_one_heap()
     pool = ThreadPoolExecutor(max_workers=wanted, thread_name_prefix=name)
@@ -35,7 +35,7 @@ def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
     before = threading.stack_size(_STACK_BYTES)
     try:
         for _ in range(wanted):
-            # A pool starts a thread only if none is idle: each waits until all are there.
+            # A pool starts a thread only if none is idle, so keep each busy until all exist.
             pool.submit(everybody.wait)
             started += 1
     except (RuntimeError, MemoryError) as error:
@@ -49,7 +49,7 @@ def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
 
 
 class ThreadPool:
-    """A fixed number of threads; fewer than wanted where there is no room for more.
+    """A pool of threads for cancellable native calls; smaller than requested if memory is short.
 
     stop  called to make native code return soon
     tick  called about 20 times a second while native code runs, in the thread that waits
@@ -67,7 +67,7 @@ class ThreadPool:
         self.cancellation = Cancellation()
 
     def run(self, calls: Sequence[Callable[[], int]]) -> list[Status]:
-        """The results of the calls, each made in a thread of its own.
+        """Run kernel calls in parallel, one per thread, and return their statuses.
 
         Raises OutOfTime if a call was cancelled. If the wait is interrupted, the calls are
         cancelled before the exception goes on.
@@ -75,7 +75,7 @@ class ThreadPool:
         return list(map(Status, self.results(calls)))
 
     def results(self, calls: Sequence[Callable[[], R]]) -> list[R]:
-        """As `run`, for calls with any result."""
+        """Run calls in parallel, one per thread, and return their results. Raises as `run`."""
         futures: list[Future[R]] = []
         try:
             for call in calls:
@@ -87,7 +87,7 @@ class ThreadPool:
                     self._tick()
         except BaseException:
             self.cancellation.cancel()
-            # Again, if the first request came between two calls.
+            # Repeat the request to stop, because one that arrives between two calls is lost.
             while any(not future.done() for future in futures):
                 self._stop()
                 wait(futures, _TICK_SECONDS)
@@ -95,7 +95,7 @@ class ThreadPool:
         return [future.result() for future in futures]
 
     def map(self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
-        """The results of short calls, in order. The threads work a little ahead of the caller."""
+        """Yield `function(item)` for each item in order. The threads work a few items ahead."""
         futures = deque[Future[R]]()
         try:
             for item in items:
@@ -119,11 +119,12 @@ class ThreadPool:
         return futures.popleft().result()
 
     def close(self) -> None:
+        """Wait for running calls to finish, and shut the threads down."""
         self._pool.shutdown()
 
 
 def stoppable(function: NativeFunction, *, polls: bool = False) -> NativeFunction:
-    """A function that runs a model's code, made to raise OutOfTime when its work is to end.
+    """Wrap a native function that runs a model's code, so that it raises OutOfTime if cancelled.
 
     In a thread of a pool, the pool's cancellation ends it. In any other thread `poll` does, and so
     does Ctrl-C, if `polls` is given.

@@ -1,4 +1,4 @@
-"""The kernel's structs and enums for Python, read from its C source."""
+"""Python bindings for the kernel's structs and enums, parsed from its C source."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _CODE = re.sub(r"/\*.*?\*/", "", _SOURCE, flags=re.DOTALL)
 _STRUCTS = {name: body for body, name in re.findall(r"typedef struct {([^}]*)} (\w+);", _CODE)}
 
 CHECKSUM = str(zlib.crc32(" ".join(_CODE.split()).encode()))
-"""Of the C code. With bitcode of other code, Python would write to the wrong fields."""
+"""The checksum of the kernel's C code. With stale bitcode, Python would write the wrong fields."""
 
 C = SimpleNamespace(
     **{
@@ -29,50 +29,51 @@ C = SimpleNamespace(
         for position, (name, value) in enumerate(re.findall(r"(\w+)(?: = (\w+))?", body))
     }
 )
-"""The constants of all enums: `C.LINE_SLOTS`. An enum gives all its values, or none."""
+"""The constants of all C enums, as in `C.LINE_SLOTS`. An enum must give all its values or none."""
 
 
 class Status(IntEnum):
-    """Why a kernel function returns."""
+    """The status code with which a kernel function returns."""
 
     DONE = C.DONE
     STOPPED = C.STOPPED
     NEED_CAPACITY = C.NEED_CAPACITY
     CROWDED = C.CROWDED
-    """The table could not grow in place, and must be filled anew."""
+    """The hash table could not grow in place, and must be rebuilt."""
     EVENT = C.EVENT
-    """A random walk has met an event that is not known."""
+    """A random walk has hit an event that was not seen before."""
     NEED_STARTS = C.NEED_STARTS
     """A random walk needs the list of initial states."""
 
 
 class Struct(ctypes.Structure):
-    """A struct of the kernel. Its fields are ints, and it owns the arrays that they point to."""
+    """A C struct of the kernel. Its fields are integers, and it owns the arrays they point to."""
 
     __slots__ = ("_arrays",)  # so a misspelt field is an error
 
     @property
     def address(self) -> int:
+        """The memory address of the struct, for passing to machine code."""
         return ctypes.addressof(self)
 
     @property
     def bytes(self) -> int:
-        """Its size, with its arrays."""
+        """The size in bytes of the struct and the arrays that it owns."""
         return sum(map(ctypes.sizeof, (self, *self._arrays.values())))
 
     def allocate(self, field: str, words: int) -> memory.Words:
-        """Point a field at so many new words, all zero. Raises OutOfMemory."""
+        """Allocate an array of zeroed words, and point a field at it. Raises OutOfMemory."""
         return self.point(field, memory.allocate(words))
 
     def point(self, field: str, array: memory.Words) -> memory.Words:
-        """Point a field at an array, and keep that alive."""
+        """Point a field at an existing array, and keep the array alive with the struct."""
         self._arrays[field] = array
         setattr(self, field, ctypes.addressof(array))
         return array
 
 
 def struct(name: str, **fields: int) -> Struct:
-    """A new struct; the fields that are not given are zero. Raises OutOfMemory."""
+    """Allocate the kernel's C struct `name`; fields not given are zero. Raises OutOfMemory."""
     kind = _class_of(name)
     made = kind.from_buffer(memory.allocate(ctypes.sizeof(kind) // 8))
     made._arrays = {}

@@ -1,7 +1,7 @@
-"""Compiles the kernel to bitcode: `python -m modelcheck.native.kernel.build`.
+"""Compiles the C kernel to LLVM bitcode: `python -m modelcheck.native.kernel.build`.
 
-It takes clang 14. LLVM reads older bitcode, but not newer, and one version gives the same bytes
-everywhere.
+This needs clang 14. LLVM reads older bitcode but not newer, and a fixed version produces the same
+bytes everywhere.
 """
 
 from __future__ import annotations
@@ -17,17 +17,17 @@ CLANG = "clang-14"
 PARTS = sorted(path.stem for path in FOLDER.glob("*.c"))
 
 WARNINGS = "-Wall -Wextra -Werror -Wno-unused-parameter -Wno-static-in-inline"
-# Loops wait for the optimiser that knows their lengths and the processor.
+# Loops are optimised at run time, when their trip counts and the processor are known.
 _OPTIONS = (
     "-O2 -DBITCODE -mavx512f -nostdlibinc -fno-pic -fno-strict-aliasing -fno-builtin-bcmp"
     " -fno-unroll-loops -fno-vectorize -fno-slp-vectorize -fno-asynchronous-unwind-tables"
 )
 _UNPORTABLE = re.compile(r' "[\w-]+"(="[^"]*")?(?=.* }$)|, !llvm\.loop !\d+|^!llvm\..*', re.M)
-"""Attributes that name the processor, hints for loops, and the compiler's version."""
+"""Matches the IR to remove: processor attributes, loop hints and the compiler's version."""
 
 
 def bitcode(part: str) -> bytes:
-    """A part, for any 64-bit little-endian processor. Raises CalledProcessError."""
+    """Compile `part`.c to bitcode for any 64-bit little-endian CPU. Raises CalledProcessError."""
     text = _UNPORTABLE.sub("", _clang(f"-S {_OPTIONS} {WARNINGS} {part}.c").decode())
     text = text.replace("= { }", "= { nounwind }")
     return _clang("-c -Xclang -disable-llvm-passes -x ir -", text.encode())

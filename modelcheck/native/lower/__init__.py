@@ -1,6 +1,9 @@
-"""Lowers a model to LLVM IR. The functions here take a `Context`.
+"""Lowers a model to LLVM IR.
 
-From the bottom up: `bits`, `parts`, `ranks`, `values` and `collections` work on values; `domains`,
-`containers` and `terms` evaluate terms; `writes`, `updates` and `steps` build successors; `program`
-puts the module together.
+Nearly every function takes a `Context`, and emits instructions into its current function. The
+values, operands and flags that it returns stand for results at run time.
+
+From the bottom up: `bits`, `parts`, `enumeration`, `values` and `collections` operate on values;
+`domains`, `collection_terms`, `union_terms` and `terms` evaluate expressions; `writes`, `updates`
+and `steps` build successor states; `program` assembles the module.
 """

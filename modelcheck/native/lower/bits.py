@@ -1,7 +1,7 @@
-"""Reads and writes the bits of values.
+"""Emits code that reads and writes the bits of packed values.
 
-Memory is read eight bytes at a time from any byte, so at most 57 bits from any
-bit. Whoever holds values leaves a spare word behind them.
+Memory is read eight bytes at a time from any byte, so one load yields at least 57 bits from any bit
+offset. Every buffer of values must therefore end with a spare word.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _UNROLLED_WORDS = 8
 
 
 def code_of(c: Context, value: Value) -> Operand:
-    """The bits of a small value."""
+    """Emit the packed bit pattern of a value of at most 64 bits."""
     if isinstance(value, Memory):
         return read_bits(c, value.base, value.offset, width(value.type))
     match value.type:
@@ -41,7 +41,7 @@ def code_of(c: Context, value: Value) -> Operand:
 
 
 def from_code(c: Context, type_: Type, code: Operand) -> Word:
-    """The small value that has these bits."""
+    """Emit code that decodes a packed bit pattern of at most 64 bits into a value."""
     match type_:
         case Bool():
             return Word(type_, c.f.truth(code))
@@ -52,7 +52,7 @@ def from_code(c: Context, type_: Type, code: Operand) -> Word:
 
 
 def constant_value(c: Context, type_: Type, value: Plain) -> Value:
-    """A value that is known now."""
+    """Convert a Python value that is known at compile time into a lowered constant."""
     bits = width(type_)
     if bits <= WORD:
         return from_code(c, type_, signed(pack(type_, value)))
@@ -60,7 +60,7 @@ def constant_value(c: Context, type_: Type, value: Plain) -> Value:
 
 
 def constant_bits(c: Context, code: int, bits: int) -> str:
-    """A table with these bits, and a spare word."""
+    """Add a constant table that holds the given bits and a spare word; return its name."""
     words = -(-bits // WORD) + 1
     return c.module.table(unpack(f"<{words}q", code.to_bytes(8 * words, "little")))
 
@@ -69,14 +69,14 @@ def constant_bits(c: Context, code: int, bits: int) -> str:
 
 
 def read_value(c: Context, base: str, offset: Operand, type_: Type, hint: str = "v") -> Value:
-    """The value at a bit offset."""
+    """Emit a read of the value of `type_` at a bit offset. A wide value is not copied."""
     if not is_small(type_):
         return Memory(type_, base, offset)
     return from_code(c, type_, read_bits(c, base, offset, width(type_), hint))
 
 
 def read_bits(c: Context, base: str, offset: Operand, bits: int, hint: str = "v") -> Operand:
-    """At most 64 bits from any bit on."""
+    """Emit a read of at most 64 bits at any bit offset from `base`."""
     f = c.f
     if bits == 0:
         return 0
@@ -96,7 +96,7 @@ def read_bits(c: Context, base: str, offset: Operand, bits: int, hint: str = "v"
 
 
 def word_at(c: Context, base: str, offset: Operand, bits: int, index: Operand) -> Operand:
-    """Word `index` of so many bits from any bit on; behind the last bit it is zero."""
+    """Emit a read of word `index` of a `bits`-wide field at any offset, padded with zeros."""
     f = c.f
     full, rest = divmod(bits, WORD)
     at = f.add(offset, f.shl(index, 6))
@@ -114,7 +114,7 @@ def word_at(c: Context, base: str, offset: Operand, bits: int, index: Operand) -
 
 
 def each_word(c: Context, words: int, body: Callable[[Operand], None]) -> None:
-    """`body(index)` for each of so many words; written out where they are few."""
+    """Emit `body(index)` for each of `words` word indices: unrolled if few, else as a loop."""
     if words <= _UNROLLED_WORDS:
         for index in range(words):
             body(index)
@@ -125,7 +125,7 @@ def each_word(c: Context, words: int, body: Callable[[Operand], None]) -> None:
 def over_words(
     c: Context, words: int, first: Operand, step: Callable[[Operand, Operand], Operand]
 ) -> Operand:
-    """What `step(index, result so far)` makes of all words, beginning with `first`."""
+    """Emit a fold over word indices: `result = step(index, result)`, starting with `first`."""
     f, result = c.f, first
     if words <= _UNROLLED_WORDS:
         for index in range(words):
@@ -143,7 +143,7 @@ def _at_byte(c: Context, base: str, offset: Operand) -> tuple[str, Operand]:
 
 
 def offset_of(c: Context, first: int, stride: int, slot: Operand) -> Operand:
-    """The bit at which copy number `slot` begins."""
+    """Emit the bit offset `first + slot * stride` of one copy of a variable."""
     return c.f.add(c.f.mul(slot, stride), first)
 
 
@@ -151,7 +151,7 @@ def offset_of(c: Context, first: int, stride: int, slot: Operand) -> Operand:
 
 
 def write_value(c: Context, base: str, offset: Operand, value: Value) -> None:
-    """Put a value at a bit offset, over what is there."""
+    """Emit a write of a value at a bit offset, replacing the bits that are there."""
     if isinstance(value, Memory) and not is_small(value.type):
         copy_bits(c, base, offset, value.base, value.offset, width(value.type))
     else:
@@ -159,7 +159,7 @@ def write_value(c: Context, base: str, offset: Operand, value: Value) -> None:
 
 
 def write_bits(c: Context, base: str, offset: Operand, bits: int, code: Operand) -> None:
-    """Put at most 64 bits at a bit offset, over what is there."""
+    """Emit a write of at most 64 bits at a bit offset, replacing the bits that are there."""
     f = c.f
     if bits == 0:
         return
@@ -195,7 +195,7 @@ def _replace(c: Context, pointer: str, shift: int, bits: int, code: Operand) -> 
 def copy_bits(
     c: Context, to: str, to_offset: Operand, base: str, offset: Operand, bits: int
 ) -> None:
-    """Any number of bits, over what is there; the two places do not overlap."""
+    """Emit a copy of any number of bits between two places that do not overlap."""
     f = c.f
     constant = isinstance(to_offset, int) and isinstance(offset, int)
     if constant and bits <= _UNROLLED_WORDS * WORD:
@@ -228,7 +228,7 @@ def _copy_part(
 
 
 def new_buffer(c: Context, type_: Type) -> str:
-    """Zeroed room for a wide value, and a spare word."""
+    """Allocate a zeroed stack buffer for a value of the type, with a spare word."""
     words = -(-width(type_) // WORD) + 1
     cell = c.f.alloca(words, "wide")
     zero_words(c, cell, words)
@@ -236,7 +236,7 @@ def new_buffer(c: Context, type_: Type) -> str:
 
 
 def zero_words(c: Context, base: str, words: int) -> None:
-    """Clear words."""
+    """Emit code that sets `words` words at `base` to zero."""
     f = c.f
     if words <= _UNROLLED_WORDS:
         for i in range(words):
@@ -246,7 +246,7 @@ def zero_words(c: Context, base: str, words: int) -> None:
 
 
 def clearing(c: Context, base: str, words: int) -> str:
-    """The instruction that clears words."""
+    """Return the text of one instruction that zeroes `words` words, without emitting it."""
     if words == 1:
         return f"store i64 0, ptr {base}, align 8"
     name = c.module.declare(
@@ -256,7 +256,7 @@ def clearing(c: Context, base: str, words: int) -> str:
 
 
 def assemble(c: Context, type_: Type, parts: list[tuple[int, Value]]) -> Value:
-    """A value from its parts and the bits at which they begin."""
+    """Emit code that builds a packed value from (bit offset, component) pairs."""
     if is_small(type_):
         code: Operand = 0
         for offset, value in parts:
@@ -269,7 +269,7 @@ def assemble(c: Context, type_: Type, parts: list[tuple[int, Value]]) -> Value:
 
 
 def extract(c: Context, value: Value, offset: Operand, type_: Type) -> Value:
-    """The part of a value that begins at a bit."""
+    """Emit a read of the component of type `type_` at a bit offset within a value."""
     f = c.f
     if isinstance(value, Memory):
         return read_value(c, value.base, f.add(value.offset, offset), type_)
@@ -281,7 +281,7 @@ def extract(c: Context, value: Value, offset: Operand, type_: Type) -> Value:
 
 
 def phi_of(c: Context, type_: Type, arms: list[tuple[Value, str]]) -> Value:
-    """One of several values of a type, by the block from which control came."""
+    """Emit phi nodes that merge values of one type from (value, predecessor block) pairs."""
     f = c.f
     if not arms:
         return placeholder(c, type_)
@@ -296,12 +296,12 @@ def phi_of(c: Context, type_: Type, arms: list[tuple[Value, str]]) -> Value:
         return Memory(type_, wide[0][0].base, wide[0][0].offset)
     bases = ", ".join(f"[ {arm.base}, %{block} ]" for arm, block in wide)
     offset = f.phi([(arm.offset, block) for arm, block in wide])
-    # Both phis stand at the head of the block: the offset's may have been a constant.
+    # Phis must come first in a block. The offset emitted either a phi or nothing.
     return Memory(type_, f.value(f"phi ptr {bases}", "base"), offset)
 
 
 def placeholder(c: Context, type_: Type) -> Value:
-    """Some value, where control never comes."""
+    """Return a dummy value of the type, for use in unreachable code."""
     type_ = _closed(type_)
     if isinstance(type_, Bool):
         return Word(BOOL, False)
@@ -311,7 +311,7 @@ def placeholder(c: Context, type_: Type) -> Value:
 
 
 def _closed(type_: Type) -> Type:
-    """A type of the same form that has a width."""
+    """Return a type of the same structure with all bounds filled in, so that it has a width."""
     match type_:
         case Option(item):
             return Option(_finite(item))
@@ -335,11 +335,13 @@ def _finite(type_: Type) -> Type:
 
 
 class Cells:
-    """Room for values of a type, by default for one."""
+    """Stack storage in generated code for `rows` values of one type.
+
+    The storage is not cleared, since that would be repeated in every iteration of a loop.
+    """
 
     def __init__(self, c: Context, type_: Type, rows: int = 1) -> None:
         self.c, self.type = c, type_
-        # Not cleared: that would happen in every pass of the loop.
         self.words = 1 if isinstance(placeholder(c, type_), Word) else width(type_) // WORD + 2
         self._base = c.f.alloca(rows * self.words, "kept")
 
@@ -347,6 +349,7 @@ class Cells:
         return self.c.f.word(self._base, self.c.f.mul(row, self.words))
 
     def put(self, value: Value, row: Operand = 0) -> None:
+        """Emit a store of a value into the given row."""
         c, to = self.c, self._row(row)
         if isinstance(value, Word) and not isinstance(value.type, Bool):
             c.f.store(value.operand, to)
@@ -356,6 +359,7 @@ class Cells:
             write_value(c, to, 0, value)
 
     def get(self, row: Operand = 0) -> Value:
+        """Emit a load of the value in the given row."""
         c, type_, base = self.c, self.type, self._row(row)
         empty = placeholder(c, type_)
         if not isinstance(empty, Word):

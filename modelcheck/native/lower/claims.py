@@ -1,5 +1,7 @@
-"""Code that liveness needs: predicates for given values of their names, and steps that say which
-fairness instance takes them.
+"""Generates the code for liveness checking: state predicates, and steps that report fairness.
+
+A predicate is compiled for fixed values of its bound names. Each step reports the fairness instance
+that takes it.
 """
 
 from __future__ import annotations
@@ -27,16 +29,16 @@ from modelcheck.native.lower.steps import instance_words
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 Names: TypeAlias = Mapping[str, tuple[Type, core.Value]]
-"""Bound names that do not change, with their values."""
+"""The type and constant value of each bound name."""
 
 
 @frozen(eq=False)
 class Predicate:
-    """Something that is true or false of a state, or has no value.
+    """A state predicate to compile for liveness checking, with values for its bound names.
 
-    invariant  broken where it is false, without value where it has none
+    invariant  the predicate as an invariant: violated where it is false, undefined where it is
     names      the values of the names that are bound around it
-    through    it speaks of states as this refinement's abstract model sees them
+    through    if given, the predicate is evaluated in this refinement's abstract state
     """
 
     invariant: Invariant
@@ -45,12 +47,12 @@ class Predicate:
 
 
 def key_words(model: Model) -> int:
-    """The most words that the arguments of an instance take."""
+    """Return the largest number of words in the arguments of any fairness instance."""
     return max((instance_words(action) for action in model.actions), default=0)
 
 
 def without_faults(model: Model) -> Model:
-    """The model with its faults never enabled, and so with the same states."""
+    """Return a copy of the model whose faults are never enabled, with the same state layout."""
     never = (Guard(Truth(False)),)
     actions = tuple(
         evolve(action, binders=(), body=never, process=None) if action.fault else action
@@ -68,9 +70,9 @@ def lower_claims(
     fair: bool = False,
     detailed: bool = False,
 ) -> Program:
-    """Code of the model with its properties, then the predicates, in the place of properties.
+    """Lower a model to LLVM IR, with the predicates appended to its properties as invariants.
 
-    fair  its steps call `@fair`, see `kernel/components.c`
+    fair  make each step call `@fair`; see `kernel/components.c`
 
     Raises Unsupported.
     """
@@ -100,7 +102,10 @@ def lower_claims(
 
 @contextmanager
 def _mapped(c: Context, layout: Layout, function: str) -> Iterator[str]:
-    """The abstract state. If there is none the block is skipped: the refinement reports that."""
+    """Emit the mapping to the abstract state, and yield a pointer to that state.
+
+    If the mapping fails, the block's code is skipped. The refinement check reports the failure.
+    """
     f, own = c.f, c.layout
     state = f.alloca(layout.words + 1, "mapped")
     f.store(0, f.word(state, layout.words))
@@ -121,7 +126,7 @@ def _constant(c: Context, type_: Type, value: core.Value) -> Value:
 
 
 def _bounded(type_: Type, values: Sequence[Any]) -> Type:
-    """The type with room for these values: a set without a bound has a bit for every element."""
+    """Bound the type's collections to fit `values`. An unbounded set needs a bit per element."""
     match type_:
         case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
             inner = _bounded(element, [item for each in values for item in each])

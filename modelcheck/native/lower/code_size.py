@@ -1,4 +1,4 @@
-"""Estimates the size of a term's code, to decide what to unroll."""
+"""Estimates the size of an expression's generated code, to decide which loops to unroll."""
 
 from __future__ import annotations
 
@@ -29,14 +29,17 @@ _MANY = 1 << 40
 
 
 class Weights:
-    """Weights of terms, statements and binders, each found once; keyed by identity."""
+    """A memoising estimator of code size ("weight") for expressions, statements and binders.
+
+    unrolled  count a loop's body once for each iteration, and not just once
+    """
 
     def __init__(self, *, unrolled: bool = True) -> None:
         self._unrolled = unrolled
         self._known: dict[int, tuple[Any, int]] = {}
 
     def of(self, node: Any) -> int:
-        """About how many operations it has, its `let`s and effects written out."""
+        """Estimate the number of operations in a node, with its `let`s and effects inlined."""
         if isinstance(node, tuple):
             return min(_MANY, sum(map(self.of, node)))
         if not _is_code(node.__class__):
@@ -64,7 +67,7 @@ class Weights:
                 return 1 + sum(map(self.of, children(node)))
 
     def chosen(self, binders: Any, inside: int) -> int:
-        """The weight of what is done for every choice of the binders."""
+        """Estimate the size of nested loops over the binders, around a body of size `inside`."""
         total = inside
         for binder in reversed(binders):
             each = 1 + total + (0 if binder.where is None else self.of(binder.where))
@@ -80,7 +83,7 @@ def _is_code(kind: Any) -> bool:
 
 
 def most_values(domain: Any) -> int:
-    """The most values that a domain can go through; _MANY where that is not known."""
+    """Return an upper bound on the number of values in a binder's domain; 2^40 if unknown."""
 
     match domain:
         case Values(Universe(of)):
@@ -98,7 +101,7 @@ def most_values(domain: Any) -> int:
 
 
 def most_elements(type_: Type) -> int:
-    """The most elements that a collection of the type can have."""
+    """Return an upper bound on the size of a collection of the type; 2^40 if unknown."""
     match type_:
         case Set(element, bound):
             try:

@@ -1,4 +1,4 @@
-"""Lowers terms over collections, with the operations of `collections`."""
+"""Lowers expressions over sets, bags, sequences and maps, using the operations of `collections`."""
 
 from __future__ import annotations
 
@@ -98,6 +98,7 @@ from modelcheck.source import Span
 
 
 def container_term(c: Context, term: Any, scope: Scope) -> Value:
+    """Emit code that evaluates an expression that builds or queries a collection or a map."""
     match term:
         case SetOf(items) | BagOf(items) | SeqOf(items):
             return _literal(c, term, items, scope)
@@ -187,6 +188,7 @@ def _collect(c: Context, term: Collect, scope: Scope) -> Value:
 
 
 def is_member(c: Context, element: Term, collection: Term, scope: Scope) -> Flag:
+    """Emit code that evaluates the expression `element in collection`."""
     value = c.evaluate(c, element, scope)
     if isinstance(collection, Universe):
         return _fits(c, value, collection.of)
@@ -198,6 +200,7 @@ def _fits(c: Context, value: Value, type_: Type) -> Flag:
 
 
 def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
+    """Emit a test that a collection contains more than half of the values of a type."""
     f, members = c.f, c.evaluate(c, term.members, scope)
     total = cardinality(term.of)
     assert isinstance(members.type, Set | Bag | Seq)
@@ -253,7 +256,7 @@ def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) 
 
 
 def _at(c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | None) -> Value:
-    """`s[i]`"""
+    """Emit `sequence[index]`, counted from 1, which is undefined outside the sequence."""
     f, length = c.f, length_of(c, sequence)
     outside = f.icmp("uge", f.sub(index, 1), length)
     undefined_if(
@@ -282,12 +285,12 @@ def _clamped(c: Context, number: Operand, length: Operand) -> Operand:
 
 
 def _most_chosen(domain: Domain, scope: Scope) -> int:
-    """The most values that a domain goes through."""
+    """Return an upper bound on the size of a domain, using the actual types of bound names."""
     match domain:
         case Values(SetOf(items)):
             return len(items)
         case Values(Name(name)) if name in scope.names:
-            # What a `let` is given may be smaller than what it takes.
+            # The argument of a `let` may have a smaller capacity than its parameter declares.
             return most_of(scope.names[name].type)
         case _:
             return most_values(domain)

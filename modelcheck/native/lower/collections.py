@@ -1,7 +1,7 @@
-"""Operations on lowered collections: membership, union, slices and the like.
+"""Emits operations on lowered collections: membership, union, slices and the like.
 
-Sets over few values are bit sets. Other sets and bags are lists in canonical
-order: an element is inserted at its place, which costs the list's length.
+Sets over few values are bit sets. Other sets and bags are lists in canonical order, so an insertion
+takes time linear in the list's length.
 """
 
 from __future__ import annotations
@@ -60,9 +60,10 @@ from modelcheck.native.record import words_of
 def insert_sorted(
     c: Context, base: str, count: str, to: Set | Bag, element: Value, *, distinct: bool
 ) -> None:
-    """An element into the list in a buffer, at its place; nothing if it is there already.
+    """Emit an insertion into the sorted list in a buffer.
 
-    count  a cell with the list's length, which must be below its capacity
+    count     a cell with the list's length, which must be below its capacity
+    distinct  skip the insertion if the element is already present
     """
     f, at = c.f, c.f.alloca(hint="at")
     length = f.load(count)
@@ -97,26 +98,26 @@ def insert_sorted(
 
 
 def _append(c: Context, base: str, count: str, to: Set | Bag, element: Value) -> None:
-    """An element to the end of the list in a buffer."""
+    """Emit code that appends an element to the list in a buffer."""
     at = c.f.load(count)
     put_element(c, base, to, at, retype(c, element, to.element))
     c.f.store(c.f.add(at, 1), count)
 
 
 def element_in(c: Context, base: str, to: Set | Bag | Seq, index: Operand) -> Value:
-    """An element of the list that is being put together in a buffer."""
+    """Emit a read of element `index` of the list under construction in a buffer."""
     return element_at(c, Memory(to, base, 0), index)
 
 
 def empty_list(c: Context, to: Set | Bag | Seq) -> tuple[str, str]:
-    """A buffer and a cell for its length."""
+    """Allocate an empty list to build; return its buffer and the cell that holds its length."""
     base, count = new_buffer(c, to), c.f.alloca(hint="count")
     c.f.store(0, count)
     return base, count
 
 
 def finish_list(c: Context, base: str, count: str, to: Set | Bag | Seq) -> Value:
-    """The list that was put together; a copy, if the same code may run again."""
+    """Emit code that completes the list built in a buffer, and return it as a value."""
     return list_of(c, base, to, c.f.load(count))
 
 
@@ -124,7 +125,7 @@ def finish_list(c: Context, base: str, count: str, to: Set | Bag | Seq) -> Value
 
 
 def set_of(c: Context, element: Type, items: list[Value]) -> Value:
-    """`{a, b}`; the element's type has all of them."""
+    """Emit the set literal `{a, b}`. The type `element` must include every item."""
     to = set_type(element, len(items))
     items = [retype(c, item, element) for item in items]
     if not is_bit_set(to):
@@ -144,7 +145,7 @@ def set_of(c: Context, element: Type, items: list[Value]) -> Value:
 
 
 def bag_of(c: Context, element: Type, items: list[Value]) -> Value:
-    """`{a, b}` as a bag."""
+    """Emit the bag literal `{a, b}`, which keeps duplicates."""
     to = Bag(element, len(items))
     base, count = empty_list(c, to)
     for item in items:
@@ -153,7 +154,7 @@ def bag_of(c: Context, element: Type, items: list[Value]) -> Value:
 
 
 def as_bag(c: Context, members: Value) -> Value:
-    """A set as a bag, in which each element counts once."""
+    """Emit the conversion of a set to a bag in which each element occurs once."""
     type_ = members.type
     assert isinstance(type_, Set)
     to = Bag(type_.element, most_of(type_))
@@ -163,7 +164,7 @@ def as_bag(c: Context, members: Value) -> Value:
 
 
 def seq_of(c: Context, element: Type, items: list[Value]) -> Value:
-    """`[a, b]`"""
+    """Emit the sequence literal `[a, b]`."""
     to = Seq(element, len(items))
     base = new_buffer(c, to)
     for index, item in enumerate(items):
@@ -171,11 +172,11 @@ def seq_of(c: Context, element: Type, items: list[Value]) -> Value:
     return list_of(c, base, to, len(items))
 
 
-# --- questions ---
+# --- queries ---
 
 
 def contains(c: Context, collection: Value, element: Value) -> Flag:
-    """`x in C`"""
+    """Emit a test that a set, bag or sequence contains an element."""
     f, type_ = c.f, collection.type
     assert isinstance(type_, Set | Bag | Seq)
     if isinstance(type_, Set) and is_bit_set(type_):
@@ -203,7 +204,7 @@ def _has_bit(c: Context, collection: Value, type_: Set, element: Value) -> Flag:
 
 
 def bit_at(c: Context, collection: Value, index: Operand) -> Operand:
-    """1 if the bit is set, else 0."""
+    """Emit a read of bit `index` of a bit set, as 0 or 1."""
     f = c.f
     if isinstance(collection, Word):
         return f.and_(f.lshr(collection.operand, index), 1)
@@ -211,7 +212,7 @@ def bit_at(c: Context, collection: Value, index: Operand) -> Operand:
 
 
 def count_of(c: Context, collection: Value) -> Operand:
-    """The number of elements, with repeats."""
+    """Emit the number of elements in a collection, counting duplicates."""
     assert isinstance(collection.type, Set | Bag | Seq)
     if isinstance(collection.type, Set) and is_bit_set(collection.type):
         return bit_count(c, collection)
@@ -219,6 +220,7 @@ def count_of(c: Context, collection: Value) -> Operand:
 
 
 def is_empty(c: Context, collection: Value) -> Flag:
+    """Emit a test that a set, bag or sequence has no elements."""
     f = c.f
     if isinstance(collection, Word) and isinstance(collection.type, Set):
         return f.icmp("eq", collection.operand, 0)
@@ -226,7 +228,7 @@ def is_empty(c: Context, collection: Value) -> Flag:
 
 
 def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
-    """How often an item is in a list."""
+    """Emit the number of occurrences of an item in a bag or another list."""
     f, cell = c.f, c.f.alloca(hint="times")
     f.store(0, cell)
 
@@ -239,7 +241,7 @@ def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
 
 
 def extreme_of(c: Context, which: Literal["min", "max"], collection: Value) -> Value:
-    """The least or greatest number of a collection that is not empty."""
+    """Emit the minimum or maximum of a non-empty collection of numbers."""
     f, type_ = c.f, collection.type
     assert isinstance(type_, Set | Bag | Seq)
     if cardinality(type_.element) == 0:
@@ -256,7 +258,7 @@ def _extreme_bit(c: Context, which: Literal["min", "max"], collection: Value, ty
     f, words = c.f, words_of(type_)
 
     def extreme(index: Operand, result: Operand) -> Operand:
-        # The last word that has a bit counts.
+        # The last nonzero word visited wins, so `min` visits the words backwards.
         if which == "min":
             index = f.sub(words - 1, index)
         code = word_of(c, collection, index)
@@ -289,13 +291,13 @@ def _extreme_of_seq(
 
 
 def _union_type(a: Value, b: Value) -> Set:
-    """A type that has room for the elements of two sets."""
+    """Return a set type that can hold the elements of both sets."""
     assert isinstance(a.type, Set) and isinstance(b.type, Set)
     return set_type(join(a.type.element, b.type.element), most_of(a.type) + most_of(b.type))
 
 
 def is_subset(c: Context, a: Value, b: Value) -> Flag:
-    """Whether all elements of the one set are in the other."""
+    """Emit a test that every element of the set `a` is in the set `b`."""
     f = c.f
     to = _union_type(a, b)
     left, right = retype(c, a, to), retype(c, b, to)
@@ -328,7 +330,7 @@ def _all_in(c: Context, left: Value, right: Value) -> Flag:
 def combine(
     c: Context, operator: Literal["union", "minus", "intersect"], a: Value, b: Value
 ) -> Value:
-    """The set; of `minus` and `intersect` with the elements' joined type too."""
+    """Emit the union, difference or intersection of two sets, in a type that can hold both."""
     to = _union_type(a, b)
     if not is_bit_set(to):
         return _combine_lists(c, operator, a, b, to)
@@ -348,7 +350,7 @@ def combine(
 
 
 def _combine_lists(c: Context, operator: str, left: Value, right: Value, to: Set) -> Value:
-    """The elements of `left` are in order already, so they are only appended."""
+    """Emit a set operation into a list. `left` is already sorted, so its elements are appended."""
     f = c.f
     base, count = empty_list(c, to)
 
@@ -370,16 +372,16 @@ def _combine_lists(c: Context, operator: str, left: Value, right: Value, to: Set
 
 
 def bag_change(c: Context, to: Bag, old: Value, removed: list[Value], added: list[Value]) -> Value:
-    """The bag without what is removed (as far as it is there), and with what is added.
+    """Emit the bag `old` minus the bags in `removed`, plus the bags in `added`.
 
-    `to` has room for all that may be in it.
+    Removing an element that is absent has no effect. The type `to` must be able to hold the result.
     """
     f = c.f
     base, count = empty_list(c, to)
 
     def keep(i: str) -> None:
         element = element_at(c, old, i)
-        # The occurrences before this one are already gone if that many are removed.
+        # Removals take the first occurrences: keep this one if enough equal ones precede it.
         before = f.alloca(hint="before")
         f.store(0, before)
 
@@ -413,7 +415,7 @@ def bag_change(c: Context, to: Bag, old: Value, removed: list[Value], added: lis
 
 
 def slice_of(c: Context, sequence: Value, start: Operand, stop: Operand) -> Value:
-    """Elements from `start` (from 0) to below `stop`, both inside the sequence."""
+    """Emit the subsequence from `start` (from 0) to below `stop`, both within the sequence."""
     f, type_ = c.f, sequence.type
     assert isinstance(type_, Seq)
     base = new_buffer(c, type_)
@@ -425,6 +427,7 @@ def slice_of(c: Context, sequence: Value, start: Operand, stop: Operand) -> Valu
 
 
 def concat(c: Context, a: Value, b: Value) -> Value:
+    """Emit the concatenation of two sequences."""
     assert isinstance(a.type, Seq) and isinstance(b.type, Seq)
     f = c.f
     to = Seq(join(a.type.element, b.type.element), capacity(a.type) + capacity(b.type))
@@ -445,7 +448,7 @@ def concat(c: Context, a: Value, b: Value) -> Value:
 
 
 def all_bits(c: Context, to: Set) -> Value:
-    """The set of all values of its element's type."""
+    """Return the constant bit set that contains every value of its element type."""
     count = width(to)
     if count <= WORD:
         ones = low_bits(count)
@@ -454,7 +457,7 @@ def all_bits(c: Context, to: Set) -> Value:
 
 
 def most_of(collection: Type) -> int:
-    """The most elements of a collection in a register or memory."""
+    """Return the largest number of elements that a lowered collection of the type can hold."""
     assert isinstance(collection, Set | Bag | Seq)
     if isinstance(collection, Set) and is_bit_set(collection):
         count = cardinality(collection.element)
@@ -463,7 +466,7 @@ def most_of(collection: Type) -> int:
 
 
 def length_type(collection: Type) -> Range:
-    """The type of a collection's size."""
+    """Return the integer range of the possible sizes of a collection type."""
     return Range(0, most_of(collection))
 
 

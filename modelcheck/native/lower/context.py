@@ -1,4 +1,4 @@
-"""What the functions of the lowering share while they write the code of one model."""
+"""The state shared by all lowering functions while they generate the code of one model."""
 
 from __future__ import annotations
 
@@ -22,19 +22,20 @@ from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 @define(eq=False)
 class Context:
-    """The first argument of nearly every function here.
+    """The code generator's state for one model, passed to nearly every lowering function.
 
-    level           how much the code will be optimised; at 0 loops are not unrolled
-    detailed        the code writes a record of each step and failure: see `native.record`
-    evaluate, branch_on  those of `terms`, for the modules that it imports
-    f               the function that is being written
+    level           the optimisation level; at 0 only very small loops are unrolled
+    detailed        the code writes a record of each step and failure: see `native/record.py`
+    evaluate        `terms.evaluate`, for the modules that cannot import it without a cycle
+    branch_on       `terms.branch_on`, likewise
+    f               the function that is being generated
     fair            steps report their fairness instances
-    symmetry        the sorts whose members are renamed
-    histories       None if the model claims nothing of its calls
-    depth           of the `let`s that are being inlined
-    property_names  the functions of step properties, each written once
+    symmetry        the sorts whose members are permuted
+    histories       None if the model has no consistency claim about its calls
+    depth           the nesting depth of the `let`s that are being inlined
+    property_names  the names of the functions generated so far for step properties
 
-    The rest is collected for `Program`.
+    The remaining fields are collected for `Program`.
     """
 
     model: Model
@@ -56,22 +57,22 @@ class Context:
     result_types: dict[int, Type] = Factory(dict)
     may_meet: set[ErrorKind] = Factory(set)
     at_limits: Sequence[str] = ()
-    """Cells of `@step`, which become 1 where a limit is reached: see `Stats.at_limits`."""
+    """Stack cells of `@step`, set to 1 when a limit is reached: see `Stats.at_limits`."""
     argument_words: int = 0
     result_words: int = 0
     payload_words: int = 0
 
     @property
     def reduces(self) -> bool:
-        """Whether the code is for a search that stores representatives."""
+        """True if the code is for a search that applies symmetry reduction."""
         return bool(self.symmetry) and not self.fair and not self.detailed
 
 
 @contextmanager
 def dry_run(c: Context, scope: Scope) -> Iterator[Scope]:
-    """Code that is written meanwhile is thrown away: to learn the types of values.
+    """Discard the code emitted inside the `with` block, which runs only to learn value types.
 
-    Use the scope that this yields. A failure in the other one would end the real block.
+    Use the yielded scope. A failure in the original scope would terminate the real basic block.
     """
     kept, sites = c.f, len(c.sites)
     c.f, mark = kept.draft(), kept.mark()

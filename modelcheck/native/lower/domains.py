@@ -1,7 +1,7 @@
-"""Going through the values of a domain, unrolled where that is little code, else in a loop.
+"""Emits iteration over the values of a binder's domain: unrolled if small, else as a loop.
 
-In an unrolled pass the bound name is a constant (or, for a dynamic set, a
-constant under a test of its bit), so places and guards are constants too.
+In an unrolled iteration the bound name is a constant (for a set that is only known at run time, a
+constant under a test of its bit), so offsets and guards fold to constants too.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from modelcheck.native.lower.values import are_equal, retype
 
 _LITTLE = 40
 _MUCH = 600
-"""The most weight of what is unrolled at one binder, in code wanted at once and in fast code."""
+"""The largest weight unrolled at one binder: `_LITTLE` without optimisation, `_MUCH` with it."""
 
 Body = Callable[[Scope], None]
 
 
 def evaluate_number(c: Context, term: Term, scope: Scope) -> Operand:
-    """The value of a number."""
+    """Emit code that evaluates an integer expression, and return the result as an i64 operand."""
     value = c.evaluate(c, term, scope)
     assert isinstance(value, Word)
     return value.operand
@@ -48,9 +48,10 @@ def each_choice(
     *,
     occurrences: bool = False,
 ) -> None:
-    """The body for every choice of the binders, first binder slowest.
+    """Emit nested loops that run `body` for every choice of the binders, the first outermost.
 
-    inside  the weight of the body
+    inside       the weight (estimated code size) of the body
+    occurrences  visit an element of a bag or sequence once per occurrence, and not just once
     """
     if not binders:
         body(scope)
@@ -68,13 +69,16 @@ def each_choice(
 
 
 def weight_of_pass(c: Context, binders: Sequence[Binder], inside: int) -> int:
-    """Of the code for one value of the first binder, around a body of the weight `inside`."""
+    """Estimate the code size of one iteration of the first binder, around a body of `inside`."""
     where = binders[0].where
     return 1 + c.weights.chosen(binders[1:], inside) + (c.weights.of(where) if where else 0)
 
 
 def apply_where(c: Context, binder: Binder, scope: Scope, otherwise: str) -> Scope:
-    """Go on where the binder's `where` holds, with the names that its pattern binds."""
+    """Emit a binder's `where` filter, and return the scope with the names its pattern binds.
+
+    Control jumps to `otherwise` if the filter is false.
+    """
     if binder.where is not None:
         holds = c.f.label("where")
         c.branch_on(c, binder.where, scope, holds, otherwise)
@@ -93,9 +97,9 @@ def each_value(
     *,
     occurrences: bool = False,
 ) -> None:
-    """The body for every value of a domain, in its order.
+    """Emit code that runs `body` for every value of a domain, in the domain's order.
 
-    weight  of the body, with all loops in it
+    weight  the estimated code size of the body, including its loops
     """
     if is_long(c, most_values(domain) * weight):
         body = partial(_after_poll, c, body, weight)
@@ -161,6 +165,11 @@ def each_member(
     *,
     occurrences: bool,
 ) -> None:
+    """Emit code that runs `body` for each element of a collection, unrolled if that is small.
+
+    weight       the estimated code size of the body
+    occurrences  visit an element of a bag or sequence once per occurrence, and not just once
+    """
     f, type_ = c.f, collection.type
     assert isinstance(type_, Set | Bag | Seq)
     if isinstance(type_, Set) and is_bit_set(type_):
@@ -190,7 +199,7 @@ def each_member(
 def _jump_if_earlier(
     c: Context, collection: Value, element: Value, index: Operand, seen: str
 ) -> None:
-    """To `seen` if an equal element stands before the position."""
+    """Emit a jump to `seen` if an equal element occurs before position `index`."""
     f = c.f
     if isinstance(collection.type, Bag):
         before = f.label("before")
@@ -255,7 +264,11 @@ def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight
 
 
 def _loop_over_subsets(c: Context, whole: Operand, to: Set, body: Callable[[Value], None]) -> None:
-    """In canonical order: grow by the next greater member, else step the last but one on."""
+    """Emit a loop over the subsets of a bit set, in canonical order.
+
+    The next subset adds the next greater member. If there is none, it drops the last member and
+    advances the one before.
+    """
     f = c.f
     cell = f.alloca(hint="subset")
     f.store(0, cell)
@@ -281,7 +294,7 @@ def _loop_over_subsets(c: Context, whole: Operand, to: Set, body: Callable[[Valu
 
 
 def _top(c: Context, code: Operand) -> Operand:
-    """The highest bit alone; 0 of 0."""
+    """Emit a word with only the highest set bit of `code`; 0 if `code` is 0."""
     f = c.f
     position = f.highest_bit(code)
     bit = f.shl(1, f.and_(position, 63))
@@ -289,7 +302,7 @@ def _top(c: Context, code: Operand) -> Operand:
 
 
 def _above(c: Context, code: Operand) -> Operand:
-    """All bits above the highest one; all bits for 0."""
+    """Emit a mask of all bits above the highest set bit of `code`; all bits if `code` is 0."""
     f = c.f
     top = _top(c, code)
     # -(2 * top) has exactly the bits above; for top = 2^63 it is 0, as it should be.

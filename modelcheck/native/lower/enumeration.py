@@ -1,10 +1,10 @@
-"""The position of a value among all of its type, and the value at a position.
+"""Emits ranking and unranking: between a value and its position among the values of its type.
 
-A type has at most a million values wherever this is asked: keys, elements that have a bit each,
-and values that are gone through.
+This is only used for types of at most a million values: map keys, the elements of bit sets, and
+types that are iterated over.
 
-The lists of a type are ascending where their first different elements are. So before a list come,
-for each of its elements, the list that ends there, and all that go on with a smaller one.
+Lists are ordered lexicographically. So for each element of a list, the lists that precede it are
+the prefix that ends before that element, and all lists that continue it with a smaller element.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ _MOST_IN_TABLE = 4096
 
 
 def rank_of(c: Context, value: Value) -> Operand:
-    """The position of a value among all of its type."""
+    """Emit the position of a value in the canonical order of all values of its type."""
     f, type_ = c.f, value.type
     if is_dense(type_):
         return code_of(c, value)
@@ -78,7 +78,7 @@ def rank_of(c: Context, value: Value) -> Operand:
         case Set() | Bag() | Seq():
             return _rank_of_list(c, value, type_)
         case _:
-            return 0  # Nothing: control never comes here.
+            return 0  # The type is Nothing, so this code is unreachable.
 
 
 def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
@@ -92,7 +92,7 @@ def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
 
 
 def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
-    """A number that depends on the form."""
+    """Emit `of(variant)` for the variant that a union value has at run time."""
     assert isinstance(value.type, Union)
     f, forms = c.f, value.type.forms
     tag = tag_of(c, value)
@@ -105,7 +105,7 @@ def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
             before = result
             result = f.choose(here, lambda form=form: of(form), lambda before=before: before)  # type: ignore[misc]
         elif form > 0:
-            # The fields' bits are there whatever the form: no branch is needed to read them.
+            # The fields' bits can be read safely whatever the variant, so no branch is needed.
             result = f.select(here, of(form), result)
     return result
 
@@ -140,14 +140,14 @@ def _rank_of_list(c: Context, value: Value, type_: Set | Bag | Seq) -> Operand:
     return f.load(rank)
 
 
-# --- back ---
+# --- unranking ---
 
 
 def unrank(c: Context, type_: Type, index: Operand) -> Value:
-    """The value at a position among all of its type; the position must be one."""
+    """Emit the value at position `index` among the values of a type. The index must be valid."""
     f = c.f
     if isinstance(index, int) and not 0 <= index < cardinality(type_):
-        return placeholder(c, type_)  # control never comes here
+        return placeholder(c, type_)  # this code is unreachable
     if isinstance(index, int) and cardinality(type_) <= _MOST_IN_TABLE:
         return constant_value(c, type_, values_of(type_)[index])
     if is_dense(type_):
@@ -156,7 +156,7 @@ def unrank(c: Context, type_: Type, index: Operand) -> Value:
         case Nothing():
             return placeholder(c, type_)
         case Option(item) if is_small(type_):
-            # With a branch: for `none` the item has no position to be looked up.
+            # This needs a branch: for `none`, the item's position would be out of range.
             chosen = f.choose(
                 f.icmp("eq", index, 0),
                 lambda: 0,
@@ -185,7 +185,7 @@ def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Opera
 
 
 def looked_up(c: Context, type_: Type, index: Operand) -> Value:
-    """As `unrank`, from a table where the type has few values."""
+    """Emit the value at position `index` of a type, from a lookup table if the type is small."""
     if cardinality(type_) > _MOST_IN_TABLE:
         match type_:
             case Map():
@@ -249,10 +249,10 @@ def _unrank_list(c: Context, type_: Set | Bag | Seq, index: Operand) -> Value:
 
 
 class _Lists:
-    """The lists that go on where one has come to.
+    """A cursor over a list's prefix, which counts the lists that extend the prefix.
 
-    length  a cell: how many elements it has
-    least   a cell: the rank of the least element that may follow
+    length  a cell with the number of elements in the prefix
+    least   a cell with the rank of the least element that may follow
     """
 
     def __init__(self, c: Context, type_: Set | Bag | Seq) -> None:
@@ -267,13 +267,13 @@ class _Lists:
         f.store(0, self.least)
 
     def before(self, element: Operand) -> Operand:
-        """How many lists go on with an element of a lower rank."""
+        """Emit the number of lists that continue the prefix with a rank below `element`."""
         f = self._f
         row = f.mul(f.load(self.length), self._elements + 1)
         return f.fetch(self._table, f.add(row, element))
 
     def last_within(self, most: Operand) -> Operand:
-        """The last element before which there are at most so many lists."""
+        """Emit the greatest element rank for which `before` is at most `most`, by binary search."""
         f, found = self._f, 0
         result: Operand = found
         for power in reversed(range(self._elements.bit_length())):
@@ -283,6 +283,7 @@ class _Lists:
         return result
 
     def go_on(self, element: Operand) -> None:
+        """Emit code that extends the prefix by the element with this rank."""
         f = self._f
         f.store(f.add(f.load(self.length), 1), self.length)
         if isinstance(self._type, Bag):
@@ -293,9 +294,9 @@ class _Lists:
 
 @lru_cache(maxsize=256)
 def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, ...]:
-    """For each length of a list, and each element: how many go on there with one before it."""
+    """Build the table for `_Lists.before`: one row per prefix length, one column per element."""
     rows: list[int] = []
-    # How many lists there are from an element on, of those that are one shorter.
+    # For each rank, the number of possible tails that use no element of a lower rank.
     tails = [1] * (elements + 1)
     for _ in range(longest):
         match type_:
@@ -312,7 +313,7 @@ def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, 
 
 
 def _bases(forms: tuple[Form, ...]) -> list[int]:
-    """The rank of the first value of each form, and how many values there are."""
+    """Return the rank of each variant's first value, followed by the total number of values."""
     bases = [0]
     for form in forms:
         count = 1

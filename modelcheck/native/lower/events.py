@@ -1,4 +1,4 @@
-"""The numbers of the events that machine code reports."""
+"""Numbers the events that machine code reports: violations, errors, deadlock and coverage."""
 
 from __future__ import annotations
 
@@ -11,22 +11,22 @@ from modelcheck.results.outcome import Coverage
 
 
 class Events:
-    """The events that code reports, numbered: bytes of `hits`.
+    """The numbering of the events that machine code reports, as indices into the `hits` array.
 
-    violated, or witnessed  0 .. P-1, by the property's position in the model
-    JUDGING   + kind: an error while a new state was judged
-    EXPANDING + kind: an error in a guard, or in `stops when`
-    STEPPING  + kind: an error in a step, or in a property of a step
-    DEADLOCK
-    SAID      three for each line: it had something to choose, its condition was true, and it was
-              false without its condition
-    UNCLEAR   + property: it had no value somewhere
-    INITIAL   + kind: an error in `init`
+    0 .. P-1            the property at this position in the model is violated, or has a witness
+    checking + kind     a runtime error while the properties of a new state were checked
+    expanding + kind    a runtime error in a guard, or in `stops when`
+    stepping + kind     a runtime error in a step, or in a step property
+    deadlock            a deadlock
+    coverage            three for each line of a property: it had values to quantify over, its
+                        premise was true, and it was false without its premise
+    unclear + property  the property was undefined somewhere
+    initial + kind      a runtime error in `init`
     """
 
     def __init__(self, properties: Sequence[Property]) -> None:
         count = len(properties)
-        # What is owed is known for every state when the search has ended.
+        # Liveness needs no events: its coverage is computed from the graph after the search.
         self.lines = [() if isinstance(each, Liveness) else lines_of(each) for each in properties]
         self._by_step = [isinstance(each, StepProperty) for each in properties]
         self._before = [0, *accumulate(map(len, self.lines))]
@@ -40,11 +40,11 @@ class Events:
         self.count = self.initial + 4
 
     def of_line(self, number: int, index: int) -> int:
-        """The first of the three events of a line of a property."""
+        """Return the first of the three coverage events of line `index` of property `number`."""
         return self.coverage + 3 * (self._before[number] + index)
 
     def coverage_of(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Coverage, ...]:
-        """What came up of the lines of a property, of which something has been judged."""
+        """Return the coverage of each line of a property, from the events that were hit."""
         lines = enumerate(self.lines[number])
         return tuple(self._said(number, index, line, was_hit) for index, line in lines)
 
@@ -56,7 +56,7 @@ class Events:
         if line.triggered is not None:
             triggered = was_hit(event + 1)
         elif line.chosen is None and not self._by_step[number]:
-            triggered = True  # some state is always judged, but perhaps no step
+            triggered = True  # some state is always checked, but perhaps no step
         else:
             triggered = was_hit(event)
         return Coverage(chosen, triggered, line.stronger is None or was_hit(event + 2))

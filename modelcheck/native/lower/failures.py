@@ -1,4 +1,4 @@
-"""Code for evaluation errors: `range`, `capacity` and `undefined`."""
+"""Emits the checks for runtime errors in expressions: `range`, `capacity` and `undefined`."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def fail_here(
     span: Span | None,
     shown: Sequence[Value] = (),
 ) -> None:
-    """Here evaluation ends without a value."""
+    """Emit an unconditional runtime error, which ends the evaluation and the current block."""
     if c.f.reachable:
         types = tuple(value.type for value in shown)
         scope.fail(Site(kind, describe, span, None, types), shown)
@@ -48,14 +48,17 @@ def undefined_if(
     span: Span | None,
     shown: Sequence[Value] = (),
 ) -> None:
-    """Go on where it is not `wrong`."""
+    """Emit a check that fails with an `undefined` error if the flag `wrong` is true."""
     bail_out_if(c, wrong, lambda: fail_here(c, scope, "undefined", describe, span, shown))
 
 
 def checked_value(
     c: Context, value: Value, to: Type, scope: Scope, what: str, verb: str, span: Span | None
 ) -> Value:
-    """The value in the type; else the clause says that `what` `verb` something outside."""
+    """Emit the conversion of a value to type `to`, with a runtime error if it does not fit.
+
+    `what` and `verb` start the error message, as in "`x` of `f`" and "would be".
+    """
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
         def describe(shown: Sequence[Any]) -> Failure:
@@ -69,7 +72,7 @@ def checked_value(
 
 
 def slot_of(c: Context, key: Type, index: Value, scope: Scope, span: Span | None) -> Operand:
-    """The position of an index among the values of a key's type; undefined if it is none."""
+    """Emit the position of `index` among the values of a key type; undefined if it is outside."""
     index_type = index.type
 
     def misfit(kind: str, number: Operand, explain: Explain) -> None:

@@ -1,9 +1,8 @@
 """Hoists guards out of the loops over arguments that they do not depend on.
 
-A guard is asked as soon as the names in it are bound. It must not overtake what may
-end without a value: then a failure that the meaning reports would go unseen. So it
-stays behind guards, domains and `where`s that may fail, and stays where it is if it
-may fail itself.
+A guard is evaluated as soon as its names are bound. It must not move ahead of anything that may
+fail, because it could then hide a runtime error that the reference engine reports. So it stays
+after guards, domains and `where` filters that may fail, and does not move if it may fail itself.
 """
 
 from __future__ import annotations
@@ -24,9 +23,10 @@ from modelcheck.model.visit import walk
 
 @frozen(eq=False)
 class Hoisted:
-    """
-    before  for each binder, the conditions to be asked before its values are gone through
-    rest    the statements that stay
+    """An action's guards, split into those hoisted out of parameter loops and the rest.
+
+    before  for each binder, the conditions to evaluate before the loop over its values
+    rest    the statements that stay inside all loops
     """
 
     before: tuple[tuple[Term, ...], ...]
@@ -34,7 +34,10 @@ class Hoisted:
 
 
 def hoist_guards(action: Action, guards: Sequence[Statement]) -> Hoisted:
-    """Which conditions of the guards go where; guards after a `let` stay."""
+    """Move each conjunct of an action's guards ahead of the parameter loops it does not need.
+
+    Guards after a `let` are not moved.
+    """
     binders = action.binders
     before: list[list[Term]] = [[] for _ in binders]
     rest: list[Statement] = []
@@ -57,7 +60,7 @@ def hoist_guards(action: Action, guards: Sequence[Statement]) -> Hoisted:
 
 
 def _place(condition: Term, bound: Sequence[set[str]], steady: Sequence[bool]) -> int | None:
-    """The first binder that the condition may precede; None if there is none."""
+    """Return the first binder that the condition may precede; None if there is none."""
     names = {each.name for each in walk(condition, called=False) if isinstance(each, Name)}
     place: int | None = None
     for number in range(len(bound) - 1, -1, -1):

@@ -1,10 +1,10 @@
-"""A model with a mapping to an abstract one, as code.
+"""Generates the code of a refinement mapping, from a model's states to those of an abstract model.
 
-    i64 @map(ptr s, ptr out)   the state as the abstract model sees it, at `out`. 0 if all is
-                               well; 1 if a value is outside its type there; 2 and more if a term
-                               has no value, 2 + k for an error of kind k
+    i64 @map(ptr s, ptr out)   writes the abstract state for `s` to `out`. Returns 0 on success,
+                               1 if a value is outside its abstract type, and 2 + k if an
+                               expression fails with a runtime error of kind k
 
-What is at `out` counts only after 0. Cost: of each term once, for each member of its group.
+`out` is valid only if the result is 0. Each expression is evaluated once per member of its group.
 """
 
 from __future__ import annotations
@@ -33,14 +33,17 @@ _WEIGHT = 8
 
 
 def abstract_of(each: Refinement) -> Model:
-    """The abstract model as steps are compared with it: faults unbounded, and so without their
-    counters in its states; nothing is judged."""
+    """Return a refinement's abstract model in the form that steps are compared with.
+
+    Its faults are unbounded, so its states have no fault counters. It has no properties, no
+    `stops when` and no constraint.
+    """
     actions = tuple(evolve(action, at_most=None, counter=None) for action in each.abstract.actions)
     return evolve(each.abstract, actions=actions, properties=(), stops=None, constraint=None)
 
 
 def evaluated(each: Refinement) -> Invariant:
-    """An invariant that holds, and has no value where the mapping has none."""
+    """Build an invariant that is never false, but is undefined where the refinement mapping is."""
     parts: list[Term] = []
     for variable, (name, term) in zip(each.abstract.variables, each.mapping, strict=True):
         part: Term = Let("mapped", term, Truth(True), type=Truth(True).type)
@@ -53,7 +56,7 @@ def evaluated(each: Refinement) -> Invariant:
 
 
 def lower_mapped(model: Model, each: Refinement, level: int) -> tuple[Program, Layout]:
-    """The model's code, and the layout of the states to which `@map` leads. Raises Unsupported."""
+    """Lower a model with its `@map`; also return the abstract layout. Raises Unsupported."""
     abstract = layout_of(abstract_of(each))
     c = context_of(evolve(model, properties=()), level)
     map_function(c, each, abstract)
@@ -61,11 +64,11 @@ def lower_mapped(model: Model, each: Refinement, level: int) -> tuple[Program, L
 
 
 def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:
-    """Write the function that maps a state."""
+    """Generate the LLVM function that maps a state to the refinement's abstract state."""
     heading = f"i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
     f = c.f = Function(c.module, heading)
 
-    # A state without a value is an error even where some other value does not fit.
+    # Go on after a value that does not fit, because a later runtime error takes priority.
     misfits = f.alloca(hint="misfits")
     f.store(0, misfits)
 
@@ -96,7 +99,7 @@ def map_function(c: Context, each: Refinement, abstract: Layout, function: str =
 def _put_mapped(
     c: Context, entry: Entry, rank: int | str, term: Term, scope: Scope, misfits: str
 ) -> None:
-    """The value of a term where the abstract state has it."""
+    """Emit code that evaluates an expression and writes it into the abstract state."""
     f = c.f
     end = f.label("mapped")
 

@@ -1,7 +1,7 @@
-"""Lowers `call`, `return` and `abandon`, which extend the history.
+"""Lowers the `call`, `return` and `abandon` statements, which extend the history of operations.
 
-A state has the number of its history; the successor's is replaced at every
-marker, in the order of the text.
+A state holds the number of its history. Each of these statements updates that number in the
+successor, in source order.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from modelcheck.source import Span
 
 
 def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Step) -> None:
-    """`call reg.write(v) by c`"""
+    """Emit a statement such as `call reg.write(v) by c`, which adds a call to the history."""
     histories = c.histories
     if histories is None:
         return
@@ -50,7 +50,7 @@ def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Ste
 
 
 def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step: Step) -> None:
-    """`return v by c`: what the step returns is kept, too."""
+    """Emit `return v by c`, which saves the step's result and adds a return to the history."""
     f, histories = c.f, c.histories
     value = None if statement.value is None else evaluate(c, statement.value, scope)
     caller = None
@@ -73,7 +73,7 @@ def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step:
 
 
 def abandon_operation(c: Context, statement: AbandonOperation, scope: Scope, step: Step) -> None:
-    """`abandon c`"""
+    """Emit `abandon c`, which records in the history that a caller gives up its operation."""
     if c.histories is not None:
         caller = _caller(c, statement.caller, scope)
         marker = c.histories.abandon(caller.type)
@@ -81,10 +81,10 @@ def abandon_operation(c: Context, statement: AbandonOperation, scope: Scope, ste
 
 
 def _caller(c: Context, term: Term, scope: Scope) -> Value:
-    """Who calls, in the type of the term, so that a caller is one value everywhere."""
+    """Evaluate a caller in the expression's own type, so that it is one value everywhere."""
     value = retype(c, evaluate(c, term, scope), term.type)
     if isinstance(term.type, Range | Int) and isinstance(value.type, Range | Int):
-        # To `retype`, ranges with the same numbers are one; to a history, their names count.
+        # `retype` treats ranges with equal bounds as one type, but a history compares their names.
         return evolve(value, type=evolve(value.type, declared=term.type.declared))
     return value
 
@@ -117,7 +117,7 @@ def _keep_result(
 def ask_history(
     c: Context, histories: Histories, marker: int, values: Sequence[Value], state: str
 ) -> Operand:
-    """What `@history` answers for the history of a state."""
+    """Emit a call of `@history`, which returns the number of a state's history after an event."""
     entry = c.layout.entries[c.model.history_position]
     before = read_bits(c, state, entry.offset, entry.stride, "history")
     count = histories.words(marker)
@@ -137,7 +137,7 @@ def _follow(
     scope: Scope,
     step: Step,
 ) -> Operand:
-    """The answer: the number of the history after the event, and more above it."""
+    """Emit code that advances the successor's history by an event; return `@history`'s result."""
     f = c.f
     entry = c.layout.entries[c.model.history_position]
     after = ask_history(c, histories, marker, values, step.out)

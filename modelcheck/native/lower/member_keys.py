@@ -1,4 +1,4 @@
-"""Code for the keys by which `kernel/symmetry.c` sorts members.
+"""Generates the functions that compute the keys by which `kernel/symmetry.c` sorts members.
 
 `own` is exact: if two members have equal keys, exchanging them changes none of the variables that
 it covers. `links` hashes all other variables. Neither may depend on the names of members.
@@ -43,11 +43,11 @@ from modelcheck.native.symmetry import Symmetry
 
 _MULTIPLIER = signed(0x9E3779B97F4A7C15)
 _MOST_ELEMENTS = 1024
-"""Of a set whose elements are gone through to find columns."""
+"""The widest bit set whose possible elements are examined to find columns."""
 
 
 class _Column(NamedTuple):
-    """Bits that member m of the sort has to itself, from `offset + m * stride` on."""
+    """A bit field per member of a sort: that of member m starts at `offset + m * stride`."""
 
     sort: Sort
     offset: int
@@ -56,7 +56,7 @@ class _Column(NamedTuple):
 
 
 def symmetry_functions(c: Context) -> None:
-    """All that `kernel/symmetry.c` calls."""
+    """Generate all model-specific functions that `kernel/symmetry.c` calls."""
     columns, single, linked = list[_Column](), list[Entry](), list[tuple[Entry, Type | None]]()
     for entry, key in changed_entries(c):
         if key is None:
@@ -74,17 +74,17 @@ def symmetry_functions(c: Context) -> None:
     _links_function(c, linked)
     rename_state_function(c)
     rename_process_function(c)
-    # The number of a history must not be hashed: it depends on names.
+    # A history counts as a link, but is not hashed: its number depends on the members' names.
     count = len(linked) + len(c.symmetry.in_history)
     c.module.declare("LINKED", f"@LINKED = constant i64 {count}")
     c.module.parts.append("symmetry")
 
 
-# --- what a member has to itself ---
+# --- exact keys: bits that belong to one member ---
 
 
 def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | None:
-    """All bits of a value that a renaming changes; None unless each belongs to one member."""
+    """Split the bits that a renaming changes into columns; None unless each has one member."""
     if isinstance(type_, Map):
         first, second = entry_offset(type_, 0), entry_offset(type_, 1)
         return _entry_columns(symmetry, type_, offset + first, second - first)
@@ -111,7 +111,7 @@ def _entry_columns(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> l
 
 
 def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
-    """Of a type that a renaming changes: whether no value has two places for a member."""
+    """Return true if no value of the type holds two members. A renaming must affect the type."""
     match type_:
         case Option(item):
             return _names_at_most_one(symmetry, item)
@@ -153,7 +153,7 @@ def _add_to(c: Context, cell: str, number: Operand) -> None:
     c.f.store(c.f.add(c.f.load(cell), number), cell)
 
 
-# --- what links members ---
+# --- hashed keys: variables that relate members ---
 
 
 def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None:
@@ -173,7 +173,7 @@ def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None
 
 
 def _credit(c: Context, around: Operand, role: Operand, *values: Value) -> None:
-    """Add a hash of an element or an entry, and of where it stands, to each member in it."""
+    """Add a hash of an element or map entry, and of its context, to each of its members' keys."""
     whole = _mix(c, around, role, *(_hash(c, each) for each in values))
     for number, each in enumerate(values):
         _credit_members(c, c.f.add(whole, number), each)
@@ -191,7 +191,7 @@ def _credit_members(c: Context, around: Operand, value: Value) -> None:
 
 
 def _hash(c: Context, value: Value) -> Operand:
-    """Of a value with colours in the place of members."""
+    """Emit a hash of a value in which each member is replaced by its colour."""
     f, type_ = c.f, value.type
     if not c.symmetry.changes(type_):
         if is_small(type_):
@@ -219,7 +219,10 @@ def _mix(c: Context, *words: Operand) -> Operand:
 
 
 def _each_part(c: Context, value: Value, body: Callable[..., None]) -> None:
-    """`body(role, part)`; of a map `body(role, key, entry)`. No renaming changes a role."""
+    """Emit `body(role, part)` for each component of a value; `body(role, key, entry)` for a map.
+
+    A role identifies the component's position in a way that no renaming changes.
+    """
     f, type_ = c.f, value.type
 
     def fields(form: int, count: int) -> None:

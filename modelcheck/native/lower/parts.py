@@ -1,4 +1,4 @@
-"""Accessors and constructors of packed values: tags, fields, elements, entries."""
+"""Emits accessors and constructors of packed values: tags, fields, elements and map entries."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ from modelcheck.native.record import words_of
 
 
 def tag_of(c: Context, value: Value) -> Operand:
-    """The number of a union value's form."""
+    """Emit a read of a union value's tag, which is the number of its variant."""
     assert isinstance(value.type, Union)
     bits = tag_width(value.type)
     if is_dense(value.type):
@@ -69,14 +69,14 @@ def _cut_bits(c: Context, value: Value, offset: int, bits: int) -> Operand:
 
 
 def field_of(c: Context, value: Value, form: int, index: int) -> Value:
-    """A field of a union value that is known to have the form."""
+    """Emit a read of field `index` of a union value that is known to have variant `form`."""
     assert isinstance(value.type, Union)
     offset = field_offsets(value.type, form)[index]
     return extract(c, value, offset, value.type.forms[form].fields[index].type)
 
 
 def make_form(c: Context, union: Union, form: int, fields: list[Value]) -> Value:
-    """A union value; the fields have the types of the form's."""
+    """Emit a union value of variant `form`, from fields that already have the right types."""
     if is_dense(union):
         return Word(union, form)
     offsets = field_offsets(union, form)
@@ -85,7 +85,7 @@ def make_form(c: Context, union: Union, form: int, fields: list[Value]) -> Value
 
 
 def is_present(c: Context, value: Value) -> Flag:
-    """Whether an option has an item."""
+    """Emit a test that an option value is not `none`."""
     assert isinstance(value.type, Option)
     if is_dense(value.type):
         return c.f.icmp("ne", code_of(c, value), 0)
@@ -94,7 +94,7 @@ def is_present(c: Context, value: Value) -> Flag:
 
 
 def item_of(c: Context, value: Value) -> Value:
-    """The item of an option that has one."""
+    """Emit a read of the item in an option value that is known not to be `none`."""
     assert isinstance(value.type, Option)
     item = value.type.item
     if isinstance(item, Nothing):
@@ -105,7 +105,7 @@ def item_of(c: Context, value: Value) -> Value:
 
 
 def make_some(c: Context, item: Value) -> Value:
-    """An option with an item."""
+    """Emit an option value that contains `item`."""
     type_ = Option(item.type)
     if is_dense(type_):
         return Word(type_, c.f.add(code_of(c, item), 1))
@@ -115,12 +115,12 @@ def make_some(c: Context, item: Value) -> Value:
 
 
 def make_none(c: Context, type_: Option) -> Value:
-    """`none`"""
+    """Return the constant `none` of an option type."""
     return zero_of(c, type_)
 
 
 def zero_of(c: Context, type_: Type) -> Value:
-    """The value whose bits are all zero."""
+    """Return the constant of a type whose packed bits are all zero."""
     if is_small(type_):
         return from_code(c, type_, 0)
     return Memory(type_, constant_bits(c, 0, width(type_)), 0)
@@ -130,13 +130,13 @@ def zero_of(c: Context, type_: Type) -> Value:
 
 
 def length_of(c: Context, value: Value) -> Operand:
-    """How many elements a list of them has."""
+    """Emit a read of the length of a collection that is stored as a list."""
     assert isinstance(value.type, Set | Bag | Seq)
     return _cut_bits(c, value, length_offset(value.type), length_width(value.type))
 
 
 def element_at(c: Context, value: Value, index: Operand) -> Value:
-    """An element of a list, from 0; the index must be inside its capacity."""
+    """Emit a read of list element `index` (from 0). The index must be within the capacity."""
     f, type_ = c.f, value.type
     assert isinstance(type_, Set | Bag | Seq)
     if capacity(type_) == 0:
@@ -151,7 +151,7 @@ def element_at(c: Context, value: Value, index: Operand) -> Value:
 
 
 def entry_at(c: Context, value: Value, index: Operand) -> Value:
-    """The value of a map at key number `index`."""
+    """Emit a read of a map's value for the key at position `index`."""
     f, type_ = c.f, value.type
     assert isinstance(type_, Map)
     if isinstance(index, int):
@@ -162,11 +162,11 @@ def entry_at(c: Context, value: Value, index: Operand) -> Value:
     return extract(c, value, at, type_.value)
 
 
-# --- to be written out: lists and bit sets ---
+# --- building lists and bit sets in buffers ---
 
 
 def put_element(c: Context, base: str, to: Set | Bag | Seq, index: Operand, element: Value) -> None:
-    """Element `index` into a buffer, over what is there."""
+    """Emit a write of element `index` of the list in a buffer, replacing what is there."""
     f, bits = c.f, width(to.element)
     if isinstance(index, int):
         write_value(c, base, element_offset(to, index), element)
@@ -182,7 +182,7 @@ def put_element(c: Context, base: str, to: Set | Bag | Seq, index: Operand, elem
 
 
 def packed_alike(a: Bag | Seq, b: Bag | Seq) -> bool:
-    """Whether a run of elements has the same bits in lists of both types."""
+    """Return true if two list types pack elements identically, so they can be copied as bits."""
     filled = capacity(a) and capacity(b)
     return bool(filled) and a.element == b.element and is_small(a) == is_small(b)
 
@@ -190,7 +190,10 @@ def packed_alike(a: Bag | Seq, b: Bag | Seq) -> bool:
 def copy_elements(
     c: Context, base: str, to: Bag | Seq, at: Operand, value: Value, start: Operand, count: Operand
 ) -> None:
-    """Elements from `start` on into a buffer that is `packed_alike`, and empty from `at` on."""
+    """Emit a bulk copy of `count` list elements, from index `start` of a value to a buffer.
+
+    The buffer's type must be `packed_alike`, and the buffer must be empty from index `at` on.
+    """
     f, source, bits = c.f, value.type, width(to.element)
     assert isinstance(source, Bag | Seq)
     total = f.mul(count, bits)
@@ -199,7 +202,7 @@ def copy_elements(
         return f.and_(code, f.sub(f.shl(1, wanted), 1))
 
     def offset(type_: Bag | Seq, index: Operand) -> Operand:
-        if is_small(type_):  # the last element lies lowest
+        if is_small(type_):  # the last element is in the lowest bits
             return f.sub(length_offset(type_), f.add(f.mul(index, bits), total))
         return f.add(element_offset(type_, 0), f.mul(index, bits))
 
@@ -222,32 +225,32 @@ def copy_elements(
 
 
 def list_of(c: Context, base: str, to: Set | Bag | Seq, length: Operand) -> Value:
-    """The list whose elements have been put into a buffer."""
+    """Emit a write of the length of the list in a buffer, and return the list as a value."""
     write_bits(c, base, length_offset(to), length_width(to), length)
     return read_value(c, base, 0, to)
 
 
 def set_bit(c: Context, base: str, index: Operand) -> None:
-    """Bit `index` to one."""
+    """Emit code that sets bit `index` of the buffer at `base`."""
     f = c.f
     pointer = f.word(base, f.lshr(index, 6))
     f.store(f.or_(f.load(pointer), f.shl(1, f.and_(index, 63))), pointer)
 
 
 def bits_value(c: Context, base: str, to: Set) -> Value:
-    """The set whose bits have been put into a buffer."""
+    """Return the bit set that has been built in a buffer as a value."""
     return read_value(c, base, 0, to)
 
 
 def word_of(c: Context, value: Value, index: Operand) -> Operand:
-    """Word `index` of a bit set."""
+    """Emit a read of word `index` of a bit set, or of a wide value."""
     if isinstance(value, Word):
         return value.operand
     return word_at(c, value.base, value.offset, width(value.type), index)
 
 
 def bit_count(c: Context, value: Value) -> Operand:
-    """How many elements a bit set has."""
+    """Emit the number of elements in a bit set."""
     f = c.f
     return over_words(
         c, words_of(value.type), 0, lambda i, n: f.add(n, f.popcount(word_of(c, value, i)))
@@ -255,7 +258,7 @@ def bit_count(c: Context, value: Value) -> Operand:
 
 
 def each_rank(c: Context, value: Value, body: Callable[[Operand], None]) -> None:
-    """The ranks of a bit set's elements, ascending."""
+    """Emit a loop that runs `body` with the position of each set bit of a bit set, ascending."""
     f, words = c.f, words_of(value.type)
 
     def ranks(index: Operand) -> None:

@@ -1,11 +1,10 @@
-"""The product of a model with one bit: whether an obligation is pending.
+"""Generates the product of a model with one bit that says if a liveness obligation is pending.
 
-The bit follows from the state that is left and the one that is reached: owed before, or the
-premise holds, and not the goal. All of it is known of the states of a finished search, so the
-code only looks them up there: for a state, whether it is the premise, whether the goal may still
-be owed there, and whether it is a target.
+The bit is set in a state if the goal does not hold there, and either the premise holds or the bit
+was set in the predecessor. A finished search has already evaluated these predicates, so the code
+only looks them up in its bitmaps.
 
-    void @arrive(ptr cur)      set the bit of a successor, whose bit is that of its source
+    void @arrive(ptr cur)      updates a successor's bit, which was copied from its predecessor
 """
 
 from __future__ import annotations
@@ -28,13 +27,15 @@ from modelcheck.native.symmetry import Symmetry
 
 @frozen
 class SearchAddresses:
-    """Addresses of what a finished search knows.
+    """The addresses through which generated code looks up states in a finished search.
 
-    find     a function: of `shared` and a state, the state's index
-    shared   its first operand
-    premise  bitmaps by index; 0: nowhere
-    open     where the goal does not hold
-    targets
+    find     a function that takes `shared` and a state, and returns the state's index
+    shared   the first argument of `find`
+    premise  the bitmap, by state index, of the states in which the premise holds
+    open     the bitmap of the states in which the goal does not hold
+    targets  the bitmap of the states to be reached with the obligation pending
+
+    The address 0 stands for an empty bitmap.
     """
 
     find: int
@@ -45,7 +46,7 @@ class SearchAddresses:
 
 
 def pending_layout(layout: Layout) -> Layout:
-    """The layout with a bit more, behind all others."""
+    """Return the state layout extended with the pending bit, placed after all other bits."""
     end = max((entry.offset + entry.bits for entry in layout.entries), default=0)
     owed = Entry("owed", Range(0, 1), end, 1, None)
     return Layout((*layout.entries, owed), end + 1, max(layout.words, end // WORD + 1))
@@ -54,7 +55,10 @@ def pending_layout(layout: Layout) -> Layout:
 def lower_pending(
     model: Model, known: SearchAddresses, level: int, symmetry: Symmetry, *, detailed: bool = False
 ) -> Program:
-    """The code; its one property is violated in the targets. Raises Unsupported."""
+    """Lower the product of a model with the pending bit. Raises Unsupported.
+
+    The product's only property is violated in target states whose pending bit is set.
+    """
     target = Invariant("owed", (Truth(True),))
     c = context_of(evolve(model, properties=(target,)), level, symmetry, detailed=detailed)
     c.layout = pending_layout(c.layout)
@@ -64,7 +68,7 @@ def lower_pending(
         return c.f.value(f"load ptr, ptr {c.module.address(f'known.{name}', getattr(known, name))}")
 
     def index_of_state() -> str:
-        """In the finished search, which does not know the bit."""
+        """Emit the index of the state in the finished search, ignoring the pending bit."""
         copy = c.f.alloca(c.layout.words + 1, "base")
         copy_state(c, copy)
         write_bits(c, copy, offset, 1, 0)

@@ -1,4 +1,4 @@
-"""Lets long loops notice that their work was cancelled: see `native.cancellation`.
+"""Emits cancellation polls in long loops: see `native/cancellation.py`.
 
 Only code that may run for long polls, so the search of an ordinary model is not slowed down. Work
 is estimated statically, as a weight: see `code_size`.
@@ -14,19 +14,19 @@ LONG = 1 << 17
 checks its `stop` flag after a few thousand states at the latest."""
 
 _BETWEEN_POLLS = 1 << 12
-"""The weight that passes of a loop do between two polls."""
+"""The total weight of the loop iterations that run between two polls."""
 
 _WORDS_OF_ONE_OPERATION = 32
 """Weights count an operation on a collection as one. In a wider state it may cost much more."""
 
 
 def is_long(c: Context, weight: int) -> bool:
-    """Whether code of this total weight must poll."""
+    """Return true if code of this estimated cost runs long enough to need cancellation polls."""
     return weight * max(1, c.layout.words // _WORDS_OF_ONE_OPERATION) >= LONG
 
 
 def write_poll(c: Context, weight: int) -> None:
-    """Code for the start of a loop's pass, which has this weight.
+    """Emit a periodic cancellation poll at the start of a loop iteration that costs `weight`.
 
     The first pass in each call of the function polls, since many short calls add up too.
     """

@@ -1,15 +1,15 @@
-"""A whole model as code.
+"""Lowers a whole model to an LLVM module with the functions that the kernel calls.
 
     void @check_properties(ptr s, ptr hits)
                                        evaluates the properties of a new state
-    i1   @inside(ptr s)                whether it satisfies the constraint
-    i1   @accept(ptr s, ptr hits)      solves the equations; whether `init` lets the state pass
-    ptr  @step(...)                    see `steps`
-    void @first(ptr out)               the variables that begin with one value
-    i64  @choice.N(ptr out)            all values with which variable N may begin, and how many
-                                       there are; `out` may be null
+    i1   @inside(ptr s)                returns true if the state satisfies the constraint
+    i1   @accept(ptr s, ptr hits)      solves the equations; returns true if `init` holds
+    ptr  @step(...)                    generates the successors: see `steps`
+    void @first(ptr out)               writes the variables that have a single initial value
+    i64  @choice.N(ptr out)            writes all initial values of variable N, and returns their
+                                       number; `out` may be null
 
-Detailed code has an operand more, `ptr rec`, and hands over records.
+In detailed mode, functions that report events also take `ptr rec`, and pass records to the kernel.
 """
 
 from __future__ import annotations
@@ -63,18 +63,18 @@ from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 from modelcheck.source import Spanned
 
 CheckWriter: TypeAlias = Callable[[Context, int, Invariant | Reachable], None]
-"""Writes the code that judges the property with this number."""
+"""A callback that emits the code to check the property with the given number."""
 
 MOST_CODE = 1_000_000
-"""Operations of a model, loops counted once: to compile more takes minutes."""
+"""The limit on a model's operations, counting loops once. Compiling more would take minutes."""
 
 
 @frozen(eq=False)
 class Program:
-    """The code of a model, and what is needed to read what it says.
+    """A model lowered to LLVM IR, with the tables needed to decode what its code reports.
 
-    choices   positions of the variables that begin with a choice
-    may_meet  the errors that a state's judging can come upon
+    choices   the positions of the variables that have a choice of initial values
+    may_meet  the kinds of runtime error that can occur while a state is checked or mapped
     """
 
     model: Model
@@ -92,21 +92,21 @@ class Program:
 
     @property
     def record_words(self) -> int:
-        """The length of a record."""
+        """The length in words of the record that describes a step or failure."""
         return record.ARGUMENTS + self.argument_words + self.result_words + self.payload_words
 
 
 def lower(
     model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
 ) -> Program:
-    """The model's code, to be compiled at that level. Raises Unsupported."""
+    """Lower a model to LLVM IR, to be compiled at optimisation `level`. Raises Unsupported."""
     return write_program(context_of(model, level, symmetry, detailed=detailed))
 
 
 def context_of(
     model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
 ) -> Context:
-    """A context with an empty module. Raises Unsupported."""
+    """Create the lowering context for a model, with an empty LLVM module. Raises Unsupported."""
     c = Context(
         model, level, detailed, layout_of(model), Events(model.properties), evaluate, branch_on
     )
@@ -127,7 +127,10 @@ def _argument_words(action: Action) -> int:
 
 
 def write_program(c: Context, write_check: CheckWriter | None = None) -> Program:
-    """All functions; `write_check` stands in for `check_property`. Raises Unsupported."""
+    """Generate all of a model's LLVM functions. Raises Unsupported.
+
+    If given, `write_check` emits each state property's check instead of `check_property`.
+    """
     _refuse_too_much(c)
     if c.detailed:
         c.result_words = max(map(_words_returned, c.model.actions), default=0)
@@ -157,7 +160,10 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
 
 
 def _refuse_too_much(c: Context) -> None:
-    """A `let` is written out wherever it is used: a chain of them may double it each time."""
+    """Raise Unsupported if the model's code would be too large to compile.
+
+    A `let` is inlined at every use, so a chain of them may double the code at each level.
+    """
     model, weights = c.model, Weights(unrolled=False)
     parts: list[object] = [*model.init, model.stops, model.constraint]
     for action in model.actions:
@@ -222,7 +228,7 @@ def check_property(
     state: str = "%s",
     names: Mapping[str, Value] | None = None,
 ) -> None:
-    """Report whether the state violates an invariant, or satisfies a `reachable`."""
+    """Emit code that reports if a state violates an invariant or satisfies a `reachable`."""
     f = c.f
     end, hit = f.label("judged"), f.label("hit")
     fail = _judging_fails(c, record.STATE_PROPERTY, number, end, unclear=True)
@@ -238,7 +244,7 @@ def check_property(
 
 
 def _judge_claim(c: Context, number: int, each: Claim) -> None:
-    """The lowest bits of a history's number say which claims are violated in it."""
+    """Emit the check of a consistency claim. A history number's low bits flag violated claims."""
     f, history = c.f, c.model.history
     assert history is not None, "a model with a claim has a history"
     entry = c.layout.entries[c.model.history_position]
@@ -280,7 +286,7 @@ def _accept_function(c: Context) -> None:
         key = each.variable.owner.key
         f.loop(0, 1 if key is None else cardinality(key), partial(_solve, c, each))
     yes, no = f.label("yes"), f.label("no")
-    # The predicates are separate: each is a meaning of its own, asked in order.
+    # The predicates of `init` are evaluated in order, and the first false one rejects the state.
     branch_on(c, And(c.model.init), Scope("%s", {}, fail), yes, no)
     f.begin(yes)
     f.ret("i1 true")
@@ -302,7 +308,7 @@ def _solve(c: Context, equation: Equation, copy: Operand) -> None:
     c.f.begin(end)
 
 
-# --- first values ---
+# --- initial values ---
 
 
 def _first(c: Context) -> tuple[int, ...]:

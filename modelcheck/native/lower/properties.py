@@ -1,4 +1,4 @@
-"""The code that judges properties, and notes whether their conditions ever held."""
+"""Emits the code that checks properties and records which of their cases were exercised."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ _MOST_LINES = 255
 
 
 def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, holds: str) -> None:
-    """To `holds` if all lines of a property hold, else report it.
+    """Emit code that jumps to `holds` if all lines of a property hold, else reports a violation.
 
-    Detailed code reports which line is the first that does not, counted from 1.
+    In detailed mode the report is the number of the first false line, counted from 1.
     """
     f = c.f
     if not c.detailed:
@@ -49,8 +49,10 @@ def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, 
 def property_function(
     c: Context, number: int, each: StepProperty, names: Sequence[str], types: Sequence[Type]
 ) -> str:
-    """The function that judges a step: it reports what it finds, and returns the kind of an
-    error, or -1. Its operands are the two states, `hits`, and the values of the names.
+    """Return the name of the LLVM function that checks a step property, generating it if needed.
+
+    The function takes the states before and after the step, `hits`, and the values of `names`. It
+    reports its events, and returns the kind of a runtime error, or -1.
     """
     key = (number, tuple(names), tuple(types))
     name = c.property_names.get(key)
@@ -107,7 +109,7 @@ def _write_property(
 
 
 def report_antecedents(c: Context, number: int, scope: Scope) -> None:
-    """Report what comes up of the lines of a property, unless that is known."""
+    """Emit code that reports the coverage events of a property's lines, to detect vacuity."""
     by_step = scope.after is not None
     for index, line in enumerate(c.events.lines[number]):
         event = c.events.of_line(number, index)
@@ -122,9 +124,9 @@ def report_antecedents(c: Context, number: int, scope: Scope) -> None:
 
 
 def _once(c: Context, event: int, condition: Term, scope: Scope, *, wanted: bool) -> None:
-    """Report that a condition has the wanted value, unless that is known.
+    """Emit code that reports `event` if a condition has the wanted value, unless already hit.
 
-    One without a value is not true.
+    An undefined condition counts as false.
     """
     f = c.f
     known = f.value(f"load i8, ptr {f.byte('%hits', event)}, align 1", "known")

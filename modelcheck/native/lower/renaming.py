@@ -1,4 +1,7 @@
-"""Code that renames the members in a value. `ptr %names` has a byte for each: its new number."""
+"""Emits code that permutes the members in values and states, for symmetry reduction.
+
+The permutation is `ptr %names`, which has one byte for each member: its new number.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +58,7 @@ from modelcheck.native.lower.values import each_element, map_of
 
 
 def rename_state_function(c: Context) -> None:
-    """`rename_state` of `kernel/symmetry.c`."""
+    """Generate `@rename_state`, which permutes the members in a state for `kernel/symmetry.c`."""
     operands = "ptr noalias readonly %s, ptr noalias %out, ptr noalias readonly %names"
     f = c.f = Function(c.module, f"void @rename_state({operands})")
     copy_state(c, "%out")
@@ -79,12 +82,15 @@ def _rename_history(c: Context, histories: Histories) -> None:
 
     sorts, entry = c.symmetry.in_history, c.layout.entries[c.model.history_position]
     new = ask_history(c, histories, histories.renaming(sorts), [*map(new_names, sorts)], "%s")
-    # Otherwise the tracker is broken, and the search ends with its exception.
+    # A negative result means that the tracker raised; the search then ends with that exception.
     c.f.when(c.f.icmp("sge", new, 0), lambda: write_bits(c, "%out", entry.offset, entry.bits, new))
 
 
 def rename_process_function(c: Context) -> None:
-    """`rename_process` of the kernel's `Group`. A process is a position in `processes`."""
+    """Generate `@rename_process`, which applies a permutation of members to a process number.
+
+    A process number is a position in `record.processes`.
+    """
     f = c.f = Function(c.module, "i64 @rename_process(i64 %process, ptr %names)")
 
     def among(key: Type, first: int) -> None:
@@ -100,7 +106,10 @@ def rename_process_function(c: Context) -> None:
 
 
 def rename_instance_function(c: Context) -> None:
-    """`rename_instance` of `kernel/components.c`."""
+    """Generate `@rename_instance`, which permutes the members in a fairness instance's key.
+
+    `kernel/components.c` calls it.
+    """
     f = c.f = Function(c.module, "i64 @rename_instance(i64 %action, ptr %key, ptr %names)")
 
     def rename_arguments(types: list[Type]) -> None:
@@ -122,7 +131,7 @@ def rename_instance_function(c: Context) -> None:
 
 
 def changed_entries(c: Context) -> Iterator[tuple[Entry, Type | None]]:
-    """The variables that a renaming may change, each with the key of its group."""
+    """Yield each variable that permuting members can change, with the key type of its group."""
     for variable, entry in zip(c.model.variables, c.layout.entries, strict=False):
         key = variable.owner.key
         if entry.bits and c.symmetry.changes(Map(key or BOOL, entry.type)):
@@ -130,8 +139,8 @@ def changed_entries(c: Context) -> Iterator[tuple[Entry, Type | None]]:
 
 
 def copy_of(c: Context, entry: Entry, index: Operand) -> Value:
-    """One member's variable, in the state `%s`."""
-    if entry.bits <= WORD:  # from a register
+    """Emit a read of one member's copy of a group variable, in the state `%s`."""
+    if entry.bits <= WORD:  # all copies fit in one register
         copies = read_bits(c, "%s", entry.offset, entry.bits)
         code = c.f.mask(c.f.lshr(copies, c.f.mul(index, entry.stride)), entry.stride)
         return from_code(c, entry.type, code)
@@ -139,14 +148,14 @@ def copy_of(c: Context, entry: Entry, index: Operand) -> Value:
 
 
 def byte_of(c: Context, table: str, sort: Sort, member: Operand) -> Operand:
-    """A member's entry in a table of bytes."""
+    """Emit a read of a member's entry in a table that has one byte per member."""
     f = c.f
     place = f.byte(table, f.add(member, c.symmetry.numbers(sort).start))
     return f.value(f"zext i8 {f.value(f'load i8, ptr {place}, align 1')} to i64")
 
 
 def rename(c: Context, value: Value) -> Value:
-    """The value with each member replaced, in the same type."""
+    """Emit a copy of a value, of the same type, with each member replaced according to `%names`."""
     f, type_ = c.f, value.type
     if not c.symmetry.changes(type_) or not width(type_) or not cardinality(type_):
         return value
@@ -202,7 +211,7 @@ def _rename_union(c: Context, value: Value, union: Union) -> Value:
 
 
 def at_rank(c: Context, type_: Type, rank: Operand) -> Value:
-    """As `unrank`; from a table, if that saves divisions."""
+    """Emit the value at a position among its type's values, from a table if that is faster."""
     return (unrank if is_dense(type_) else looked_up)(c, type_, rank)
 
 
@@ -213,7 +222,7 @@ def _rename_rank(c: Context, type_: Type, rank: Operand) -> Operand:
 def _rename_entries(
     c: Context, type_: Map, entry: Callable[[Operand], Value], first: int, stride: int
 ) -> Value:
-    """The bits of a map or a group, whose entry number i begins at bit `first + i * stride`."""
+    """Emit the renaming of a map or group whose entry i begins at bit `first + i * stride`."""
     base = new_buffer(c, type_)
 
     def move(index: Operand) -> None:
@@ -229,7 +238,7 @@ def _rename_entries(
 
 
 def _or_into(c: Context, base: str, whole: Type, at: Operand, code: Operand, bits: int) -> None:
-    """Fill an empty place of a buffer by whole words: unaligned writes stall the next read."""
+    """Emit a write to zeroed bits, using whole words: unaligned writes stall the next read."""
     f = c.f
     index, shift = (0, at) if is_small(whole) else (f.lshr(at, 6), f.and_(at, 63))
     parts = [f.shl(code, shift)]

@@ -1,4 +1,4 @@
-"""What code reports: events as bytes of `hits`, and records in detailed code."""
+"""Emits the code that reports to the kernel: events in `hits`, and records in detailed mode."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.scope import Memory, OneOf, Site, Value, Word
 
 _TRIGGERED = 1
-"""Of the three events of a line."""
+"""The offset of "its premise was true" among the three coverage events of a line."""
 
 
 def report_event(c: Context, goal: Operand, value: int = 1) -> None:
-    """Report an event."""
+    """Emit a store to the `hits` array that marks the event numbered `goal` as seen."""
     f = c.f
     pointer = f.byte("%hits", goal)
     f.line(f"store i8 {value}, ptr {pointer}, align 1")
 
 
 def report_return(c: Context, claim: int) -> None:
-    """Report that an operation of the object returns: the claim has something to say."""
+    """Emit the coverage event that an operation of a claim's object has returned."""
     assert c.model.history is not None
     name = c.model.history.claims[claim].name
     for number, each in enumerate(c.model.properties):
@@ -35,11 +35,13 @@ def report_return(c: Context, claim: int) -> None:
 
 
 def set_record(c: Context, index: int, value: Operand) -> None:
+    """Emit a store to field `index` of the step record. Does nothing unless in detailed mode."""
     if c.detailed:
         c.f.store(value, c.f.word("%rec", index))
 
 
 def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
+    """Emit code that saves a failure's site and values in the record, in detailed mode only."""
     if not c.detailed or not c.f.reachable:
         return
     if isinstance(site.span, OneOf):
@@ -57,12 +59,12 @@ def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
 
 
 def put_in_record(c: Context, at: int, value: Value, type_: Type) -> int:
-    """The value as a number of words; returns where the next begins."""
+    """Emit a store of a value at word `at` of the record; return the next free word."""
     return put_words(c, "%rec", at, value, type_)
 
 
 def emit_record(c: Context, what: int, index: int, kind: Operand) -> None:
-    """Hand the record over."""
+    """Emit code that completes the record and passes it to the kernel, in detailed mode only."""
     if not c.detailed:
         return
     f = c.f
@@ -74,12 +76,15 @@ def emit_record(c: Context, what: int, index: int, kind: Operand) -> None:
 
 
 def hits_operand(c: Context) -> str:
-    """Whoever takes a record may look at the hits, too."""
+    """Return the LLVM declaration of the `%hits` parameter.
+
+    It is not `noalias` in detailed mode, where the receiver of a record may read the hits too.
+    """
     return "ptr %hits" if c.detailed else "ptr noalias %hits"
 
 
 def put_words(c: Context, base: str, at: int, value: Value, type_: Type) -> int:
-    """The value as a number of words behind `base`; returns where the next begins."""
+    """Emit a store of a value in whole words at word `at` of `base`; return the next free word."""
     f = c.f
     if isinstance(type_, Int | Range):
         assert isinstance(value, Word)

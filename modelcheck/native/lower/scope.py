@@ -1,7 +1,7 @@
-"""Values while code is written, the scope that names them, and where an evaluation can fail.
+"""The values of generated code, the scope that names them, and the sites of runtime errors.
 
-A value is a `Word` in a register, or a `Memory` where it has more than 64 bits. A number in a
-register is itself, a boolean an i1; everything else is packed as in a state.
+A value is a `Word` in a register, or a `Memory` if it has more than 64 bits. In a register, a
+number is not offset by its range and a boolean is an i1. Everything else is packed as in a state.
 """
 
 from __future__ import annotations
@@ -21,9 +21,10 @@ from modelcheck.source import Span
 
 @frozen(eq=False)
 class Word:
-    """
-    type  of the value; an Int for a number without known bounds
-    code  a Flag for a boolean, the number or member for ranges and sorts, else the code
+    """A value of at most 64 bits that generated code holds in a register.
+
+    type  the value's type; Int for a number without known bounds
+    code  a Flag for a boolean, the number or member for ranges and sorts, else the packed bits
     """
 
     type: Type
@@ -31,12 +32,14 @@ class Word:
 
     @property
     def operand(self) -> Operand:
+        """The value as an i64 operand. Not for booleans."""
         assert not isinstance(self.type, Bool)
         return self.code
 
     @property
     def flag(self) -> Flag:
-        if isinstance(self.type, Nothing):  # control never comes here
+        """The value of a boolean as an i1 flag."""
+        if isinstance(self.type, Nothing):  # this code is unreachable
             return False
         assert isinstance(self.type, Bool) and not (
             isinstance(self.code, int) and not isinstance(self.code, bool)
@@ -46,7 +49,10 @@ class Word:
 
 @frozen(eq=False)
 class Memory:
-    """Of `type`, from bit `offset` behind `base` on. Never changes while it can be named."""
+    """A value that generated code holds in memory, `offset` bits after the pointer `base`.
+
+    The memory does not change while the value is in scope.
+    """
 
     type: Type
     base: str
@@ -56,12 +62,12 @@ class Memory:
 Value = Word | Memory
 
 Describe: TypeAlias = Callable[[Sequence[Any]], str | Failure]
-"""From the recorded values to the message, or to a whole failure if that has more details."""
+"""A callback that builds a failure's message, or the whole failure, from its recorded values."""
 
 
 @frozen(eq=False)
 class OneOf:
-    """One of several places in the text, by a number that is known when the code runs."""
+    """A source location that is selected at run time: `number` is an index into `spans`."""
 
     number: Operand
     spans: tuple[Span | None, ...]
@@ -69,9 +75,11 @@ class OneOf:
 
 @frozen(eq=False)
 class Site:
-    """A place in the code where an evaluation can end without a value, or a step fail.
+    """A place in the generated code where a runtime error can occur.
 
-    shown  the types of the values that are recorded when it happens
+    describe  builds the message from the recorded values
+    other     the location of the second write, for conflicting writes
+    shown     the types of the values that are recorded when the error occurs
     """
 
     kind: ErrorKind
@@ -81,7 +89,7 @@ class Site:
     shown: tuple[Type, ...]
 
     def failure(self, values: Sequence[Any]) -> Failure:
-        """The failure here, from the values that were recorded for `shown`."""
+        """Build the `Failure` for this site from the values that were recorded at run time."""
         assert not isinstance(self.span, OneOf), "each place has a site of its own"
         described = self.describe(values)
         if isinstance(described, str):
@@ -90,17 +98,18 @@ class Site:
 
 
 Fail: TypeAlias = Callable[[Site, "Sequence[Value]"], None]
-"""Writes what happens where evaluation ends at a site, with the values to show; ends the block."""
+"""A callback that emits the handling of a runtime error at a site. It must terminate the block."""
 
 
 @frozen(eq=False)
 class Scope:
-    """
-    state   a pointer to the state that variables are read in
-    names   the bound names
-    fail    where evaluation without a value goes
-    after   a pointer to the state after the step, None where there is no step
-    result  what the step's operation returned; None where there is none
+    """The environment in which an expression is lowered: its state, names and error handler.
+
+    state   a pointer to the state from which variables are read
+    names   the values of the bound names
+    fail    emits the code that handles a runtime error
+    after   a pointer to the state after the step; None outside a step property
+    result  the value that the step's operation returned; None if there is none
     """
 
     state: str
@@ -110,5 +119,5 @@ class Scope:
     result: Value | None = None
 
     def bind(self, name: str, value: Value) -> Scope:
-        """The scope with one name more."""
+        """Return a copy of the scope in which `name` is bound to `value`."""
         return evolve(self, names={**self.names, name: value})

@@ -1,11 +1,11 @@
-"""Steps: the choices of an action's header, its guards, its updates, what is judged on the way.
+"""Generates the successor function: each action's parameters, guards, updates and step properties.
 
     ptr @step(ptr s, ptr ctx, ptr cur, ptr hits, ptr counts)
 
-writes every successor of the state at `s` in place, the first at `cur`, and
-calls `@emit` for each, which says where the next is to be built.
+builds every successor of the state at `s` in place, the first at `cur`. It calls `@emit` for each,
+which returns the address at which to build the next.
 
-Detailed code has a record too, and calls `@note` instead: for every step, and
+In detailed mode the function also takes a record, and calls `@note` instead, for every step and
 every failure.
 """
 
@@ -61,7 +61,7 @@ _WHOLE_WORD = -1
 
 
 def step_function(c: Context) -> None:
-    """`@step`, and the functions of the step properties."""
+    """Generate the successor function `@step`, and the functions of the step properties."""
     extra = ", ptr noalias %rec" if c.detailed else ""
     heading = (
         "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, "
@@ -85,7 +85,7 @@ def step_function(c: Context) -> None:
 
 
 def _rest(c: Context, rests: str) -> None:
-    """A state without a step of an action that changes more than ghosts."""
+    """Emit the deadlock check, for a state in which no action changes a non-ghost variable."""
     f = c.f
     yes, end, deadlock = f.label("rests"), f.label("moves"), f.label("deadlock")
     f.branch(f.icmp("ne", f.load(rests), 0), yes, end)
@@ -126,7 +126,7 @@ def _action(c: Context, number: int, action: Action, rests: str) -> None:
 
 
 def _counter(c: Context, action: Action) -> Operand:
-    """How many steps a bounded fault has taken."""
+    """Emit a read of the number of steps that a bounded fault has taken."""
     assert action.counter is not None
     entry = c.layout.entries[action.counter]
     value = read_value(c, "%s", entry.offset, entry.type)
@@ -135,7 +135,7 @@ def _counter(c: Context, action: Action) -> Operand:
 
 
 def copy_state(c: Context, out: str) -> None:
-    """The state into the successor."""
+    """Emit a copy of the current state `%s` to the buffer `out`."""
     f, words = c.f, c.layout.words
     if words <= _COPIED_ONE_BY_ONE:
         for i in range(words):
@@ -148,7 +148,7 @@ def copy_state(c: Context, out: str) -> None:
 
 
 def _is_stuttering(c: Context, out: str) -> Flag:
-    """Whether the successor at `out` equals the state, except perhaps in ghost variables."""
+    """Emit a test that the successor at `out` equals the state, ignoring ghost variables."""
     f, ghosts = c.f, ghost_bits(c.model, c.layout)
     masks = [signed(~ghosts >> (i * WORD)) for i in range(c.layout.words)]
     differing: Operand = 0
@@ -166,7 +166,7 @@ def _is_stuttering(c: Context, out: str) -> Flag:
 
 
 def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], same: Operand) -> None:
-    """Tell the kernel which fairness instance takes a step, unless it is a stuttering step."""
+    """Emit a call that tells the kernel which fairness instance takes a non-stuttering step."""
     fairness, f = action.fairness, c.f
     if not c.fair or fairness is None:
         return
@@ -184,7 +184,7 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
 
 
 class _Writer:
-    """Writes the code of one action."""
+    """Emits the code of one action into `@step`."""
 
     def __init__(self, c: Context, number: int, action: Action, rests: str, enabled: str) -> None:
         self.c, self.number, self.action = c, number, action
@@ -198,13 +198,14 @@ class _Writer:
         self.weight = weights.of(self.guards) + weights.of(self.updates) + 2 * c.layout.words + 8
         self.returns = result_type(action)
         self.times: Operand = 1
-        """How many instances the one stands for whose code is being written."""
+        """The number of symmetric action instances that the current instance represents."""
 
     def write(self) -> None:
+        """Emit the loops over the action's parameters, with its guards and updates inside."""
         scope = Scope("%s", {}, self._guard_fails([], "unused"))
         self._choose(0, scope, [])
 
-    # --- header and guards ---
+    # --- parameters and guards ---
 
     def _choose(self, depth: int, scope: Scope, arguments: list[Value]) -> None:
         c, f, binders = self.c, self.c.f, self.action.binders
@@ -236,7 +237,7 @@ class _Writer:
         f.begin(after)
 
     def _skip_twins(self, value: Value, skip: str) -> None:
-        """Of members that may be exchanged in the state, one takes the steps for all."""
+        """Emit code that lets one of several interchangeable members take the steps for all."""
         c, f, self.times = self.c, self.c.f, 1
         if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
             first = len(c.model.actions) + len(c.at_limits) + c.symmetry.numbers(value.type).start
@@ -244,7 +245,7 @@ class _Writer:
             f.when(f.icmp("eq", self.times, 0), lambda: f.jump(skip))
 
     def _guard_fails(self, arguments: Sequence[Value], then: str) -> Fail:
-        """What happens where an evaluation fails before the last guard has decided."""
+        """Return the handler for runtime errors that occur before all guards have passed."""
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
             c = self.c
@@ -367,7 +368,7 @@ class _Writer:
         emit_record(c, record.NOT_TAKEN, self.number, kind)
 
     def _put_process(self, arguments: Sequence[Value], step: Step | None) -> None:
-        """Who acts: an argument that indexes a group, else the owner of the first write."""
+        """Record the acting process: an argument that indexes a group, else the first written."""
         c, f, position = self.c, self.c.f, self.action.process
         if not c.detailed or not f.reachable:
             return
@@ -382,7 +383,7 @@ class _Writer:
         set_record(c, record.PROCESS, who)
 
     def _member_number(self, lane: str, value: Value) -> Operand:
-        """The position of a member of this group, from 1; 0 if it has no such member."""
+        """Emit the position (from 1) of a member in a group; 0 if the value is not a member."""
         c, f = self.c, self.c.f
         key = next((o.key for o in c.model.owners if o.name == lane), None)
         return 0 if key is None else if_fits(c, value, key, lambda x: f.add(rank_of(c, x), 1))
@@ -433,7 +434,7 @@ class _Writer:
         out: str,
         result: tuple[Value, Flag] | None,
     ) -> None:
-        """The properties that speak of this step."""
+        """Emit the checks of all step properties that apply to this action."""
         c = self.c
         for number, each in enumerate(c.model.properties):
             if not isinstance(each, StepProperty):
@@ -485,14 +486,14 @@ class _Writer:
             f.begin(bad)
             set_record(c, record.PROPERTY, number)
             emit_record(c, record.STEP_PROPERTY, self.number, failed)
-            # The record is handed over without a new state: the next is built in the same place.
+            # This record carries no new state, so the successor stays at the same address.
         else:
             f.value(f"call i64 {function}({', '.join(operands)})", "kind")
         f.begin(end)
 
 
 def _operands(c: Context, value: Value) -> list[str]:
-    """A value as arguments of a call."""
+    """Format a value as the arguments of an LLVM call."""
     if isinstance(value, Memory):
         return [f"ptr {value.base}", f"i64 {value.offset}"]
     if isinstance(value.type, Bool):
@@ -501,14 +502,14 @@ def _operands(c: Context, value: Value) -> list[str]:
 
 
 def result_type(action: Action) -> Type | None:
-    """The type of what an action returns; None if it never returns anything."""
+    """Return the type of the value that an action returns; None if it has no `return`."""
     returns = [each.value for each in walk(action.updates) if isinstance(each, ReturnOperation)]
     types: list[Type] = [NOTHING, *(each.type for each in returns if each)]
     return reduce(join, types) if returns else None
 
 
 def instance_words(action: Action) -> int:
-    """The words of the arguments for which an action is fair."""
+    """Return the number of words in the arguments that identify an action's fairness instance."""
     fairness = action.fairness
     if fairness is None:
         return 0

@@ -1,7 +1,7 @@
-"""Terms as code: values, and tests that jump.
+"""Lowers expressions to LLVM IR, either as values or as conditional jumps.
 
-Connectives, `if` and quantifiers are jumps, so they stop early as the meaning
-does; whatever ends without a value goes where the scope says.
+Connectives, `if` and quantifiers become jumps, so they short-circuit as in the reference engine. A
+runtime error is handled by the scope's `fail` callback.
 """
 
 from __future__ import annotations
@@ -121,7 +121,7 @@ _INLINE_DEPTH = 200
 
 
 def evaluate(c: Context, term: Term, scope: Scope) -> Value:
-    """The term's value; control goes on only where it has one."""
+    """Emit code that evaluates an expression. On a runtime error, control goes to `scope.fail`."""
     value = _evaluate(c, term, scope)
     return placeholder(c, term.type) if value.type == NOTHING else value
 
@@ -130,7 +130,7 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
     match term:
         case Truth(value):
             return Word(BOOL, value)
-        case Number(value) if isinstance(term.type, Sort):  # a member that no text can name
+        case Number(value) if isinstance(term.type, Sort):  # a member, which has no literal
             return Word(term.type, value)
         case Number(value):
             return Word(Range(value, value), value)
@@ -182,7 +182,7 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
 
 
 def evaluate_flag(c: Context, term: Term, scope: Scope) -> Flag:
-    """Whether a boolean term holds, as a value."""
+    """Emit code that evaluates a boolean expression to an i1 flag."""
     f = c.f
     match term:
         case Not(operand):
@@ -230,7 +230,7 @@ def _by_jumps(c: Context, term: Term, scope: Scope) -> Flag:
 
 
 def branch_on(c: Context, term: Term, scope: Scope, yes: str, no: str) -> None:
-    """Jump to `yes` where the term holds, to `no` where it does not."""
+    """Emit code that jumps to `yes` if a boolean expression is true, and to `no` if it is false."""
     f = c.f
     match term:
         case Not(operand):
@@ -279,10 +279,10 @@ def _all(c: Context, operands: Sequence[Term], scope: Scope, yes: str, no: str) 
 def _quantify(
     c: Context, binders: Sequence[Binder], deciding: Term, scope: Scope, decided: str
 ) -> None:
-    """Jump to `decided` if the term holds for some choice.
+    """Emit code that jumps to `decided` if `deciding` holds for some choice of the binders.
 
-    Members for which it has no value are skipped. If no other one decides, the loop runs a second
-    time, and then the first of them fails.
+    Members for which it is undefined are skipped, so that their order does not matter. If no other
+    member decides, the loop runs a second time, and the first skipped member then fails.
     """
     f = c.f
     if not binders:
@@ -471,13 +471,13 @@ def _the(c: Context, term: The, scope: Scope) -> Value:
         f.store(f.add(number, 1), count)
         f.begin(no)
 
-    # Not unrolled: the kept values must have one type, and constants have their own.
+    # The cells get the type of the first value, which all values of the domain share.
     each_choice(c, [binder], scope, one, c.weights.of(term.body))
     number = f.load(count)
     if not kept:
         fail_here(c, scope, "undefined", lambda _: not_unique_message(0, ()), term.span)
         return placeholder(c, binder.type)
-    # Where none fits nothing was kept, and nothing may be shown.
+    # If no value matches, the cells are uninitialised and must not be shown.
     none = f.icmp("eq", number, 0)
     undefined_if(c, none, scope, lambda _: not_unique_message(0, ()), term.span)
     shown = [Word(INT, number), *(cell.get() for cell in kept)]
@@ -491,7 +491,7 @@ def _the(c: Context, term: The, scope: Scope) -> Value:
 
 
 def _as_short(wanted: Type, given: Value) -> Type:
-    """The type in which a `let` takes a value: a short list stays one, whatever its range."""
+    """Return the type in which a `let` takes a value: a short list does not become a bit set."""
     match wanted, given.type:
         case Set(element, None), Set(_, int(most)):
             return set_type(element, most)
@@ -500,7 +500,7 @@ def _as_short(wanted: Type, given: Value) -> Type:
 
 
 def _interval(term: Term) -> Range:
-    """Where the result of a computation lies. Raises Unsupported if it might wrap around."""
+    """Return the range of an arithmetic result. Raises Unsupported if it has no known bounds."""
     if not isinstance(term.type, Range):
         raise Unsupported("a number without known bounds", term.span)
     return term.type

@@ -1,4 +1,4 @@
-"""Terms over unions, records and options as code."""
+"""Lowers expressions over unions, records and options."""
 
 from __future__ import annotations
 
@@ -25,6 +25,7 @@ from modelcheck.source import Span
 
 
 def union_term(c: Context, term: Make | Present | Item | Get | Replace, scope: Scope) -> Value:
+    """Emit code for an expression that builds, reads or updates a union, record or option."""
     match term:
         case Make():
             return _make(c, term, scope)
@@ -69,7 +70,10 @@ def get_field(
     scope: Scope,
     span: Span | None,
 ) -> Value:
-    """The field whose index in each form is in `places`; undefined for a form without one."""
+    """Emit a read of a named field of a union value; undefined if its variant lacks the field.
+
+    places  the field's index in each variant, or None
+    """
     assert isinstance(subject.type, Union)
     forms = subject.type.forms
     type_ = next(f.fields[p].type for f, p in zip(forms, places, strict=True) if p is not None)
@@ -91,7 +95,7 @@ def _with(c: Context, term: Replace, scope: Scope) -> Value:
 
 
 def _by_form(c: Context, subject: Value, of: Callable[[int], Value], type_: Type) -> Value:
-    """`of(form)` for the form that the subject has."""
+    """Emit a switch that evaluates `of(variant)` for the subject's variant at run time."""
     assert isinstance(subject.type, Union)
     f, labels, none = c.f, [c.f.label("form") for _ in subject.type.forms], c.f.label("none")
     f.switch(tag_of(c, subject), list(enumerate(labels)), none)

@@ -1,13 +1,12 @@
-"""What an enabled instance does: its updates, written into the successor.
+"""Lowers the update statements of an action, which write the successor state.
 
-The successor begins as a copy of the state. Updates that meet no other are done
-at once; the rest are gathered with what they would write, compared with each
-other at the end of the step, and then done.
+The successor starts as a copy of the state. Updates that cannot conflict are applied at once. The
+others are collected with their values, compared at the end of the step, and then applied.
 
-Which failure is a step's is decided as the meaning decides it: an evaluation
-that has no value ends the step where it stands; then, in the order of the
-updates, a place that is not there or a second write; then, in the same order, a
-value that does not fit. So the latter two are noted, and the first counts.
+If a step has several runtime errors, it reports the same one as the reference engine. A failed
+evaluation ends the step immediately. Next comes the first update with a missing target or a
+conflicting write, and last the first value that does not fit. So errors of these two classes are
+only recorded when they occur, and the one with the highest priority is reported.
 """
 
 from __future__ import annotations
@@ -66,7 +65,7 @@ from modelcheck.native.record import first_processes
 def lower_block(
     c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
 ) -> Scope:
-    """Statements one after the other; the scope has what they bind."""
+    """Emit a block of statements in order, and return the scope with the names that they bind."""
     for index, statement in enumerate(statements):
         with placed(statement.span):
             scope = _statement(c, statement, (*chain, index), scope, step)
@@ -143,13 +142,16 @@ def _invoke(c: Context, statement: Invoke, chain: Chain, scope: Scope, step: Ste
     lower_block(c, effect.body, chain, evolve(scope, names=names), step)
 
 
-# --- losing ---
+# --- `lose` statements ---
 
 
 def lose_all(
     c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
 ) -> Scope:
-    """Only the `lose`s, before any update; where an evaluation fails, it ends."""
+    """Emit only the `lose` statements of a block, so that they take effect before any update.
+
+    A failed evaluation ends this pass early.
+    """
     for index, statement in enumerate(statements):
         here = (*chain, index)
         match statement:
@@ -193,7 +195,7 @@ def _lose(c: Context, statement: Lose, scope: Scope, step: Step) -> None:
 
 
 def _forget(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
-    """The volatile variables of an owner, or one member's, back to their first values."""
+    """Emit a reset of an owner's volatile variables, or one member's, to their initial values."""
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):
         if not variable.volatile or variable.owner.name != owner.name:
             continue
@@ -211,7 +213,7 @@ def _forget(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
 
 
 def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
-    """Note who is written first: the process of a step without one."""
+    """Record the first owner written, which is the process of a step that names none."""
     f = c.f
     if step.process is None or step.channel is None:
         return
@@ -273,10 +275,10 @@ def _next_order(c: Context, step: Step) -> Operand:
 
 
 def apply_deferred(c: Context, step: Step) -> None:
-    """Do the updates that were put off.
+    """Emit code that checks the step's deferred updates for conflicts, and then applies them.
 
-    None if a place was missing or written twice: then there is no successor, and a place need
-    not be where it was.
+    None is applied if a target was missing or written twice: then there is no successor, and the
+    computed offsets may be invalid.
     """
     f = c.f
     if not step.tables and not step.waiting:
@@ -292,7 +294,7 @@ def apply_deferred(c: Context, step: Step) -> None:
     f.branch(f.icmp("slt", f.load(step.noted), MISFITS), end, go_on)
     f.begin(go_on)
     write_tables(c, step)
-    # The outer place first: then a place inside it is that of the form which it has now.
+    # Write outer places first, so that an inner place is located in the value's new variant.
     for index, write in sorted(enumerate(writes), key=lambda each: len(each[1].keys)):
         if write.operator == ":=":
             f.when(write.executed, lambda w=write: apply_update(c, w, [w], step))  # type: ignore[misc]
@@ -303,7 +305,7 @@ def apply_deferred(c: Context, step: Step) -> None:
 
 
 def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | None]:
-    """The update, executed only if its place is there; and its place."""
+    """Resolve an update's target; return the update (disabled if it is missing) and the target."""
     f = c.f
     yes, no, end = f.label("placed"), f.label("not"), f.label("end")
     f.branch(write.executed, yes, no)
@@ -336,13 +338,13 @@ def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | Non
     return evolve(write, executed=executed), moved
 
 
-# --- doing ---
+# --- applying deferred updates ---
 
 
 def _do_together(
     c: Context, index: int, writes: list[Update], targets: list[Target | None], step: Step
 ) -> None:
-    """All changes to the place of update `index`, if it is the first that changes it."""
+    """Emit all `+=` and `-=` to the target of update `index`, if it is the first to change it."""
     f = c.f
     write, target = writes[index], targets[index]
     if target is None:
@@ -376,7 +378,7 @@ def _do_together(
 def _paths(
     type_: Type, path: Sequence[AtKey | AtField], keys: Sequence[Value]
 ) -> Iterator[tuple[Value | Field, ...]]:
-    """The path with its keys; once for each type that a field on it may have."""
+    """Yield the path with its keys filled in, once for each type that a field on it may have."""
     if not path:
         yield ()
     elif isinstance(path[0], AtField):

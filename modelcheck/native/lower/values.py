@@ -1,8 +1,7 @@
-"""Equality, order and type conversion of lowered values.
+"""Emits equality, ordering and type conversion of lowered values.
 
-A value may have a narrower type than the place it goes to: `coerce` re-codes
-it, and judges what does not fit, part by part in the order in which the meaning
-judges.
+A value may have a different type than the place it is written to. `coerce` re-encodes it and checks
+its bounds, component by component, in the same order as the reference engine.
 """
 
 from __future__ import annotations
@@ -80,19 +79,22 @@ from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.record import words_of
 
 Explain: TypeAlias = "Callable[[int], tuple[Type, int]]"
-"""From the number recorded where a part does not fit to the part's type, and the number that does
-not fit it: for a range the value, for a capacity how many elements there are."""
+"""A callback that decodes the number recorded for a failed bounds check.
+
+It returns the exceeded type and the offending number: the value for a range, or the number of
+elements for a capacity.
+"""
 
 Misfit: TypeAlias = 'Callable[[Literal["range", "capacity"], Operand, Explain], None]'
-"""Called where a part does not fit, to write what happens then; it must end the block."""
+"""A callback that emits the handling of a failed bounds check. It must terminate the block."""
 
 
 WRITTEN_OUT = WORD
-"""A map of more keys is made in a loop. It is in memory, unless its values have no bits."""
+"""A map with more keys is built in a loop. It is in memory, unless its values have no bits."""
 
 
 def join(a: Type, b: Type) -> Type:
-    """The least type that has the values of both."""
+    """Return the smallest type that contains the values of both types. Raises Unsupported."""
     if a == b or isinstance(b, Nothing):
         return a
     match a, b:
@@ -125,9 +127,9 @@ def join(a: Type, b: Type) -> Type:
 
 
 def set_type(element: Type, most: int) -> Set:
-    """The type of a set that comes about in a term and has at most so many elements.
+    """Choose the type of a temporary set of at most `most` elements. Raises Unsupported.
 
-    It has a bit for each value there is, unless they are many and a list is shorter.
+    The result is a bit set, unless the element type has many values and a list is shorter.
     """
     listed, count = most * width(element), cardinality(element)
     if count <= max(WIDEST_BIT_SET, min(listed, WIDEST_VALUE)):
@@ -141,7 +143,7 @@ def set_type(element: Type, most: int) -> Set:
 
 
 def are_equal(c: Context, a: Value, b: Value) -> Flag:
-    """Whether two values, whose types have a join, are equal."""
+    """Emit a test that two values of compatible types are equal."""
     f = c.f
     if isinstance(a.type, Int | Range) and isinstance(b.type, Int | Range):
         assert isinstance(a, Word) and isinstance(b, Word)
@@ -157,7 +159,7 @@ def are_equal(c: Context, a: Value, b: Value) -> Flag:
 
 
 def equal_bits(c: Context, a: Memory, b: Memory, bits: int) -> Flag:
-    """Whether two places hold the same bits."""
+    """Emit a test that the first `bits` bits at two memory locations are equal."""
     f = c.f
     if a.base == b.base and a.offset == b.offset:
         return True
@@ -170,7 +172,7 @@ def equal_bits(c: Context, a: Memory, b: Memory, bits: int) -> Flag:
 
 
 def precedes(c: Context, a: Value, b: Value) -> Flag:
-    """Whether the one value precedes the other, of the same type, in canonical order."""
+    """Emit a test that `a` is less than `b` in canonical order. Both must have the same type."""
     f, type_ = c.f, a.type
     if isinstance(type_, Int | Range):
         assert isinstance(a, Word) and isinstance(b, Word)
@@ -233,7 +235,10 @@ def _lexicographic(c: Context, parts: list[tuple[Value, Value]]) -> Operand:
 
 
 def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
-    """The one with the least member that the other lacks, unless the other ends there."""
+    """Emit a test that bit set `a` precedes `b`, comparing them as sorted lists.
+
+    The set with the least member that the other lacks comes first, unless the other ends there.
+    """
     f, words = c.f, words_of(a.type)
 
     def first(index: Operand, found: Operand) -> Operand:
@@ -276,7 +281,7 @@ def _map_before(c: Context, a: Value, b: Value, type_: Map) -> Flag:
 def _parts_before(
     c: Context, count: Operand, parts: Callable[[Operand], tuple[Value, Value]], equal: Flag
 ) -> Flag:
-    """What the first two parts say that differ; `equal` if none do."""
+    """Emit a lexicographic less-than over `count` pairs; the result is `equal` if none differs."""
     f = c.f
     cell, end = f.alloca(hint="before"), f.label("before")
 
@@ -297,7 +302,7 @@ def _parts_before(
 
 
 def retype(c: Context, value: Value, to: Type) -> Value:
-    """The value in a type that is known to have it."""
+    """Emit the conversion of a value to another type that is known to contain it."""
 
     def never(kind: str, number: Operand, explain: Explain) -> None:
         c.f.unreachable()
@@ -306,7 +311,7 @@ def retype(c: Context, value: Value, to: Type) -> Value:
 
 
 def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
-    """The value in another type of the same form; `misfit` writes what else happens."""
+    """Emit the conversion of a value to a compatible type; `misfit` handles exceeded bounds."""
     if value.type == to or isinstance(to, Int):
         return value
     if isinstance(value.type, Nothing):
@@ -324,7 +329,7 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
             return _to_map(c, value, to, misfit)
         case Union():
             return _to_union(c, value, to, misfit)
-        case Nothing():  # the item of `none`, the element of `{}`: no value is one
+        case Nothing():  # the item type of `none` or `{}`, which no value fits
             bail_out_if(c, True, lambda: misfit("range", 0, lambda n: (to, n)))
             return placeholder(c, to)
         case Bool() | Sort() | Int():
@@ -334,7 +339,7 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
 
 
 def if_fits(c: Context, value: Value, to: Type, then: Callable[[Value], Operand]) -> Operand:
-    """What `then` makes of the value in another type; 0 if that does not have it."""
+    """Emit `then` applied to the value converted to type `to`, or 0 if the value does not fit."""
     f, result, end = c.f, c.f.alloca(hint="fits"), c.f.label("fits")
     f.store(0, result)
     fitting = coerce(c, value, to, lambda *_: f.jump(end))
@@ -356,7 +361,10 @@ def _to_range(c: Context, value: Value, to: Range, misfit: Misfit) -> Value:
 
 
 def bail_out_if(c: Context, wrong: Flag, happens: Callable[[], None]) -> None:
-    """Go on if not `wrong`; else what `happens`, which ends its block."""
+    """Emit a branch to the error code from `happens` if the flag `wrong` is true.
+
+    `happens` must terminate its block. Code emitted afterwards runs if the flag is false.
+    """
     f = c.f
     bad, good = f.label("bad"), f.label("good")
     f.branch(wrong, bad, good)
@@ -414,7 +422,7 @@ def _to_map(c: Context, value: Value, to: Map, misfit: Misfit) -> Value:
 
 
 def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
-    """A map of what is at each key number."""
+    """Emit code that builds a map whose value for the key at position i is `entry(i)`."""
     f, keys = c.f, cardinality(to.key)
     if keys <= WRITTEN_OUT:
         return assemble(c, to, [(entry_offset(to, i), entry(i)) for i in range(keys)])
@@ -429,7 +437,7 @@ def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
 
 
 def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
-    """Elements in their order, which a change of type does not touch; then the length."""
+    """Emit the conversion of a bag or sequence: check its elements in order, then its length."""
     f, source = c.f, value.type
     assert isinstance(source, Bag | Seq)
     length, most, room = length_of(c, value), capacity(source), capacity(to)
@@ -502,7 +510,7 @@ def _bits_to_bits(c: Context, value: Value, source: Set, to: Set, misfit: Misfit
 
 
 def _move_bits(c: Context, value: Value, source: Set, to: Set, fails: Misfit) -> Value:
-    """Each element's bit to its rank in the other type."""
+    """Emit the conversion of a bit set by moving each bit to its rank in the new element type."""
     if isinstance(value, Word) and is_small(to) and NOTHING not in walk(to):
         moved = _shift_bits(c, value, source, to, fails)
         if moved is not None:
@@ -518,7 +526,7 @@ def _move_bits(c: Context, value: Value, source: Set, to: Set, fails: Misfit) ->
 
 
 def _shift_bits(c: Context, value: Word, source: Set, to: Set, fails: Misfit) -> Value | None:
-    """The same at once, if all ranks differ by one number."""
+    """Convert a bit set with one shift if all ranks differ by a constant; else return None."""
     f = c.f
     members = values_of(source.element)
     misfits = {i: misfit(to.element, member) for i, member in enumerate(members)}
@@ -540,7 +548,7 @@ def _shift_bits(c: Context, value: Word, source: Set, to: Set, fails: Misfit) ->
 
 
 def check_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
-    """A bit set whose bound may be exceeded."""
+    """Emit a check that a bit set does not exceed the capacity of `to`, and return the set."""
     count = cardinality(to.element)
     if to.bound is None or to.bound >= count:
         return value
@@ -554,7 +562,7 @@ def check_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
 
 
 def each_element(c: Context, value: Value, body: Callable[[Value], None]) -> None:
-    """The elements of a set, ascending."""
+    """Emit a loop that runs `body` for each element of a collection, in stored order."""
     assert isinstance(value.type, Set | Bag | Seq)
     element = value.type.element
     if isinstance(value.type, Set) and is_bit_set(value.type):
@@ -564,9 +572,9 @@ def each_element(c: Context, value: Value, body: Callable[[Value], None]) -> Non
 
 
 def merge_arms(c: Context, labels: Sequence[str], of: Callable[[int], Value], none: Type) -> Value:
-    """The value `of(i)`, if control has jumped to `labels[i]`.
+    """Emit one block per label that computes `of(i)`, and merge the results into one value.
 
-    none  a type of the form that the value would have, if no arm has one
+    none  the type of the placeholder that is returned if no block produces a value
     """
     f, end, arms = c.f, c.f.label("merged"), list[tuple[Value, str]]()
     for number, label in enumerate(labels):

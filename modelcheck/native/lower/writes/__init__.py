@@ -1,1 +1,1 @@
-"""Writes into the successor, and what happens if two updates of a step write one place."""
+"""Emits the writes to the successor state, and detects conflicting writes within one step."""

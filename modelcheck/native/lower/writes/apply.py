@@ -1,4 +1,4 @@
-"""Applies updates: finds the place, checks the bounds, writes the successor."""
+"""Emits the code that applies updates: finds the target, checks bounds, writes the successor."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from modelcheck.native.lower.writes.places import (
 
 
 def apply_update(c: Context, write: Update, group: Sequence[Update], step: Step) -> None:
-    """One update, its place resolved, its value judged."""
+    """Emit code that resolves the target of `write`, and applies the updates in `group` to it."""
     f = c.f
     end = f.label("written")
     target = resolve_place(c, write, step, end)
@@ -62,7 +62,11 @@ def apply_group(
     step: Step,
     end: str,
 ) -> None:
-    """What all updates of a group make of their one place; a misfit is noted, then to `end`."""
+    """Emit code that applies a group of updates to their common target.
+
+    taking_part  for each update, a flag that is true if it is executed
+    end          the label to jump to after recording that the new value does not fit
+    """
     parts = name_parts(c, write)
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
@@ -130,7 +134,7 @@ def _summed(c: Context, old: Value, added: list[Value], removed: list[Value]) ->
 
 
 def _masked(c: Context, condition: Flag, value: Value) -> Value:
-    """The value if the condition holds, else nothing that would change anything."""
+    """Emit the value if the condition holds, else a neutral value: zero or an empty collection."""
     f = c.f
     if condition is True:
         return value
@@ -153,7 +157,7 @@ def _append(
     step: Step,
     misfit: Any,
 ) -> None:
-    """The one element that is appended, in place."""
+    """Emit an in-place append to a sequence for each update that is executed; at most one is."""
     f = c.f
     for write, takes_part in zip(group, taking_part, strict=True):
 

@@ -1,4 +1,4 @@
-"""Updates of one step that write the same, or overlapping, places: whether both can happen."""
+"""Emits the checks for conflicting writes: two updates of a step with overlapping targets."""
 
 from __future__ import annotations
 
@@ -32,11 +32,15 @@ from modelcheck.native.lower.writes.places import (
     place_name,
 )
 
-# --- updates that meet ---
+# --- overlapping updates ---
 
 
 def overlap(c: Context, a: Update, x: Target, b: Update, y: Target) -> tuple[Flag, bool, bool]:
-    """Whether one place covers the other; whether the first, the second is the outer one."""
+    """Emit a test that the targets of two updates to one variable overlap.
+
+    Returns the flag, and two booleans: if they overlap, does the first target contain the second,
+    and does the second contain the first?
+    """
     f = c.f
     same: Flag = True
     if a.slot is not None and b.slot is not None:
@@ -50,7 +54,7 @@ def overlap(c: Context, a: Update, x: Target, b: Update, y: Target) -> tuple[Fla
 def check_conflict(
     c: Context, a: Update, x: Target | None, b: Update, y: Target | None, step: Step
 ) -> None:
-    """Note two writes unless the earlier and the later one can both happen."""
+    """Emit code that records a conflicting-writes error if update `b` clashes with earlier `a`."""
     f = c.f
     if x is None or y is None or a.place.variable.position != b.place.variable.position:
         return
@@ -89,7 +93,7 @@ def check_conflict(
 
 
 def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
-    """Whether the outer value has, inside, the value assigned there."""
+    """Emit a test that an assignment to a whole value agrees with an assignment to a part of it."""
     f = c.f
     no, end = f.label("no"), f.label("agree")
     value, type_, covered = outer.value, outer.place.type, len(outer.keys)

@@ -1,4 +1,4 @@
-"""Updates that are deferred to the end of the step, since they may conflict."""
+"""Represents updates, including those deferred to the end of the step because they may conflict."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Operator: TypeAlias = Literal[":=", "+=", "-="]
 
 @frozen
 class Field:
-    """Into a record, or into a union whose form has a field of that name and type."""
+    """A step in an update's path that selects a record or variant field by name and type."""
 
     name: str
     type: Type
@@ -27,11 +27,14 @@ class Field:
 
 @frozen(eq=False)
 class Update:
-    """An update: whether it is executed, and with what.
+    """One `:=`, `+=` or `-=` in generated code, with its target's keys and its value evaluated.
 
-    order  greater than that of any update before it
-    span   where it stands, or one of several places
-    keys   of its path: the value of each key or index, or the field
+    order     a sequence number, greater than that of any earlier update
+    span      its source location, or a `OneOf`
+    executed  true at run time if the update is executed
+    member    the group member whose variable is written, if any
+    slot      that member's position in the group
+    keys      for each step of its path, the value of the key or index, or the field
     """
 
     order: Operand
@@ -47,10 +50,10 @@ class Update:
 
 @frozen(eq=False)
 class Deferred:
-    """An update with all that it needs in cells, since it may not be executed.
+    """An update saved in stack cells, to be applied at the end of the step if it was executed.
 
-    executed  a cell: whether it was
-    slot      a cell, or the slot if it is known
+    executed  a cell that is nonzero if the update was executed
+    slot      a cell with the member's position, or the position itself if it is constant
     """
 
     write: Update
@@ -62,7 +65,7 @@ class Deferred:
 
     @classmethod
     def put(cls, c: Context, write: Update) -> Deferred:
-        """The update is executed."""
+        """Emit code that saves an update's operands in stack cells, and marks it as executed."""
         f = c.f
 
         def keep(value: Value) -> Cells:
@@ -86,7 +89,7 @@ class Deferred:
         return waiting
 
     def taken_up(self, c: Context) -> Update:
-        """The update, at the end of the step."""
+        """Emit code that loads the saved update back from its cells, at the end of the step."""
         f = c.f
 
         def taken(cell: Cells | Field) -> Value | Field:

@@ -1,7 +1,7 @@
-"""Where an update writes, and how a step that cannot be taken is noted.
+"""Emits the code that locates an update's target, and records the errors that make a step fail.
 
-A place that is not there, a second write and a value that does not fit are noted while the
-updates are done: the first of them, in the order of the meaning, is the step's failure.
+A missing target, a conflicting write and a value that does not fit are recorded while the updates
+run. The step fails with the first of them, in the order of the reference engine.
 """
 
 from __future__ import annotations
@@ -49,30 +49,33 @@ from modelcheck.native.lower.writes.plan import Plan
 NOTHING_NOTED = (1 << 62) - 1
 
 PASSES = 32
-"""Between the orders of two updates there is room for this many bits: the passes of a loop."""
+"""The number of low bits of an update's sequence number that count the iterations of a loop."""
 
 MISFITS = 1 << 60
-"""Misfits count only where no place is missing and nothing is written twice."""
+"""Added to the order of range and capacity errors, so that all other errors take priority."""
 
 
 @define(eq=False)
 class Step:
-    """The step that is being written.
+    """The code generator's state while it emits the updates of one step.
 
-    out       the successor
-    noted     a cell: the order of the first failure noted so far
-    noted_kind  a cell: its kind
-    against   a cell: the order of the update that it does not go with, else 0
-    process, channel  cells, if who acts is asked: the first owner written, the first channel
-    result    what was returned, and a cell that says whether
-    clock     a cell: the order of the last update in a loop
-    orders    how many updates have been written, of which each loop counts its own
-    passes    how often the loops around may run what is being written
-    looping   whether there is one
-    tables    what is written to variables of which a loop may write a place again
-    waiting   updates of others that wait for the end of the step
-    seen      in the dry run that sizes the tables: what each update writes
-    cleared   instructions that belong where the step begins
+    out         a pointer to the successor
+    plan        which updates may conflict
+    noted       a cell with the order of the first failure recorded so far
+    noted_kind  a cell with that failure's kind
+    against     a cell with the order of the earlier update that it conflicts with, else 0
+    process     in detailed mode, a cell with the first owner written that is not a channel
+    channel     in detailed mode, a cell with the first channel written
+    clock       a cell with the order of the latest update in a loop
+    result      storage for the returned value, and a cell that says if the step has returned
+    orders      the number of updates emitted so far
+    passes      how often the enclosing loops may run the current statement
+    looping     true inside a loop
+    tables      by variable, the tables of writes whose target a loop may write again
+    waiting     the other deferred updates
+    cleared     instructions to insert at the start of the step
+    seen        in the dry run that sizes the tables, what each update writes; else None
+    loses_done  true if `lose_all` has already emitted the step's `lose` statements
     """
 
     out: str
@@ -96,7 +99,12 @@ class Step:
 
 @frozen(eq=False)
 class Target:
-    """Where a place is: its first bit in the successor, its type, and the positions on the way."""
+    """The resolved location that an update writes in the successor state.
+
+    offset     its first bit
+    type       the type of the value there
+    positions  for each step of the path, the position of the key or index, or the field
+    """
 
     offset: Operand
     type: Type
@@ -107,7 +115,7 @@ class Target:
 
 
 def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target | None:
-    """Where the place is; a place that is not there is noted, and control goes to `missing`."""
+    """Emit code that locates an update's target, or records an error and jumps to `missing`."""
     f, variable = c.f, write.place.variable
     entry = c.layout.entries[variable.position]
     offset: Operand = entry.offset
@@ -141,8 +149,10 @@ def _field_place(
     step: Step,
     missing: str,
 ) -> tuple[Operand, Type]:
-    """Where the form has the field. The update is lowered once for each type that the field may
-    have, so a form with another of these types is skipped.
+    """Emit the offset of a field in the union's current variant; return it with the field's type.
+
+    The update is lowered once for each type that the field may have, so a variant in which it has
+    another of these types is skipped.
     """
     f, union = c.f, here.type
     assert isinstance(union, Union)
@@ -174,7 +184,7 @@ def _key_place(
     step: Step,
     missing: str,
 ) -> tuple[Operand, Operand, Type]:
-    """The position of a key or index, how many bits further it is, and the type there."""
+    """Emit the position of a key or index; return it with its bit offset and the type there."""
     f = c.f
     if isinstance(type_, Map):
         key_type, keys = key.type, type_.key
@@ -198,7 +208,7 @@ def _key_place(
 
 
 def element_bit(c: Context, type_: Map | Seq, index: Operand) -> Operand:
-    """From a container's first bit to that of a part."""
+    """Emit the bit offset of entry or element `index` from the start of a map or sequence."""
     f = c.f
     if isinstance(type_, Seq) and capacity(type_) == 0:
         return 0
@@ -209,7 +219,7 @@ def element_bit(c: Context, type_: Map | Seq, index: Operand) -> Operand:
     return f.sub(first, step) if width(type_) <= 64 else f.add(first, step)
 
 
-# --- failures that wait ---
+# --- deferred failures ---
 
 
 def defer_failure(
@@ -223,9 +233,9 @@ def defer_failure(
     other: Any = None,
     against: Operand = 0,
 ) -> None:
-    """The step has failed, unless a failure that precedes this one was noted.
+    """Emit code that records a runtime error of the step, unless an earlier one has priority.
 
-    against  of two failures of one order, that with the lower number precedes
+    against  breaks ties between failures of the same order: the lower number has priority
     """
     f = c.f
     rank = f.add(order, MISFITS if kind in ("range", "capacity") else 0)
@@ -266,13 +276,13 @@ def _note_if(
 
 
 def name_parts(c: Context, write: Update) -> list[Value]:
-    """The values that the name of the written place shows."""
+    """Return the member, keys and indices that are needed to name an update's target."""
     parts = [] if write.member is None else [write.member]
     return parts + [key for key in write.keys if not isinstance(key, Field)]
 
 
 def place_name(c: Context, write: Update, shown: Sequence[Any]) -> str:
-    """A written place as a trace names it: `n1.role`, `store.value`, `network.acks[n1]`."""
+    """Format an update's target as a trace shows it: `n1.role`, `network.acks[n1]`."""
     variable, values = write.place.variable, list(shown)
     owner = variable.owner.name
     if write.member is not None:

@@ -1,10 +1,9 @@
-"""Finds the updates of an action that may conflict: write overlapping places.
+"""A static analysis that finds the updates of an action that may write overlapping places.
 
-An update that meets no other, not even itself in another pass of a loop, can be
-done at once. The others are put off to the end of the step, where it is known
-what they write.
+An update that overlaps no other, not even itself in another iteration of a loop, can be applied at
+once. The others are deferred to the end of the step, when their targets are known.
 
-The answer errs on one side: two updates that cannot meet may be said to.
+The analysis is conservative: it may report an overlap that cannot occur, but misses none.
 """
 
 from __future__ import annotations
@@ -26,12 +25,12 @@ from modelcheck.model.statements import (
 from modelcheck.model.terms import Make, Name, Number, Term, Truth
 
 Chain: TypeAlias = tuple[int, ...]
-"""The identities of the statements, from the outermost block, that lead to a statement."""
+"""The identity of a statement: its index in each enclosing block, from the outermost inwards."""
 
 
 @frozen(eq=False)
 class _Frame:
-    """The parameters of an effect, and what they stand for where it was invoked."""
+    """One invocation of an effect: the argument expression for each of its parameters."""
 
     arguments: Mapping[str, Term]
     outer: _Frame | None
@@ -39,19 +38,19 @@ class _Frame:
 
 @frozen(eq=False)
 class _Key:
-    """A member, or a key or index of a path: a term, and the effect in which its names live."""
+    """A member, key or index in an update's target: an expression, with the frame of its names."""
 
     term: Term
     frame: _Frame
 
     def names(self, binder: str, frame: _Frame) -> bool:
-        """Whether it is exactly the name that a loop of this effect binds."""
+        """Return true if the key is exactly the variable `binder` of a loop in `frame`."""
         return isinstance(self.term, Name) and self.term.name == binder and self.frame is frame
 
 
 @frozen(eq=False)
 class _Around:
-    """A statement around an update: a loop, or a Choice and which of its arms."""
+    """A statement that encloses an update: a loop, or a conditional and one of its branches."""
 
     chain: Chain
     statement: Choice | Repeat
@@ -61,9 +60,9 @@ class _Around:
 
 @frozen(eq=False)
 class _Site:
-    """An update, where it stands, and what it writes.
+    """An update statement, with its position in the action and its target.
 
-    keys   its member, then the parts of its path: a field's name, or None for no member
+    keys  the member (None if there is none), then each key or field name of the path
     """
 
     chain: Chain
@@ -74,10 +73,11 @@ class _Site:
 
 @frozen(eq=False)
 class Plan:
-    """
-    together     chains of updates that are put off to the end of the step
-    repeated     positions of variables of which a loop may write such a place again
-    loses_first  whether every `lose` stands before every update, and in no loop with one
+    """The result of the conflict analysis of an action: which of its updates must be deferred.
+
+    together     the chains of the updates that are deferred to the end of the step
+    repeated     the positions of the variables that have a deferred update inside a loop
+    loses_first  true if every `lose` precedes every update, and shares no statement with one
     """
 
     together: frozenset[Chain]
@@ -86,7 +86,7 @@ class Plan:
 
 
 def plan_of(body: Sequence[Statement]) -> Plan:
-    """The plan for an action's body."""
+    """Analyse an action's body to find the updates that may conflict."""
     sites = list(_sites(body, (), _Frame({}, None), ()))
     together = set[Chain]()
     for i, site in enumerate(sites):
@@ -129,19 +129,19 @@ def _sites(
 
 
 def _seen(term: Term, frame: _Frame) -> _Key:
-    """The term, or what it stands for if it is a parameter of an effect."""
+    """Resolve an expression that is an effect's parameter to the argument passed for it."""
     while isinstance(term, Name) and term.name in frame.arguments and frame.outer is not None:
         term, frame = frame.arguments[term.name], frame.outer
     return _Key(term, frame)
 
 
 def _meets_itself(site: _Site) -> bool:
-    """Whether two passes of the loops around it may write one place."""
+    """Return true if two iterations of the loops around an update may write the same place."""
     return not all(_tells_apart(site, each) for each in site.around)
 
 
 def _tells_apart(site: _Site, around: _Around) -> bool:
-    """Whether different passes of a loop write different places: each of its names is a key."""
+    """Return true if each iteration writes its own place, because every loop variable is a key."""
     if not isinstance(around.statement, Repeat):
         return True
     keys = [key for key in site.keys if isinstance(key, _Key)]
@@ -158,7 +158,7 @@ def _may_meet(a: _Site, b: _Site) -> bool:
 
 
 def _differ(x: _Key | str | None, y: _Key | str | None) -> bool:
-    """Whether two keys are certainly different."""
+    """Return true if two keys are certainly different."""
     if not isinstance(x, _Key) or not isinstance(y, _Key):
         return x != y
     constants = (Number, Truth)
@@ -170,7 +170,7 @@ def _differ(x: _Key | str | None, y: _Key | str | None) -> bool:
 
 
 def _exclude_each_other(a: _Site, b: _Site) -> bool:
-    """Whether they stand in different arms of a Choice, of which only one is taken in a step."""
+    """Return true if two updates are in opposite branches of a conditional, and cannot meet."""
     for x, y in zip(a.around, b.around, strict=False):
         if x.chain != y.chain:
             return False
@@ -182,7 +182,7 @@ def _exclude_each_other(a: _Site, b: _Site) -> bool:
 
 
 def _same_pass(a: _Site, b: _Site, loop: _Around) -> bool:
-    """Whether they can only meet in one pass of the loop."""
+    """Return true if two updates can only overlap within the same iteration of the loop."""
     assert isinstance(loop.statement, Repeat)
     pairs = [
         (x, y)

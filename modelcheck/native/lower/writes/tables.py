@@ -1,10 +1,10 @@
-"""What the updates of a step write to each place, where a loop may write one place again.
+"""Detects conflicting writes in loops, using run-time tables of what a step has written.
 
-A variable of which that may happen has a table for each depth at which it is written: the
-variable itself, the values of its keys, a field of these. A table has a row for each place: who
-wrote it first, and what has been written. An update is compared with the rows that its place
-covers, and with those that cover it, when it is executed. When the step is over, the rows are
-written into the successor.
+A variable that a loop may write repeatedly has one table for each depth at which it is written: the
+variable itself, its map entries, their fields, and so on. A table has one row for each place, with
+the first update that wrote it and the value written. When an update is executed, it is compared
+with the rows that its place contains, and with the row that contains it. At the end of the step,
+the rows are written to the successor.
 """
 
 from __future__ import annotations
@@ -47,16 +47,18 @@ from modelcheck.native.lower.writes.places import (
 from modelcheck.native.lower.writes.plan import Chain
 
 _MOST_WORDS = 1 << 17
-"""In the frame of a function, which is on the stack of a thread."""
+"""The limit on the size of a table in words. Tables are on the thread's stack."""
 
 Path: TypeAlias = "tuple[Field | Map | Seq, ...]"
-"""Into a variable's value: a field, or what has a key or an index there."""
+"""The route into a variable's value: at each step a field, or the map or sequence indexed there."""
 
 
 @define(eq=False)
 class _Seen:
-    """An update before its code is written: the type of what it writes, and how many elements it
-    may add, or remove, in a step.
+    """The facts that the dry run collects about an update.
+
+    type  the type of the values that it writes
+    most  the largest number of elements that it may add or remove in one step
     """
 
     write: Update
@@ -66,15 +68,15 @@ class _Seen:
 
 @frozen(eq=False)
 class Table:
-    """The writes of a step to the places at one depth of a variable.
+    """A run-time table of a step's writes to the places at one depth of a variable.
 
-    path     to a place
-    writes   each update that stands in the text, as it may be executed; assignments come first
-    numbers  of these updates
-    rows     how many places there are
-    order    for each row a word: the order of its first write, 0 if there was none
-    who      for each row a word: the number of that update
-    written  by operator: what was assigned, or appended to a sequence, or changes together
+    path     the route from the variable to these places
+    writes   the updates in the source that write them; assignments come first
+    numbers  the position of each update in `writes`, by its chain
+    rows     the number of places
+    order    an array with the order of each row's first write, or 0 if there was none
+    who      an array with the number of the update that first wrote each row
+    written  for each operator, the values assigned or appended, or the accumulated changes
     """
 
     path: Path
@@ -87,6 +89,7 @@ class Table:
 
     @property
     def assignments(self) -> int:
+        """The number of the table's updates that are `:=` assignments."""
         return sum(write.operator == ":=" for write in self.writes)
 
 
@@ -96,10 +99,10 @@ class Table:
 def prepare_tables(
     c: Context, write_updates: Callable[[Scope, Step], object], scope: Scope, step: Step
 ) -> None:
-    """Make the tables that a step needs.
+    """Allocate the tables in which a step tracks the writes of its loops.
 
-    What an update writes has a type once there is code for it. So the code is written
-    twice, and the first time thrown away.
+    The type of a written value is only known once its code is generated. So the updates are lowered
+    twice, and the first result is discarded.
     """
     if not step.plan.repeated:
         return
@@ -152,7 +155,7 @@ def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
 
 
 def enter_in_table(c: Context, write: Update, chain: Chain, step: Step) -> None:
-    """The update is executed: compare it with what was written, and note it."""
+    """Emit code that checks an update against the step's earlier writes, and records it."""
     f = c.f
     if step.seen is not None:
         _see(c, write, chain, step)
@@ -185,7 +188,7 @@ def enter_in_table(c: Context, write: Update, chain: Chain, step: Step) -> None:
 
 
 def _row(c: Context, table: Table, write: Update, target: Target) -> Operand:
-    """The number of a place: by its member, then by each key or index."""
+    """Emit the row number of an update's target, from its member and then each key or index."""
     f = c.f
     row: Operand = 0 if write.slot is None else write.slot
     for step, position in zip(table.path, target.positions, strict=True):
@@ -201,7 +204,7 @@ def _put_down(c: Context, write: Update, table: Table, row: Operand) -> None:
 
 
 def _again(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
-    """An update of a place that was written before."""
+    """Emit the handling of an update whose target was already written in this step."""
     f = c.f
     same, fine, clash, end = (f.label(hint) for hint in ("same", "fine", "clash", "end"))
     assigned = _is_assigned(c, table, row)
@@ -225,7 +228,7 @@ def _again(c: Context, write: Update, table: Table, row: Operand, step: Step) ->
 
 
 def _is_assigned(c: Context, table: Table, row: Operand) -> Flag:
-    """Whether the first write of a row is an assignment."""
+    """Emit a test that the first write to a row was an assignment."""
     count = table.assignments
     if count in (0, len(table.writes)):
         return count > 0
@@ -235,7 +238,7 @@ def _is_assigned(c: Context, table: Table, row: Operand) -> Flag:
 def _meet_rows(
     c: Context, write: Update, own: Table, row: Operand, other: Table, step: Step
 ) -> None:
-    """The update with the rows of another depth that it covers, or the one that covers it."""
+    """Emit conflict checks against the rows of another depth that overlap the update's target."""
     f, depth = c.f, min(len(own.path), len(other.path))
     if own.path[:depth] != other.path[:depth] or len(own.path) == len(other.path):
         return
@@ -265,7 +268,7 @@ def _meet_rows(
 
 
 def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
-    """The place of a row was written, and now what does not go with that."""
+    """Emit code that records a conflict between an update and the first write to a row."""
     first = _recalled(c, table, row, None)
     left, right = name_parts(c, first), name_parts(c, write)
 
@@ -283,7 +286,7 @@ def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Ste
 
 
 def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None) -> Update:
-    """The first write of a row; with what all with the operator have written."""
+    """Rebuild a row's first write as an update, with the value accumulated for `operator`."""
     f = c.f
     order, who = f.fetch(table.order, row), f.fetch(table.who, row)
     span = OneOf(who, tuple(write.span for write in table.writes))
@@ -307,7 +310,7 @@ def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None)
 
 
 def write_tables(c: Context, step: Step) -> None:
-    """At the end of the step, what was written into the successor, outer places first."""
+    """Emit code that applies the writes collected in tables to the successor, outermost first."""
     f = c.f
 
     def write(table: Table, row: Operand) -> None:
@@ -336,7 +339,7 @@ def write_tables(c: Context, step: Step) -> None:
 
 
 def _path(write: Update) -> Path:
-    """The types on the way to a place, and the fields."""
+    """Return the maps, sequences and fields on the route to an update's target."""
     path, type_ = list[Field | Map | Seq](), write.place.variable.type
     for key in write.keys:
         if isinstance(key, Field):
@@ -350,19 +353,20 @@ def _path(write: Update) -> Path:
 
 
 def _parts(step: Field | Map | Seq) -> int:
-    """How many places there are at one step of a path."""
+    """Return the number of places at one step of a path."""
     if isinstance(step, Field):
         return 1
     return cardinality(step.key) if isinstance(step, Map) else capacity(step)
 
 
 class Sums:
-    """A sum for each of so many places: numbers add up, sets are united, a bag keeps every
-    occurrence.
+    """Stack storage that accumulates the operands of `+=` or `-=` for each of `rows` places.
+
+    Numbers are added, sets are united, and bags keep every occurrence.
     """
 
     def __init__(self, c: Context, type_: Type, most: int, rows: int) -> None:
-        """For values of the type, which have at most so many elements together."""
+        """Allocate rows for values of `type_` that have at most `most` elements in total."""
         self.c, self.type = c, _together(type_, most)
         listed = isinstance(self.type, Bag)
         listed = listed or (isinstance(self.type, Set) and not is_bit_set(self.type))
@@ -375,11 +379,12 @@ class Sums:
         return self.c.f.word(self._base, self.c.f.mul(row, self.words))
 
     def empty(self, row: Operand) -> None:
-        # What is behind the length of a list counts for nothing.
+        """Emit code that resets a row's accumulator to zero or to the empty collection."""
+        # For a list, resetting the length is enough: elements beyond it are ignored.
         zero_words(self.c, self._row(row), self._head or self.words)
 
     def put(self, value: Value, row: Operand) -> None:
-        """One value more."""
+        """Emit code that adds a value to a row's accumulator."""
         c, f, to, base = self.c, self.c.f, self.type, self._row(row)
         if self._head:
             assert isinstance(to, Set | Bag)
@@ -398,7 +403,7 @@ class Sums:
             f.store(f.add(f.load(base), value.operand), base)
 
     def get(self, row: Operand) -> Value:
-        """All of them together."""
+        """Emit a read of the total that a row has accumulated."""
         c, f, to, base = self.c, self.c.f, self.type, self._row(row)
         if self._head:
             assert isinstance(to, Set | Bag)
@@ -409,7 +414,7 @@ class Sums:
 
 
 def _together(type_: Type, most: int) -> Type:
-    """The type of values of a type together."""
+    """Return the type that can hold the sum or union of values of `type_`."""
     match type_:
         case Set(element):
             return set_type(element, most)
