@@ -72,7 +72,7 @@ def first_taken(
             run = Run(asked, options, progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
-    (found,) = run.found()
+    (found,) = run.property_results()
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     # Without time for its trace, a step that was found must not look like one that is never taken.

@@ -119,7 +119,7 @@ def _run(
 
 
 def _outcome(run: Run) -> Outcome:
-    answers = run.found()
+    answers = run.property_results()
     judge = GraphChecker(run, _choices) if None in answers else None
     found = tuple(_all_found(run, answers, judge))
     explored = run.explored

@@ -89,7 +89,7 @@ def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
 
 def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
     """Group the bits that tend to change together: a member's variables and its rows of maps."""
-    found = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
+    clusters = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
     keys = [each.owner.key for each in model.variables]
     for entry, key in zip_longest(layout.entries, keys):
         type_, name = entry.type, entry.name
@@ -103,12 +103,12 @@ def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
             for row, at in enumerate(rows):
                 for inner in range(0, bits, size := _part_width(type_)):
                     part = f"{name} {inner}" if bits > WORD else ""
-                    found[key, row][part] += _by_words(entry.offset + at + inner, size)
+                    clusters[key, row][part] += _by_words(entry.offset + at + inner, size)
             continue
         most = -(-layout.bits // GROUPS)
         for at in range(0, entry.bits, most):
-            found[name, at][""] += _by_words(entry.offset + at, min(most, entry.bits - at))
-    return [list(parts.values()) for parts in found.values()]
+            clusters[name, at][""] += _by_words(entry.offset + at, min(most, entry.bits - at))
+    return [list(parts.values()) for parts in clusters.values()]
 
 
 def _part_width(type_: Type) -> int:

@@ -300,17 +300,17 @@ class Run:
             return _at(first_hit[events.deadlock], 0)
         if name in ERROR_KINDS:
             kind = ERROR_KINDS.index(name)
-            found = [
+            distances = [
                 _at(first_hit[events.checking + kind], 1),
                 _at(first_hit[events.expanding + kind], 0),
                 _at(first_hit[events.stepping + kind], 1),
             ]
-            return min((steps for steps in found if steps is not None), default=None)
+            return min((steps for steps in distances if steps is not None), default=None)
         return _at(first_hit[self._numbers[name]], 1)
 
     # --- results ---
 
-    def found(self) -> tuple[Answer, ...]:
+    def property_results(self) -> tuple[Answer, ...]:
         """Return the result for each property in file order; None for whole-graph properties."""
         return tuple(self._of_property(i, each) for i, each in enumerate(self.model.properties))
 
@@ -325,34 +325,38 @@ class Run:
 
     def _of_safety(self, number: int, each: Invariant | StepProperty | Claim) -> PropertyResult:
         kind = KINDS[type(each)]
-        said = self.coverage_of(number)
+        coverage = self.coverage_of(number)
         steps = self._steps(each.name, self.explored.first_hit)
         if steps is None:
             reason = self._why_undecided(number)
             verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-            return PropertyResult(each.name, kind, verdict, reason=reason, coverage=said)
+            return PropertyResult(each.name, kind, verdict, reason=reason, coverage=coverage)
         if self._is_foreseen(each.name, steps):
-            return PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=said)
+            return PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=coverage)
         if isinstance(each, StepProperty):
-            way = self.path_or_reason(Goal(steps, stepping=number))
+            path = self.path_or_reason(Goal(steps, stepping=number))
         else:
-            way = self.path_or_reason(Goal(steps, checking=number))
-        if isinstance(way, NoTrace):
-            return PropertyResult(each.name, kind, Verdict.FAILS, steps, reason=way, coverage=said)
+            path = self.path_or_reason(Goal(steps, checking=number))
+        if isinstance(path, NoTrace):
+            return PropertyResult(
+                each.name, kind, Verdict.FAILS, steps, reason=path, coverage=coverage
+            )
         parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
-        part = self._broken_line(number, parts, way)
-        return PropertyResult(each.name, kind, Verdict.FAILS, steps, way.trace, part, coverage=said)
+        part = self._broken_line(number, parts, path)
+        return PropertyResult(
+            each.name, kind, Verdict.FAILS, steps, path.trace, part, coverage=coverage
+        )
 
-    def _broken_line(self, number: int, parts: Sequence[Term], way: ShortestPath) -> Term | None:
+    def _broken_line(self, number: int, parts: Sequence[Term], path: ShortestPath) -> Term | None:
         """Return the property's first false line; None if it has one line or none is known."""
         if len(parts) < 2:
             return None
-        if way.end is None:
-            if self.in_time(lambda: self.stepper.check(way.last)) is None:
+        if path.end is None:
+            if self.in_time(lambda: self.stepper.check(path.last)) is None:
                 return None
             line = self.stepper.hits[number]
         else:
-            line = way.end.lines.get(number, 0)
+            line = path.end.lines.get(number, 0)
         return parts[line - 1] if 0 < line <= len(parts) else None
 
     def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:
@@ -360,10 +364,10 @@ class Run:
         if steps is not None and self.options.unexpected_only:
             return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
-            way = self.path_or_reason(Goal(steps, checking=number))
-            if isinstance(way, NoTrace):
-                return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, reason=way)
-            return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, way.trace)
+            path = self.path_or_reason(Goal(steps, checking=number))
+            if isinstance(path, NoTrace):
+                return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, reason=path)
+            return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, path.trace)
         reason = self._why_undecided(number)
         verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
         return PropertyResult(each.name, "reachable", verdict, reason=reason)
@@ -394,10 +398,10 @@ class Run:
             return self._absent("deadlock")
         if self._is_foreseen("deadlock", steps):
             return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
-        way = self.path_or_reason(Goal(steps, expanding=self.events.deadlock))
-        if isinstance(way, NoTrace):
-            return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, reason=way)
-        return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, way.trace)
+        path = self.path_or_reason(Goal(steps, expanding=self.events.deadlock))
+        if isinstance(path, NoTrace):
+            return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, reason=path)
+        return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, path.trace)
 
     def error(self, kind: ErrorKind) -> PropertyResult:
         """Return the verdict on one kind of runtime error, with a trace if the error occurred."""
@@ -413,14 +417,14 @@ class Run:
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
-        way = self.path_or_reason(self.error_goal(kind, steps))
-        if isinstance(way, NoTrace):
-            return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=way)
-        if (explained := self.in_time(lambda: self._explain(kind, way, steps))) is None:
+        path = self.path_or_reason(self.error_goal(kind, steps))
+        if isinstance(path, NoTrace):
+            return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=path)
+        if (explained := self.in_time(lambda: self._explain(kind, path, steps))) is None:
             return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=NoTimeForTrace())
         failure, where = explained
         return PropertyResult(
-            kind, kind, Verdict.FAILS, steps, way.trace, failure=failure, reason=where
+            kind, kind, Verdict.FAILS, steps, path.trace, failure=failure, reason=where
         )
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
@@ -517,24 +521,24 @@ class Run:
             return TraceLost()
 
     def _explain(
-        self, kind: ErrorKind, way: ShortestPath, steps: int
+        self, kind: ErrorKind, path: ShortestPath, steps: int
     ) -> tuple[Failure, Where | None]:
         """Return the failure at the end of a path, and its place if the trace does not show it."""
-        if way.end is not None:
-            return self.explain_step(kind, way)
-        for seen, where in self.failures_at(way.last, expanded=True):
+        if path.end is not None:
+            return self.explain_step(kind, path)
+        for seen, where in self.failures_at(path.last, expanded=True):
             if seen.failure is not None and seen.failure.kind == kind:
                 return seen.failure, where
         raise AssertionError("the last state has the failure that was seen there")
 
-    def explain_step(self, kind: ErrorKind, way: ShortestPath) -> tuple[Failure, Where | None]:
+    def explain_step(self, kind: ErrorKind, path: ShortestPath) -> tuple[Failure, Where | None]:
         """Return the runtime error in a path's last step, and its step property, if any."""
-        assert way.end is not None
-        if way.end.failure is not None:
-            return way.end.failure, None
-        before = way.trace.states[-2]
+        assert path.end is not None
+        if path.end.failure is not None:
+            return path.end.failure, None
+        before = path.trace.states[-2]
         events = self.stepper.steps(before)
-        step = way.trace.steps[-1]
+        step = path.trace.steps[-1]
         for number, seen in enumerate(events):
             same = self.model.actions[seen.number] is step.action
             if seen.what == record.TAKEN and same and seen.arguments == step.arguments:

@@ -157,9 +157,9 @@ class Histories:
         known = self._follow((number, marker.make(tuple(values))))
         return self._as_failure(known) if isinstance(known, Failure) else known
 
-    def follow(self, question: HistoryQuery) -> int | Failure:
+    def follow(self, query: HistoryQuery) -> int | Failure:
         """Return the history that follows an event, encoded as by `@history`, or the failure."""
-        number, event = question
+        number, event = query
         known = self.tracker.answer(number, event)
         if isinstance(known, Failure) or not isinstance(event, Returned):
             return known
@@ -167,17 +167,17 @@ class Histories:
 
     def answers(self) -> dict[HistoryQuery, int | Failure]:
         """Return all history transitions that the tracker has computed so far."""
-        return {question: self.follow(question) for question in self.tracker.questions}
+        return {query: self.follow(query) for query in self.tracker.questions}
 
     def rely_on(
         self, ask: Callable[[HistoryQuery], int | Failure], known: dict[HistoryQuery, int | Failure]
     ) -> None:
         """Let another process number the histories. `ask` must call that process's `follow`."""
 
-        def follow(question: HistoryQuery) -> int | Failure:
-            if question not in known:
-                known[question] = ask(question)
-            return known[question]
+        def follow(query: HistoryQuery) -> int | Failure:
+            if query not in known:
+                known[query] = ask(query)
+            return known[query]
 
         self._follow = follow
 

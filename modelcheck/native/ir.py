@@ -28,7 +28,7 @@ Flag: TypeAlias = bool | str
 WORD = 64
 MASK = (1 << WORD) - 1
 
-_MOST_ROOM = 1 << 18
+_MAX_FRAME_WORDS = 1 << 18
 """The limit on words in all stack frames of a module's functions: half of a thread's stack."""
 
 
@@ -85,7 +85,7 @@ class Module:
     def add(self, function: Function) -> None:
         """Add a finished function. Raises Unsupported if the stack frames become too large."""
         self._frame_words += function.frame_words
-        if self._frame_words > _MOST_ROOM:
+        if self._frame_words > _MAX_FRAME_WORDS:
             raise Unsupported(f"terms whose values take {self._frame_words * 8:,} bytes at a time")
         self._functions.append(function.text())
 

@@ -60,11 +60,11 @@ class Native:
 
     def function(self, name: str, arguments: int) -> NativeFunction:
         """Return a Python callable for a compiled function that takes `arguments` words."""
-        found = self._functions.get(name)
-        if found is None:
+        function = self._functions.get(name)
+        if function is None:
             kind = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * arguments)
-            found = self._functions[name] = kind(self.address(name))
-        return found
+            function = self._functions[name] = kind(self.address(name))
+        return function
 
 
 def _give_back() -> None:

@@ -164,8 +164,8 @@ def allocate(words: int) -> Words:
     kind, size = ctypes.c_int64 * words, 8 * words
     if size >= _MAPPED_FROM:
         return kind.from_buffer(Region.of(size)._map)
-    room = bytearray(size + 2 * _LINE_PAIR)
-    return kind.from_buffer(room, -ctypes.addressof(kind.from_buffer(room)) % _LINE_PAIR)
+    buffer = bytearray(size + 2 * _LINE_PAIR)
+    return kind.from_buffer(buffer, -ctypes.addressof(kind.from_buffer(buffer)) % _LINE_PAIR)
 
 
 def as_bytes(words: Words) -> memoryview:

@@ -42,12 +42,12 @@ def words_of(type_: Type) -> int:
 
 def processes(model: Model) -> tuple[Process, ...]:
     """List all processes that can take a step: each owner of variables, followed by its members."""
-    found = list[Process]()
+    listed = list[Process]()
     for owner in model.owners:
-        found.append(Process(owner.name))
+        listed.append(Process(owner.name))
         if owner.key is not None:
-            found += [Process(owner.name, member) for member in values_of(owner.key)]
-    return tuple(found) or (Process(""),)
+            listed += [Process(owner.name, member) for member in values_of(owner.key)]
+    return tuple(listed) or (Process(""),)
 
 
 def first_processes(model: Model) -> dict[str, int]:

@@ -76,9 +76,9 @@ def lower_claims(
 
     Raises Unsupported.
     """
-    judged = tuple(each.invariant for each in predicates)
+    invariants = tuple(each.invariant for each in predicates)
     known = len(model.properties)
-    model = evolve(model, properties=(*model.properties, *judged))
+    model = evolve(model, properties=(*model.properties, *invariants))
     c = context_of(model, level, symmetry, detailed=detailed)
     c.fair = fair
     if fair:
@@ -88,7 +88,7 @@ def lower_claims(
         maps[through] = layout_of(abstract_of(through)), f"@map.{len(maps)}"
         map_function(c, through, *maps[through])
 
-    def judge(c: Context, number: int, each: Invariant | Reachable) -> None:
+    def write_check(c: Context, number: int, each: Invariant | Reachable) -> None:
         if number < known:
             check_property(c, number, each)
             return
@@ -97,7 +97,7 @@ def lower_claims(
         with _mapped(c, *maps[predicate.through]) if predicate.through else nullcontext("%s") as s:
             check_property(c, number, each, s, names)
 
-    return write_program(c, judge)
+    return write_program(c, write_check)
 
 
 @contextmanager

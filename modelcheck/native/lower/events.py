@@ -46,9 +46,9 @@ class Events:
     def coverage_of(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Coverage, ...]:
         """Return the coverage of each line of a property, from the events that were hit."""
         lines = enumerate(self.lines[number])
-        return tuple(self._said(number, index, line, was_hit) for index, line in lines)
+        return tuple(self._line_coverage(number, index, line, was_hit) for index, line in lines)
 
-    def _said(
+    def _line_coverage(
         self, number: int, index: int, line: Line, was_hit: Callable[[int], bool]
     ) -> Coverage:
         event = self.of_line(number, index)

@@ -62,8 +62,8 @@ def checked_value(
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
         def describe(shown: Sequence[Any]) -> Failure:
-            part, found = explain(shown[0])
-            return overflow_failure(what, verb, to, part, found)
+            part, offending = explain(shown[0])
+            return overflow_failure(what, verb, to, part, offending)
 
         reported = reported_kind(kind, to, c.model.probed)
         fail_here(c, scope, reported, describe, span, [Word(INT, number)])

@@ -63,10 +63,10 @@ def symmetry_functions(c: Context) -> None:
             own = _columns(c.symmetry, entry.type, entry.offset)
         else:
             own = _entry_columns(c.symmetry, Map(key, entry.type), entry.offset, entry.stride)
-        room = WORD - len(single) - sum(each.bits for each in columns)
-        if own is not None and sum(each.bits for each in own) <= room:
+        free_bits = WORD - len(single) - sum(each.bits for each in columns)
+        if own is not None and sum(each.bits for each in own) <= free_bits:
             columns += own
-        elif room and key is None and _names_at_most_one(c.symmetry, entry.type):
+        elif free_bits and key is None and _names_at_most_one(c.symmetry, entry.type):
             single.append(entry)
         else:
             linked.append((entry, key))
@@ -92,13 +92,13 @@ def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | No
         return None
     if not _names_at_most_one(symmetry, type_.element):
         return None
-    found = []
+    columns = []
     for index, value in enumerate(values_of(type_.element)):
         for sort, number in symmetry.members_in(type_.element, value):
             if number == 0:  # the rank of a record is linear in each of its fields
                 other = renamed(type_.element, value, lambda m: m[1] + (m[0] in symmetry.sorts))
-                found.append(_Column(sort, offset + index, rank(type_.element, other) - index, 1))
-    return found
+                columns.append(_Column(sort, offset + index, rank(type_.element, other) - index, 1))
+    return columns
 
 
 def _entry_columns(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> list[_Column] | None:

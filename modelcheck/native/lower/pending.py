@@ -48,8 +48,8 @@ class SearchAddresses:
 def pending_layout(layout: Layout) -> Layout:
     """Return the state layout extended with the pending bit, placed after all other bits."""
     end = max((entry.offset + entry.bits for entry in layout.entries), default=0)
-    owed = Entry("owed", Range(0, 1), end, 1, None)
-    return Layout((*layout.entries, owed), end + 1, max(layout.words, end // WORD + 1))
+    pending = Entry("owed", Range(0, 1), end, 1, None)
+    return Layout((*layout.entries, pending), end + 1, max(layout.words, end // WORD + 1))
 
 
 def lower_pending(
@@ -77,7 +77,7 @@ def lower_pending(
     def has(bitmap: str, index: str) -> Operand:
         return read_bits(c, at(bitmap), index, 1) if getattr(known, bitmap) else 0
 
-    def judge(c: Context, number: int, _: Invariant | Reachable) -> None:
+    def write_check(c: Context, number: int, _: Invariant | Reachable) -> None:
         pending = c.f.truth(read_bits(c, "%s", offset, 1))
         is_target = c.f.choose(pending, lambda: has("targets", index_of_state()), lambda: 0)
         c.f.when(c.f.truth(is_target), lambda: report_event(c, number))
@@ -88,4 +88,4 @@ def lower_pending(
     write_bits(c, "%s", offset, 1, f.and_(begun, has("open", index)))
     f.ret()
     c.module.add(f)
-    return write_program(c, judge)
+    return write_program(c, write_check)

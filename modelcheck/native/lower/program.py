@@ -131,7 +131,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
 
     If given, `write_check` emits each state property's check instead of `check_property`.
     """
-    _refuse_too_much(c)
+    _reject_oversized_code(c)
     if c.detailed:
         c.result_words = max(map(_words_returned, c.model.actions), default=0)
     step_function(c)
@@ -139,7 +139,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
         symmetry_functions(c)
     if c.histories is not None:
         c.histories.add_code(c.module)
-    _judge_function(c, write_check or check_property)
+    _check_properties_function(c, write_check or check_property)
     _inside_function(c)
     _accept_function(c)
     choices = _first(c)
@@ -159,7 +159,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     )
 
 
-def _refuse_too_much(c: Context) -> None:
+def _reject_oversized_code(c: Context) -> None:
     """Raise Unsupported if the model's code would be too large to compile.
 
     A `let` is inlined at every use, so a chain of them may double the code at each level.
@@ -180,7 +180,7 @@ def _refuse_too_much(c: Context) -> None:
 # --- states ---
 
 
-def _judge_function(c: Context, write_check: CheckWriter) -> None:
+def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
     extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
     heading = f"void @check_properties(ptr noalias readonly %s, {hits_operand(c)}{extra})"
     f = c.f = Function(c.module, heading)
@@ -189,7 +189,7 @@ def _judge_function(c: Context, write_check: CheckWriter) -> None:
         f.store_pointer("null", "%at")
     if c.model.constraint is not None:
         end = f.label("within")
-        fail = _judging_fails(c, record.CONSTRAINT, 0, end, unclear=False)
+        fail = _check_failure_handler(c, record.CONSTRAINT, 0, end, unclear=False)
         branch_on(c, c.model.constraint, Scope("%s", {}, fail), end, end)
         f.begin(end)
     for number, each in enumerate(c.model.properties):
@@ -198,14 +198,14 @@ def _judge_function(c: Context, write_check: CheckWriter) -> None:
                 with placed(each.span):
                     write_check(c, number, each)
             case Linearizable() | SequentiallyConsistent():
-                _judge_claim(c, number, each)
+                _check_claim(c, number, each)
             case _:
                 pass
     f.ret()
     c.module.add(f)
 
 
-def _judging_fails(
+def _check_failure_handler(
     c: Context, what: int, number: int, end: str, *, unclear: bool
 ) -> Callable[[Site, Sequence[Value]], None]:
     def fail(site: Site, shown: Sequence[Value]) -> None:
@@ -231,7 +231,7 @@ def check_property(
     """Emit code that reports if a state violates an invariant or satisfies a `reachable`."""
     f = c.f
     end, hit = f.label("judged"), f.label("hit")
-    fail = _judging_fails(c, record.STATE_PROPERTY, number, end, unclear=True)
+    fail = _check_failure_handler(c, record.STATE_PROPERTY, number, end, unclear=True)
     scope = Scope(state, names or {}, fail)
     if isinstance(each, Invariant):
         report_antecedents(c, number, scope)
@@ -243,7 +243,7 @@ def check_property(
     f.begin(end)
 
 
-def _judge_claim(c: Context, number: int, each: Claim) -> None:
+def _check_claim(c: Context, number: int, each: Claim) -> None:
     """Emit the check of a consistency claim. A history number's low bits flag violated claims."""
     f, history = c.f, c.model.history
     assert history is not None, "a model with a claim has a history"

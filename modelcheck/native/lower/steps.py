@@ -406,7 +406,7 @@ class _Writer:
             result = (kept.get(), f.icmp("eq", f.load(times), 2))
         self._put_process(arguments, step)
         self._put_result(step)
-        self._judge(scope, arguments, out, result)
+        self._check_properties(scope, arguments, out, result)
         if c.detailed:
             emit_record(c, record.TAKEN, self.number, -1)
         else:
@@ -427,7 +427,7 @@ class _Writer:
             returned = f.icmp("eq", f.load(times), 2)
             f.when(returned, lambda: put_in_record(c, at, kept.get(), kept.type))
 
-    def _judge(
+    def _check_properties(
         self,
         scope: Scope,
         arguments: list[Value],

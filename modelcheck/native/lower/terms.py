@@ -150,7 +150,7 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             later = Scope(scope.after, scope.names, scope.fail, None, scope.result)
             return evaluate(c, inner, later)
         case Result():
-            assert scope.result is not None, "only steps that return a value are judged"
+            assert scope.result is not None, "only steps that return a value are checked"
             return scope.result
         case Let(name, bound, body):
             return evaluate(c, body, scope.bind(name, evaluate(c, bound, scope)))

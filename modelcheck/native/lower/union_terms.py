@@ -81,8 +81,8 @@ def get_field(
     def field(form: int) -> Value:
         if (place := places[form]) is not None:
             return field_of(c, subject, form, place)
-        clause = no_field_message(name, forms[form].name)
-        fail_here(c, scope, "undefined", lambda _: clause, span)
+        message = no_field_message(name, forms[form].name)
+        fail_here(c, scope, "undefined", lambda _: message, span)
         return placeholder(c, type_)
 
     return field(0) if len(forms) == 1 else _by_form(c, subject, field, type_)
@@ -112,8 +112,8 @@ def _with_in(
     for name, replacement in term.fields:
         place = form.position(name)
         if place is None:
-            clause = no_field_message(name, form.name)
-            fail_here(c, scope, "undefined", lambda _, clause=clause: clause, term.span)  # type: ignore[misc]
+            message = no_field_message(name, form.name)
+            fail_here(c, scope, "undefined", lambda _, message=message: message, term.span)  # type: ignore[misc]
             return placeholder(c, union)
         value = c.evaluate(c, replacement, scope)
         what = f"`{name}` of `{form.name}`"

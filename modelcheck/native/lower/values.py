@@ -440,18 +440,18 @@ def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
     """Emit the conversion of a bag or sequence: check its elements in order, then its length."""
     f, source = c.f, value.type
     assert isinstance(source, Bag | Seq)
-    length, most, room = length_of(c, value), capacity(source), capacity(to)
+    length, most, target_capacity = length_of(c, value), capacity(source), capacity(to)
     base = new_buffer(c, to)
 
     def put(i: str) -> None:
         element = coerce(c, element_at(c, value, i), to.element, misfit)
-        fits = f.icmp("slt", i, room)
+        fits = f.icmp("slt", i, target_capacity)
         f.when(fits, lambda: put_element(c, base, to, i, element))
 
     if not (at_once := packed_alike(source, to)):
         f.loop(0, length, put)
-    if most > room:
-        _judge_length(c, length, to, misfit)
+    if most > target_capacity:
+        _check_length(c, length, to, misfit)
     if at_once:
         copy_elements(c, base, to, 0, value, 0, length)
     return list_of(c, base, to, length)
@@ -475,21 +475,21 @@ def _to_set(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
     base = new_buffer(c, to)
     count = f.alloca(hint="count")
     f.store(0, count)
-    room = capacity(to)
+    target_capacity = capacity(to)
 
     def put(element: Value) -> None:
         fitting = coerce(c, element, to.element, misfit)
         at = f.load(count)
-        f.when(f.icmp("slt", at, room), lambda: put_element(c, base, to, at, fitting))
+        f.when(f.icmp("slt", at, target_capacity), lambda: put_element(c, base, to, at, fitting))
         f.store(f.add(at, 1), count)
 
     each_element(c, value, put)
     length = f.load(count)
-    _judge_length(c, length, to, misfit)
+    _check_length(c, length, to, misfit)
     return list_of(c, base, to, length)
 
 
-def _judge_length(c: Context, length: Operand, to: Set | Bag | Seq, misfit: Misfit) -> None:
+def _check_length(c: Context, length: Operand, to: Set | Bag | Seq, misfit: Misfit) -> None:
     bail_out_if(
         c,
         c.f.icmp("sgt", length, capacity(to)),

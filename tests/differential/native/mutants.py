@@ -335,7 +335,7 @@ MUTANTS = [
     Mutant(parts, "element_at", _plus(1, 1), "sequences"),
     Mutant(parts, "entry_at", _operand(2, lambda index: 0), "maps"),
     Mutant(values, "_to_range", _never_wrong, "numbers"),
-    Mutant(values, "_judge_length", _nothing, "sequences"),
+    Mutant(values, "_check_length", _nothing, "sequences"),
     Mutant(values, "check_size", _identity(1), "sets"),
     Mutant(values, "_move_bits", _never_wrong, "sets"),
     Mutant(parts, "set_bit", _plus(1, 1), "sets"),
@@ -417,5 +417,5 @@ MUTANTS = [
     Mutant(properties, "property_function", _names_reversed, "around"),
     Mutant(steps._Writer, "_not_taken", _nothing, "around"),
     Mutant(steps._Writer, "_put_process", _nothing, "around"),
-    Mutant(steps._Writer, "_judge", _nothing, "around"),
+    Mutant(steps._Writer, "_check_properties", _nothing, "around"),
 ]  # fmt: skip

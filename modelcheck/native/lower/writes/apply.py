@@ -71,9 +71,9 @@ def apply_group(
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, explain: Explain) -> None:
         def describe(shown: Sequence[Any]) -> Failure:
-            part, found = explain(shown[0])
+            part, offending = explain(shown[0])
             what = f"`{place_name(c, write, shown[1:])}`"
-            return overflow_failure(what, "would become", target.type, part, found)
+            return overflow_failure(what, "would become", target.type, part, offending)
 
         shown = [Word(INT, number), *parts]
         reported = reported_kind(kind, target.type, c.model.probed)
@@ -110,12 +110,12 @@ def _changed(
             return new
         case Bag():
             element = type_.element
-            room = capacity(type_)
+            total_capacity = capacity(type_)
             for value in added:
                 assert isinstance(value.type, Bag)
                 element = join(element, value.type.element)
-                room += most_of(value.type)
-            return bag_change(c, Bag(element, room), old, removed, added)
+                total_capacity += most_of(value.type)
+            return bag_change(c, Bag(element, total_capacity), old, removed, added)
         case _:
             raise AssertionError(type_)
 

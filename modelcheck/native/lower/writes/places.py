@@ -161,10 +161,10 @@ def _field_place(
     for number, form in enumerate(union.forms):
         place, is_here = places[number], f.icmp("eq", tag, number)
         if place is None:
-            clause = no_field_message(field.name, form.name)
+            message = no_field_message(field.name, form.name)
 
-            def describe(_: Sequence[Any], clause: str = clause) -> str:
-                return clause
+            def describe(_: Sequence[Any], message: str = message) -> str:
+                return message
 
             _note_if(c, is_here, write.order, "undefined", describe, span, (), step, missing)
         elif form.fields[place].type != field.type:

@@ -137,10 +137,10 @@ def _seen(term: Term, frame: _Frame) -> _Key:
 
 def _meets_itself(site: _Site) -> bool:
     """Return true if two iterations of the loops around an update may write the same place."""
-    return not all(_tells_apart(site, each) for each in site.around)
+    return not all(_separates_iterations(site, each) for each in site.around)
 
 
-def _tells_apart(site: _Site, around: _Around) -> bool:
+def _separates_iterations(site: _Site, around: _Around) -> bool:
     """Return true if each iteration writes its own place, because every loop variable is a key."""
     if not isinstance(around.statement, Repeat):
         return True

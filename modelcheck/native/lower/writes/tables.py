@@ -138,11 +138,11 @@ def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
         for each in seen:
             type_ = join(type_, each.type)
         if operator == ":=" or isinstance(place.type, Seq):
-            room: Cells | Sums = Cells(c, type_, rows)
+            storage: Cells | Sums = Cells(c, type_, rows)
         else:
-            room = Sums(c, type_, sum(each.most for each in seen), rows)
-        written[operator] = room
-        words += room.words
+            storage = Sums(c, type_, sum(each.most for each in seen), rows)
+        written[operator] = storage
+        words += storage.words
     if rows * words > _MOST_WORDS:
         raise Unsupported(f"a loop that may write {rows} places of a variable again")
     order, who = f.alloca(rows, "order"), f.alloca(rows, "who")
@@ -175,9 +175,9 @@ def enter_in_table(c: Context, write: Update, chain: Chain, step: Step) -> None:
     def first() -> None:
         f.store(write.order, f.word(own.order, row))
         f.store(own.numbers[chain], f.word(own.who, row))
-        for room in own.written.values():
-            if isinstance(room, Sums):
-                room.empty(row)
+        for storage in own.written.values():
+            if isinstance(storage, Sums):
+                storage.empty(row)
         _put_down(c, write, own, row)
 
     def again() -> None:
@@ -198,9 +198,9 @@ def _row(c: Context, table: Table, write: Update, target: Target) -> Operand:
 
 
 def _put_down(c: Context, write: Update, table: Table, row: Operand) -> None:
-    room = table.written[write.operator]
-    value = write.value if isinstance(room, Sums) else retype(c, write.value, room.type)
-    room.put(value, row)
+    storage = table.written[write.operator]
+    value = write.value if isinstance(storage, Sums) else retype(c, write.value, storage.type)
+    storage.put(value, row)
 
 
 def _again(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
@@ -244,9 +244,9 @@ def _meet_rows(
         return
 
     def compare(at: Operand) -> None:
-        f.when(f.icmp("ne", f.fetch(other.order, at), 0), lambda: judge(at))
+        f.when(f.icmp("ne", f.fetch(other.order, at), 0), lambda: check_row(at))
 
-    def judge(at: Operand) -> None:
+    def check_row(at: Operand) -> None:
         clash, end = f.label("clash"), f.label("apart")
         if write.operator == ":=" and other.assignments:
             both = f.label("both")
@@ -388,10 +388,10 @@ class Sums:
         c, f, to, base = self.c, self.c.f, self.type, self._row(row)
         if self._head:
             assert isinstance(to, Set | Bag)
-            room, distinct = f.word(base, 1), isinstance(to, Set)
+            buffer, distinct = f.word(base, 1), isinstance(to, Set)
 
             def insert(each: Value) -> None:
-                insert_sorted(c, room, base, to, retype(c, each, to.element), distinct=distinct)
+                insert_sorted(c, buffer, base, to, retype(c, each, to.element), distinct=distinct)
 
             each_element(c, value, insert)
         elif isinstance(to, Set):
