@@ -51,7 +51,8 @@ def compile_ir(
 
     Raises BadIR; in a subprocess also OutOfTime and OutOfMemory, according to the current budget.
     """
-    inlined, shared = (parts, ()) if level else ((), parts)
+    inlined = parts if level else ()
+    shared = () if level else parts
 
     def make() -> bytes:
         if memory or text.count("\n") >= (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
@@ -61,7 +62,9 @@ def compile_ir(
         return object_code(text, level, inlined)
 
     codes = [cached(cache_key(text, level, inlined), make), *map(_kernel_code, shared)]
-    return link(*codes, *([object_code(addresses, 0)] if addresses else []))
+    if addresses:
+        codes.append(object_code(addresses, 0))
+    return link(*codes)
 
 
 @cache
@@ -131,7 +134,8 @@ def main() -> int:
     The command-line arguments are the optimisation level, the memory limit in bytes, a digest of
     the parent's compiler and kernel, and the kernel files to link in. Returns the exit code.
     """
-    level, parent = int(sys.argv[1]), os.getppid()
+    level = int(sys.argv[1])
+    parent = os.getppid()
     object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
     Thread(target=_watch, args=(Budget(memory=float(sys.argv[2])), parent), daemon=True).start()
     try:

@@ -80,8 +80,13 @@ def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
 
     items = list[tuple[int, Bits | Part]]()
     for number, parts in enumerate(groups):
-        flat, at = sum(map(_width, parts)) <= 2 * WORD, number * NUMBER_BITS
-        for item in numbered([x for part in parts for x in (part if flat else numbered(part))]):
+        # A narrow group holds the bits of its parts directly, which saves their lookups.
+        flat = sum(map(_width, parts)) <= 2 * WORD
+        contents: list[Bits | Part] = []
+        for part in parts:
+            contents += part if flat else numbered(part)
+        at = number * NUMBER_BITS
+        for item in numbered(contents):
             items.append((at, item))
             at += _width([item])
     return Part(-1, tuple(items), STORED_WORDS)
@@ -94,14 +99,17 @@ def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
     for entry, key in zip_longest(layout.entries, keys):
         type_, name = entry.type, entry.name
         if key is not None:
-            rows, bits = [i * entry.stride for i in range(cardinality(key))], entry.stride
+            rows = [i * entry.stride for i in range(cardinality(key))]
+            bits = entry.stride
         elif isinstance(type_, Map):
-            key, bits = type_.key, width(type_.value)
+            key = type_.key
+            bits = width(type_.value)
             rows = [entry_offset(type_, i) for i in range(cardinality(key))]
             type_ = type_.value
         if key is not None and 1 < len(rows) <= _MOST_ROWS:
             for row, at in enumerate(rows):
-                for inner in range(0, bits, size := _part_width(type_)):
+                size = _part_width(type_)
+                for inner in range(0, bits, size):
                     part = f"{name} {inner}" if bits > WORD else ""
                     clusters[key, row][part] += _by_words(entry.offset + at + inner, size)
             continue
@@ -120,8 +128,10 @@ def _part_width(type_: Type) -> int:
 
 def _by_words(offset: int, bits: int) -> Iterator[Bits]:
     while bits:
-        yield Bits(offset, some := min(bits, WORD - offset % WORD))
-        offset, bits = offset + some, bits - some
+        in_word = min(bits, WORD - offset % WORD)
+        yield Bits(offset, in_word)
+        offset += in_word
+        bits -= in_word
 
 
 def _width(items: Sequence[Bits | Part]) -> int:
@@ -130,7 +140,8 @@ def _width(items: Sequence[Bits | Part]) -> int:
 
 def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
     """Build a part by placing each item, widest first, in the first word where it fits."""
-    used, placed = [0] * len(items), []
+    used = [0] * len(items)
+    placed = []
     for item in sorted(items, key=lambda each: -_width([each])):
         word = next(i for i, taken in enumerate(used) if taken + _width([item]) <= WORD)
         placed.append((word * WORD + used[word], item))

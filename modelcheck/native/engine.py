@@ -146,13 +146,15 @@ class Run:
     ) -> None:
         self.options = options or SearchOptions()
         limits = self.options.limits
-        self.check, self.model = check, check.model
+        self.check = check
+        self.model = check.model
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
         memory = memory_allowed(limits)
         symmetry = symmetry_of(self.model) if self.options.symmetry else NO_SYMMETRY
         keep_going, until = self.options.keep_going, self.options.until
         self.watch = Watch(check, progress, keep_going=keep_going, until=until)
-        reports, self._so_far = Reports(self.watch.progress), NOTHING
+        reports = Reports(self.watch.progress)
+        self._so_far = NOTHING
         self.deadline = deadline or Deadline(limits.seconds)
         # The search and the passes report their own counts. In the other phases, this is how
         # `progress` gets the chance to end the work.
@@ -189,7 +191,9 @@ class Run:
                 self._opened = self._opened.pop_all()
 
     def _explore(self) -> Explored:
-        prepared, options, checkpoint = self.prepared, self.options, None
+        prepared = self.prepared
+        options = self.options
+        checkpoint = None
         try:
             with stopping_when(self._interruptible.is_over):
                 initial = combinations(prepared.lowered, prepared.program.native)
@@ -225,7 +229,8 @@ class Run:
         self, members: Collection[Member], seconds: float | None, progress: Progress
     ) -> Run:
         """Search all states again, with symmetry reduction leaving `members` unrenamed."""
-        program, other = self.prepared.program, copy(self)
+        program = self.prepared.program
+        other = copy(self)
         other.explored = explore(
             program,
             combinations(self.prepared.lowered, program.native),
@@ -263,7 +268,8 @@ class Run:
         )
 
     def _measured(self) -> Measured:
-        layout, explored = self.prepared.lowered.layout, self.explored
+        layout = self.prepared.lowered.layout
+        explored = self.explored
         return Measured(
             self.options.threads,
             self.prepared.seconds,
@@ -429,7 +435,8 @@ class Run:
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
         """Build the trace goal that matches a runtime error of `kind` at depth `steps`."""
-        events, number = self.events, ERROR_KINDS.index(kind)
+        events = self.events
+        number = ERROR_KINDS.index(kind)
         expanding = events.expanding + number
         # States at this depth count only if the search expanded them.
         expanded = _at(self.explored.first_hit[expanding], 0) == steps
@@ -480,7 +487,8 @@ class Run:
     @property
     def has_many_steps(self) -> bool:
         """True if the stored states have enough steps to justify optimised code for a pass."""
-        counts, stored = self.explored.counts, self.explored.levels.states
+        counts = self.explored.counts
+        stored = self.explored.levels.states
         return counts.generated * stored > _MANY_STEPS * (counts.distinct + counts.outside)
 
     @property

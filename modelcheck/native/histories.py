@@ -150,7 +150,8 @@ class Histories:
 
     def _ask(self, number: int, marker: Marker, address: int) -> int:
         words = (ctypes.c_int64 * marker.words).from_address(address)[:]
-        values, at = [], 0
+        values = []
+        at = 0
         for type_ in marker.types:
             values.append(value_at(type_, words, at))
             at += words_of(type_)
@@ -190,7 +191,8 @@ class Histories:
 
     def raise_if_broken(self) -> None:
         """Re-raise an exception that the tracker raised in a callback from machine code, if any."""
-        broken, self.broken = self.broken, None
+        broken = self.broken
+        self.broken = None
         if broken is not None:
             ctypes.memset(self._table, 0, ctypes.sizeof(self._table))  # drop the cached failure
             raise broken

@@ -118,21 +118,24 @@ def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, 
     Modules take more memory than a small search, and must not outlive their context. So they are
     closed here, and not by the garbage collector.
     """
-    machine, context = _machine(level), llvm.create_context()
+    machine = _machine(level)
+    context = llvm.create_context()
     with contextlib.ExitStack() as modules:
         try:
             module = modules.enter_context(llvm.parse_assembly(text, context))
             module.verify()
         except RuntimeError as error:
             raise BadIR(str(error)) from error
-        module.triple, module.data_layout = machine.triple, str(machine.target_data)
+        module.triple = machine.triple
+        module.data_layout = str(machine.target_data)
         for part in parts:
             with llvm.parse_bitcode(_bitcode(part), context) as other:
                 other.triple, other.data_layout = module.triple, module.data_layout
                 module.link_in(other)
-        for function in module.functions if text and parts else ():
-            if function.name in _INTERFACE and not function.is_declaration:
-                function.linkage = "internal"
+        if text and parts:
+            for function in module.functions:
+                if function.name in _INTERFACE and not function.is_declaration:
+                    function.linkage = "internal"
         yield module, machine
 
 

@@ -65,7 +65,8 @@ class Unsupported(Exception):
 
     def __init__(self, what: str, span: Span | None = None) -> None:
         super().__init__(what)
-        self.what, self.span = what, span
+        self.what = what
+        self.span = span
 
 
 @contextmanager
@@ -142,7 +143,8 @@ def is_small(type_: Type) -> bool:
 @lru_cache(maxsize=65536)
 def is_bit_set(set_: Set) -> bool:
     """Return true if the set is stored as one bit per possible element, and not as a list."""
-    bits, count = width(set_.element), cardinality(set_.element)
+    bits = width(set_.element)
+    count = cardinality(set_.element)
     if count <= WORD or set_.bound is None:
         return True
     if count > WIDEST_BIT_SET:
@@ -176,7 +178,8 @@ def part(whole: int, before: int, bits: int) -> int:
 @lru_cache(maxsize=65536)
 def field_offsets(union: Union, form: int) -> tuple[int, ...]:
     """Return the bit offset of each field of a union variant."""
-    whole, tag = width(union), tag_width(union)
+    whole = width(union)
+    tag = tag_width(union)
     widths = [width(field.type) for field in union.forms[form].fields]
     starts = accumulate(widths, initial=tag)
     return tuple(part(whole, start, bits) for start, bits in zip(starts, widths, strict=False))

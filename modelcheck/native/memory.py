@@ -77,7 +77,9 @@ def _left_in_group() -> int | None:
         number, _, rest = line.partition(":")
         controllers, _, path = rest.partition(":")
         if number == "0":
-            root, limit, usage = _GROUPS, "memory.max", "memory.current"
+            root = _GROUPS
+            limit = "memory.max"
+            usage = "memory.current"
         elif "memory" in controllers.split(","):
             root = _GROUPS / "memory"
             limit, usage = "memory.limit_in_bytes", "memory.usage_in_bytes"
@@ -161,7 +163,8 @@ Words: TypeAlias = "ctypes.Array[Any]"
 
 def allocate(words: int) -> Words:
     """Allocate an array of zeroed words that shares no cache line. Raises OutOfMemory."""
-    kind, size = ctypes.c_int64 * words, 8 * words
+    kind = ctypes.c_int64 * words
+    size = 8 * words
     if size >= _MAPPED_FROM:
         return kind.from_buffer(Region.of(size)._map)
     buffer = bytearray(size + 2 * _LINE_PAIR)

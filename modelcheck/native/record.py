@@ -52,7 +52,8 @@ def processes(model: Model) -> tuple[Process, ...]:
 
 def first_processes(model: Model) -> dict[str, int]:
     """Map each owner's name to its position in `processes`. Its members follow it in order."""
-    first, at = dict[str, int](), 0
+    first = dict[str, int]()
+    at = 0
     for owner in model.owners:
         first[owner.name] = at
         at += 1 + (0 if owner.key is None else cardinality(owner.key))

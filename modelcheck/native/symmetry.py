@@ -44,7 +44,8 @@ class Symmetry:
         Without symmetry a counter is one word.
         """
         size = prod(factorial(cardinality(sort)) for sort in self.sorts)
-        return -(-size.bit_length() // 64) + bool(self)
+        words = -(-size.bit_length() // 64)
+        return words + 1 if self else words
 
     def numbers(self, sort: Sort) -> range:
         """Return the range of numbers that the kernel uses for the members of a sort."""
@@ -68,7 +69,8 @@ NO_SYMMETRY = Symmetry()
 def symmetry_of(model: Model) -> Symmetry:
     """Choose the sorts to use for a model's symmetry reduction, up to the kernel's member limit."""
     types = (type_ for each in model.variables for type_ in (each.owner.key, each.type) if type_)
-    fixed, found = set(_fixed_sorts(model)), NO_SYMMETRY
+    fixed = set(_fixed_sorts(model))
+    found = NO_SYMMETRY
     for sort in dict.fromkeys(chain.from_iterable(map(sorts_in, types))):
         if sort not in fixed and 1 < cardinality(sort) <= C.MOST_MEMBERS - found.members:
             found = Symmetry((*found.sorts, sort))
@@ -121,6 +123,7 @@ class Group:
         if size <= listed:
             _, *others = product(*map(permutations, cells))
             pairs = (sorted(zip(order, chain(*each), strict=True)) for each in others)
-            fields["list"], self.c.listed = bytes(new for _, new in chain(*pairs)), size - 1
+            fields["list"] = bytes(new for _, new in chain(*pairs))
+            self.c.listed = size - 1  # the identity is left out
         for name, data in fields.items():
             ctypes.memmove(self.c.allocate(name, -(-len(data) // 8)), data, len(data))

@@ -31,7 +31,8 @@ def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
     """
     share_one_heap()
     pool = ThreadPoolExecutor(max_workers=wanted, thread_name_prefix=name)
-    everybody, started = threading.Event(), 0
+    everybody = threading.Event()
+    started = 0
     before = threading.stack_size(_STACK_BYTES)
     try:
         for _ in range(wanted):

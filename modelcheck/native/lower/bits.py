@@ -126,7 +126,8 @@ def over_words(
     c: Context, words: int, first: Operand, step: Callable[[Operand, Operand], Operand]
 ) -> Operand:
     """Emit a fold over word indices: `result = step(index, result)`, starting with `first`."""
-    f, result = c.f, first
+    f = c.f
+    result = first
     if words <= _UNROLLED_WORDS:
         for index in range(words):
             result = step(index, result)
@@ -341,7 +342,8 @@ class Cells:
     """
 
     def __init__(self, c: Context, type_: Type, rows: int = 1) -> None:
-        self.c, self.type = c, type_
+        self.c = c
+        self.type = type_
         self.words = 1 if isinstance(placeholder(c, type_), Word) else width(type_) // WORD + 2
         self._base = c.f.alloca(rows * self.words, "kept")
 
@@ -350,7 +352,8 @@ class Cells:
 
     def put(self, value: Value, row: Operand = 0) -> None:
         """Emit a store of a value into the given row."""
-        c, to = self.c, self._row(row)
+        c = self.c
+        to = self._row(row)
         if isinstance(value, Word) and not isinstance(value.type, Bool):
             c.f.store(value.operand, to)
         elif isinstance(value, Word):
@@ -360,7 +363,9 @@ class Cells:
 
     def get(self, row: Operand = 0) -> Value:
         """Emit a load of the value in the given row."""
-        c, type_, base = self.c, self.type, self._row(row)
+        c = self.c
+        type_ = self.type
+        base = self._row(row)
         empty = placeholder(c, type_)
         if not isinstance(empty, Word):
             return read_value(c, base, 0, type_)

@@ -7,7 +7,7 @@ that takes it.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from typing import Any, TypeAlias
 
 from attrs import evolve, field
@@ -94,8 +94,11 @@ def lower_claims(
             return
         predicate = predicates[number - known]
         names = {name: _constant(c, *typed) for name, typed in predicate.names.items()}
-        with _mapped(c, *maps[predicate.through]) if predicate.through else nullcontext("%s") as s:
-            check_property(c, number, each, s, names)
+        if predicate.through:
+            with _mapped(c, *maps[predicate.through]) as abstract_state:
+                check_property(c, number, each, abstract_state, names)
+        else:
+            check_property(c, number, each, "%s", names)
 
     return write_program(c, write_check)
 
@@ -106,7 +109,8 @@ def _mapped(c: Context, layout: Layout, function: str) -> Iterator[str]:
 
     If the mapping fails, the block's code is skipped. The refinement check reports the failure.
     """
-    f, own = c.f, c.layout
+    f = c.f
+    own = c.layout
     state = f.alloca(layout.words + 1, "mapped")
     f.store(0, f.word(state, layout.words))
     mapped, end = f.label("mapped"), f.label("no.state")

@@ -116,9 +116,8 @@ def container_term(c: Context, term: Any, scope: Scope) -> Value:
             return Word(length_type(value.type), count_of(c, value))
         case Extreme(which, collection):
             value = c.evaluate(c, collection, scope)
-            undefined_if(c, is_empty(c, value), scope, lambda _: empty_message(which, "collection"),
-                term.span,
-            )  # fmt: skip
+            empty = is_empty(c, value)
+            undefined_if(c, empty, scope, lambda _: empty_message(which, "collection"), term.span)
             return extreme_of(c, which, value)
         case Lookup():
             return _lookup(c, term, scope)
@@ -201,7 +200,8 @@ def _fits(c: Context, value: Value, type_: Type) -> Flag:
 
 def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
     """Emit a test that a collection contains more than half of the values of a type."""
-    f, members = c.f, c.evaluate(c, term.members, scope)
+    f = c.f
+    members = c.evaluate(c, term.members, scope)
     total = cardinality(term.of)
     assert isinstance(members.type, Set | Bag | Seq)
     if members.type == Set(term.of):
@@ -227,10 +227,8 @@ def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) 
     f = c.f
     match term:
         case At():
-            sequence, index = (
-                c.evaluate(c, term.sequence, scope),
-                evaluate_number(c, term.index, scope),
-            )
+            sequence = c.evaluate(c, term.sequence, scope)
+            index = evaluate_number(c, term.index, scope)
             return _at(c, sequence, index, scope, term.span)
         case End(which, inner):
             sequence = c.evaluate(c, inner, scope)
@@ -242,7 +240,8 @@ def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) 
             _not_empty(c, sequence, "rest", scope, term.span)
             return slice_of(c, sequence, 1, length_of(c, sequence))
         case Slice(inner, low, high):
-            sequence, start = c.evaluate(c, inner, scope), evaluate_number(c, low, scope)
+            sequence = c.evaluate(c, inner, scope)
+            start = evaluate_number(c, low, scope)
             end = length_of(c, sequence)
             if high is not None:
                 end = _clamped(c, evaluate_number(c, high, scope), end)
@@ -257,7 +256,8 @@ def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) 
 
 def _at(c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | None) -> Value:
     """Emit `sequence[index]`, counted from 1, which is undefined outside the sequence."""
-    f, length = c.f, length_of(c, sequence)
+    f = c.f
+    length = length_of(c, sequence)
     outside = f.icmp("uge", f.sub(index, 1), length)
     undefined_if(
         c,

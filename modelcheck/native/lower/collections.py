@@ -65,7 +65,8 @@ def insert_sorted(
     count     a cell with the list's length, which must be below its capacity
     distinct  skip the insertion if the element is already present
     """
-    f, at = c.f, c.f.alloca(hint="at")
+    f = c.f
+    at = c.f.alloca(hint="at")
     length = f.load(count)
     f.store(0, at)
     head, ask, further, found, end = (
@@ -111,7 +112,8 @@ def element_in(c: Context, base: str, to: Set | Bag | Seq, index: Operand) -> Va
 
 def empty_list(c: Context, to: Set | Bag | Seq) -> tuple[str, str]:
     """Allocate an empty list to build; return its buffer and the cell that holds its length."""
-    base, count = new_buffer(c, to), c.f.alloca(hint="count")
+    base = new_buffer(c, to)
+    count = c.f.alloca(hint="count")
     c.f.store(0, count)
     return base, count
 
@@ -177,11 +179,13 @@ def seq_of(c: Context, element: Type, items: list[Value]) -> Value:
 
 def contains(c: Context, collection: Value, element: Value) -> Flag:
     """Emit a test that a set, bag or sequence contains an element."""
-    f, type_ = c.f, collection.type
+    f = c.f
+    type_ = collection.type
     assert isinstance(type_, Set | Bag | Seq)
     if isinstance(type_, Set) and is_bit_set(type_):
         return _has_bit(c, collection, type_, element)
-    cell, end = f.alloca(hint="found"), f.label("found")
+    cell = f.alloca(hint="found")
+    end = f.label("found")
     f.store(1, cell)
 
     def compare(i: str) -> None:
@@ -229,7 +233,8 @@ def is_empty(c: Context, collection: Value) -> Flag:
 
 def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
     """Emit the number of occurrences of an item in a bag or another list."""
-    f, cell = c.f, c.f.alloca(hint="times")
+    f = c.f
+    cell = c.f.alloca(hint="times")
     f.store(0, cell)
 
     def compare(i: str) -> None:
@@ -242,7 +247,8 @@ def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
 
 def extreme_of(c: Context, which: Literal["min", "max"], collection: Value) -> Value:
     """Emit the minimum or maximum of a non-empty collection of numbers."""
-    f, type_ = c.f, collection.type
+    f = c.f
+    type_ = collection.type
     assert isinstance(type_, Set | Bag | Seq)
     if cardinality(type_.element) == 0:
         return placeholder(c, type_.element)
@@ -255,7 +261,8 @@ def extreme_of(c: Context, which: Literal["min", "max"], collection: Value) -> V
 
 
 def _extreme_bit(c: Context, which: Literal["min", "max"], collection: Value, type_: Set) -> Value:
-    f, words = c.f, words_of(type_)
+    f = c.f
+    words = words_of(type_)
 
     def extreme(index: Operand, result: Operand) -> Operand:
         # The last nonzero word visited wins, so `min` visits the words backwards.
@@ -271,14 +278,16 @@ def _extreme_bit(c: Context, which: Literal["min", "max"], collection: Value, ty
 def _extreme_of_seq(
     c: Context, which: Literal["min", "max"], collection: Value, type_: Seq
 ) -> Value:
-    f, cell = c.f, c.f.alloca(hint="extreme")
+    f = c.f
+    cell = c.f.alloca(hint="extreme")
     first = element_at(c, collection, 0)
     assert isinstance(first, Word)
     f.store(first.operand, cell)
     predicate = "slt" if which == "min" else "sgt"
 
     def compare(i: str) -> None:
-        here, best = element_at(c, collection, i), f.load(cell)
+        here = element_at(c, collection, i)
+        best = f.load(cell)
         assert isinstance(here, Word)
         better = f.icmp(predicate, here.operand, best)
         f.store(f.select(better, here.operand, best), cell)
@@ -313,7 +322,8 @@ def is_subset(c: Context, a: Value, b: Value) -> Flag:
 
 def _all_in(c: Context, left: Value, right: Value) -> Flag:
     f = c.f
-    cell, end = f.alloca(hint="all"), f.label("all")
+    cell = f.alloca(hint="all")
+    end = f.label("all")
     f.store(0, cell)
 
     def ask(i: str) -> None:
@@ -339,7 +349,8 @@ def combine(
     if isinstance(left, Word):
         assert isinstance(right, Word)
         return Word(to, operation(c, left.operand, right.operand))
-    f, base = c.f, new_buffer(c, to)
+    f = c.f
+    base = new_buffer(c, to)
 
     def put(index: Operand) -> None:
         both = operation(c, word_of(c, left, index), word_of(c, right, index))
@@ -416,7 +427,8 @@ def bag_change(c: Context, to: Bag, old: Value, removed: list[Value], added: lis
 
 def slice_of(c: Context, sequence: Value, start: Operand, stop: Operand) -> Value:
     """Emit the subsequence from `start` (from 0) to below `stop`, both within the sequence."""
-    f, type_ = c.f, sequence.type
+    f = c.f
+    type_ = sequence.type
     assert isinstance(type_, Seq)
     base = new_buffer(c, type_)
     length = f.sub(stop, start)
@@ -431,7 +443,8 @@ def concat(c: Context, a: Value, b: Value) -> Value:
     assert isinstance(a.type, Seq) and isinstance(b.type, Seq)
     f = c.f
     to = Seq(join(a.type.element, b.type.element), capacity(a.type) + capacity(b.type))
-    base, length = new_buffer(c, to), length_of(c, a)
+    base = new_buffer(c, to)
+    length = length_of(c, a)
 
     def append(part: Value, type_: Seq, at: Operand) -> None:
         def one(i: str) -> None:

@@ -74,8 +74,10 @@ def dry_run(c: Context, scope: Scope) -> Iterator[Scope]:
 
     Use the yielded scope. A failure in the original scope would terminate the real basic block.
     """
-    kept, sites = c.f, len(c.sites)
-    c.f, mark = kept.draft(), kept.mark()
+    kept = c.f
+    sites = len(c.sites)
+    c.f = kept.draft()
+    mark = kept.mark()
     yield evolve(scope, fail=lambda site, shown: c.f.unreachable())
     assert kept.mark() == mark, "a dry run has written real code"
     c.f = kept

@@ -138,7 +138,9 @@ def _each_number(
     c: Context, low: Value, high: Value, body: Callable[[Value], None], weight: int
 ) -> None:
     assert isinstance(low, Word) and isinstance(high, Word)
-    f, first, last = c.f, low.operand, high.operand
+    f = c.f
+    first = low.operand
+    last = high.operand
     bounds = _number_bounds(c, low.type, high.type)
     if isinstance(first, int) and isinstance(last, int):
         bounds = Range(first, last)
@@ -170,7 +172,8 @@ def each_member(
     weight       the estimated code size of the body
     occurrences  visit an element of a bag or sequence once per occurrence, and not just once
     """
-    f, type_ = c.f, collection.type
+    f = c.f
+    type_ = collection.type
     assert isinstance(type_, Set | Bag | Seq)
     if isinstance(type_, Set) and is_bit_set(type_):
         _each_bit_member(c, collection, type_, body, weight)
@@ -230,7 +233,8 @@ def _each_bit_member(
     body: Callable[[Value], None],
     weight: int,
 ) -> None:
-    f, element = c.f, type_.element
+    f = c.f
+    element = type_.element
     count = cardinality(element)
     if _is_unrolled(c, count, weight + 1):
         for index, member in enumerate(values_of(element)):
@@ -245,12 +249,14 @@ def _each_bit_member(
 
 
 def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight: int) -> None:
-    f, type_ = c.f, whole.type
+    f = c.f
+    type_ = whole.type
     assert isinstance(type_, Set)
     if not (is_bit_set(type_) and is_small(type_)):
         raise Unsupported("the subsets of a set over many values")
     assert isinstance(whole, Word)
-    to, count = Set(type_.element), cardinality(type_.element)
+    to = Set(type_.element)
+    count = cardinality(type_.element)
     if isinstance(whole.operand, int):
         bits = [i for i in range(count) if whole.operand >> i & 1]
         if _is_unrolled(c, 1 << len(bits), weight):

@@ -60,7 +60,8 @@ _MOST_IN_TABLE = 4096
 
 def rank_of(c: Context, value: Value) -> Operand:
     """Emit the position of a value in the canonical order of all values of its type."""
-    f, type_ = c.f, value.type
+    f = c.f
+    type_ = value.type
     if is_dense(type_):
         return code_of(c, value)
     match type_:
@@ -83,8 +84,8 @@ def rank_of(c: Context, value: Value) -> Operand:
 
 def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
     assert isinstance(value.type, Union)
-    f, number = c.f, 0
-    total: Operand = number
+    f = c.f
+    total: Operand = 0
     for index, field in enumerate(value.type.forms[form].fields):
         scaled = f.mul(total, cardinality(field.type))
         total = f.add(scaled, rank_of(c, field_of(c, value, form, index)))
@@ -94,7 +95,8 @@ def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
 def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
     """Emit `of(variant)` for the variant that a union value has at run time."""
     assert isinstance(value.type, Union)
-    f, forms = c.f, value.type.forms
+    f = c.f
+    forms = value.type.forms
     tag = tag_of(c, value)
     if isinstance(tag, int):
         return of(tag)
@@ -111,7 +113,8 @@ def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
 
 
 def _rank_of_map(c: Context, value: Value, type_: Map) -> Operand:
-    f, cell = c.f, c.f.alloca(hint="rank")
+    f = c.f
+    cell = c.f.alloca(hint="rank")
     count = cardinality(type_.value)
     f.store(0, cell)
 
@@ -124,7 +127,8 @@ def _rank_of_map(c: Context, value: Value, type_: Map) -> Operand:
 
 
 def _rank_of_list(c: Context, value: Value, type_: Set | Bag | Seq) -> Operand:
-    f, lists = c.f, _Lists(c, type_)
+    f = c.f
+    lists = _Lists(c, type_)
     rank = f.alloca(hint="rank")
     f.store(0, rank)
 
@@ -174,7 +178,8 @@ def unrank(c: Context, type_: Type, index: Operand) -> Value:
 
 
 def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Operand:
-    f, fields = c.f, list[Value]()
+    f = c.f
+    fields = list[Value]()
     for field in reversed(union.forms[number].fields):
         count = cardinality(field.type)
         if count == 0:
@@ -196,7 +201,8 @@ def looked_up(c: Context, type_: Type, index: Operand) -> Value:
                 return unrank(c, type_, index)
             case _:
                 raise Unsupported(f"a choice among values of {width(type_):,} bits")
-    bits, codes = width(type_), _all_codes(type_)
+    bits = width(type_)
+    codes = _all_codes(type_)
     words = max(1, -(-bits // WORD))
     table = c.module.table(
         [code >> (WORD * i) & low_bits(WORD) for code in codes for i in range(words)] + [0]
@@ -207,9 +213,12 @@ def looked_up(c: Context, type_: Type, index: Operand) -> Value:
 
 
 def _unrank_map(c: Context, type_: Map, index: Operand) -> Value:
-    f, base, left = c.f, new_buffer(c, type_), c.f.alloca(hint="left")
+    f = c.f
+    base = new_buffer(c, type_)
+    left = c.f.alloca(hint="left")
     keys, count = cardinality(type_.key), cardinality(type_.value)
-    first, step = entry_offset(type_, 0), entry_offset(type_, 1) - entry_offset(type_, 0)
+    first = entry_offset(type_, 0)
+    step = entry_offset(type_, 1) - entry_offset(type_, 0)
     f.store(index, left)
 
     def put(back: str) -> None:
@@ -224,7 +233,9 @@ def _unrank_map(c: Context, type_: Map, index: Operand) -> Value:
 
 
 def _unrank_list(c: Context, type_: Set | Bag | Seq, index: Operand) -> Value:
-    f, lists, base = c.f, _Lists(c, type_), new_buffer(c, type_)
+    f = c.f
+    lists = _Lists(c, type_)
+    base = new_buffer(c, type_)
     left = f.alloca(hint="left")
     f.store(index, left)
     head, longer, end = f.label("head"), f.label("longer"), f.label("listed")
@@ -257,7 +268,8 @@ class _Lists:
 
     def __init__(self, c: Context, type_: Set | Bag | Seq) -> None:
         f = self._f = c.f
-        self._type, self._elements = type_, cardinality(type_.element)
+        self._type = type_
+        self._elements = cardinality(type_.element)
         self._longest = self._elements if type_.bound is None else type_.bound
         if isinstance(type_, Set):
             self._longest = min(self._longest, self._elements)
@@ -274,8 +286,8 @@ class _Lists:
 
     def last_within(self, most: Operand) -> Operand:
         """Emit the greatest element rank for which `before` is at most `most`, by binary search."""
-        f, found = self._f, 0
-        result: Operand = found
+        f = self._f
+        result: Operand = 0
         for power in reversed(range(self._elements.bit_length())):
             further = f.add(result, 1 << power)
             further = f.select(f.icmp("ugt", further, self._elements), self._elements, further)

@@ -80,14 +80,16 @@ def map_function(c: Context, each: Refinement, abstract: Layout, function: str =
     variables = each.abstract.variables
     scope = Scope("%s", {}, fail)
     for variable, (name, term) in zip(variables, each.mapping, strict=True):
-        entry, key = abstract.entries[variable.position], variable.owner.key
+        entry = abstract.entries[variable.position]
+        key = variable.owner.key
         if key is None:
             _put_mapped(c, entry, 0, term, scope, misfits)
             continue
         assert name is not None, "the mapping of a group's variable names the member"
 
         def one(member: Value, entry: Entry = entry, name: str = name, term: Term = term) -> None:
-            inner, rank = scope.bind(name, member), rank_of(c, member)
+            inner = scope.bind(name, member)
+            rank = rank_of(c, member)
             _put_mapped(c, entry, rank, term, inner, misfits)
 
         weight = c.weights.of(term) + _WEIGHT

@@ -41,7 +41,8 @@ def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Ste
     operation = tracker.claims[claim].object.operations[number]
     arguments: list[Value] = []
     for (name, type_), argument in zip(operation.parameters, statement.arguments, strict=True):
-        value, what = evaluate(c, argument, scope), f"`{name}` of `{operation.name}`"
+        value = evaluate(c, argument, scope)
+        what = f"`{name}` of `{operation.name}`"
         arguments.append(checked_value(c, value, type_, scope, what, "would be", argument.span))
     caller = _caller(c, statement.caller, scope)
     types = [type_ for _, type_ in operation.parameters]
@@ -51,7 +52,8 @@ def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Ste
 
 def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step: Step) -> None:
     """Emit `return v by c`, which saves the step's result and adds a return to the history."""
-    f, histories = c.f, c.histories
+    f = c.f
+    histories = c.histories
     value = None if statement.value is None else evaluate(c, statement.value, scope)
     caller = None
     if histories is not None:
@@ -60,7 +62,8 @@ def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step:
     _keep_result(c, value, statement, scope, step)
     if histories is None or caller is None or not f.reachable:
         return
-    values, result = [caller], None
+    values = [caller]
+    result = None
     if value is not None:
         assert statement.value is not None
         result = statement.value.type
@@ -121,7 +124,8 @@ def ask_history(
     entry = c.layout.entries[c.model.history_position]
     before = read_bits(c, state, entry.offset, entry.stride, "history")
     count = histories.words(marker)
-    words, at = c.f.alloca(count + 1, "event"), 0
+    words = c.f.alloca(count + 1, "event")
+    at = 0
     for value in values:
         at = put_words(c, words, at, value, value.type)
     operands = f"i64 {before}, i64 {marker}, ptr {words}, i64 {count}"

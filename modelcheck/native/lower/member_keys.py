@@ -57,7 +57,9 @@ class _Column(NamedTuple):
 
 def symmetry_functions(c: Context) -> None:
     """Generate all model-specific functions that `kernel/symmetry.c` calls."""
-    columns, single, linked = list[_Column](), list[Entry](), list[tuple[Entry, Type | None]]()
+    columns = list[_Column]()
+    single = list[Entry]()
+    linked = list[tuple[Entry, Type | None]]()
     for entry, key in changed_entries(c):
         if key is None:
             own = _columns(c.symmetry, entry.type, entry.offset)
@@ -104,10 +106,13 @@ def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | No
 def _entry_columns(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> list[_Column] | None:
     if isinstance(map_.key, Sort) and not symmetry.changes(map_.value):
         return [_Column(map_.key, offset, stride, abs(stride))]
-    keys, inner = cardinality(map_.key), None
-    if keys <= WORD and not symmetry.changes(map_.key):
-        inner = _columns(symmetry, map_.value, offset)
-    return inner and [x._replace(offset=x.offset + i * stride) for i in range(keys) for x in inner]
+    keys = cardinality(map_.key)
+    if keys > WORD or symmetry.changes(map_.key):
+        return None
+    inner = _columns(symmetry, map_.value, offset)
+    if inner is None:
+        return None
+    return [x._replace(offset=x.offset + i * stride) for i in range(keys) for x in inner]
 
 
 def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
@@ -192,7 +197,8 @@ def _credit_members(c: Context, around: Operand, value: Value) -> None:
 
 def _hash(c: Context, value: Value) -> Operand:
     """Emit a hash of a value in which each member is replaced by its colour."""
-    f, type_ = c.f, value.type
+    f = c.f
+    type_ = value.type
     if not c.symmetry.changes(type_):
         if is_small(type_):
             return code_of(c, value)
@@ -223,7 +229,8 @@ def _each_part(c: Context, value: Value, body: Callable[..., None]) -> None:
 
     A role identifies the component's position in a way that no renaming changes.
     """
-    f, type_ = c.f, value.type
+    f = c.f
+    type_ = value.type
 
     def fields(form: int, count: int) -> None:
         for index in range(count):

@@ -137,13 +137,15 @@ def length_of(c: Context, value: Value) -> Operand:
 
 def element_at(c: Context, value: Value, index: Operand) -> Value:
     """Emit a read of list element `index` (from 0). The index must be within the capacity."""
-    f, type_ = c.f, value.type
+    f = c.f
+    type_ = value.type
     assert isinstance(type_, Set | Bag | Seq)
     if capacity(type_) == 0:
         return placeholder(c, type_.element)
     if isinstance(index, int):
         return extract(c, value, element_offset(type_, index), type_.element)
-    first, bits = element_offset(type_, 0), width(type_.element)
+    first = element_offset(type_, 0)
+    bits = width(type_.element)
     step = f.mul(index, bits)
     back = width(type_) <= WORD
     at = f.sub(first, step) if back else f.add(first, step)
@@ -152,11 +154,13 @@ def element_at(c: Context, value: Value, index: Operand) -> Value:
 
 def entry_at(c: Context, value: Value, index: Operand) -> Value:
     """Emit a read of a map's value for the key at position `index`."""
-    f, type_ = c.f, value.type
+    f = c.f
+    type_ = value.type
     assert isinstance(type_, Map)
     if isinstance(index, int):
         return extract(c, value, entry_offset(type_, index), type_.value)
-    first, bits = entry_offset(type_, 0), width(type_.value)
+    first = entry_offset(type_, 0)
+    bits = width(type_.value)
     step = f.mul(index, bits)
     at = f.sub(first, step) if width(type_) <= WORD else f.add(first, step)
     return extract(c, value, at, type_.value)
@@ -167,7 +171,8 @@ def entry_at(c: Context, value: Value, index: Operand) -> Value:
 
 def put_element(c: Context, base: str, to: Set | Bag | Seq, index: Operand, element: Value) -> None:
     """Emit a write of element `index` of the list in a buffer, replacing what is there."""
-    f, bits = c.f, width(to.element)
+    f = c.f
+    bits = width(to.element)
     if isinstance(index, int):
         write_value(c, base, element_offset(to, index), element)
         return
@@ -194,7 +199,9 @@ def copy_elements(
 
     The buffer's type must be `packed_alike`, and the buffer must be empty from index `at` on.
     """
-    f, source, bits = c.f, value.type, width(to.element)
+    f = c.f
+    source = value.type
+    bits = width(to.element)
     assert isinstance(source, Bag | Seq)
     total = f.mul(count, bits)
 
@@ -213,7 +220,8 @@ def copy_elements(
     def chunk(number: str) -> None:
         assert isinstance(value, Memory)
         done = f.mul(number, AT_ANY_BIT)
-        left, first = f.sub(total, done), f.add(value.offset, offset(source, start))
+        left = f.sub(total, done)
+        first = f.add(value.offset, offset(source, start))
         code = read_bits(c, value.base, f.add(first, done), AT_ANY_BIT)
         code = lowest(code, f.select(f.icmp("slt", left, AT_ANY_BIT), left, AT_ANY_BIT))
         write_bits(c, base, f.add(offset(to, at), done), AT_ANY_BIT, code)
@@ -259,7 +267,8 @@ def bit_count(c: Context, value: Value) -> Operand:
 
 def each_rank(c: Context, value: Value, body: Callable[[Operand], None]) -> None:
     """Emit a loop that runs `body` with the position of each set bit of a bit set, ascending."""
-    f, words = c.f, words_of(value.type)
+    f = c.f
+    words = words_of(value.type)
 
     def ranks(index: Operand) -> None:
         _each_bit(c, word_of(c, value, index), f.shl(index, 6), body)

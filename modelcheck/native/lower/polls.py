@@ -30,7 +30,8 @@ def write_poll(c: Context, weight: int) -> None:
 
     The first pass in each call of the function polls, since many short calls add up too.
     """
-    f, countdown = c.f, c.f.countdown()
+    f = c.f
+    countdown = c.f.countdown()
     left = f.sub(f.load(countdown), min(max(1, weight), _BETWEEN_POLLS))
     f.store(left, countdown)
 

@@ -164,7 +164,8 @@ def _reject_oversized_code(c: Context) -> None:
 
     A `let` is inlined at every use, so a chain of them may double the code at each level.
     """
-    model, weights = c.model, Weights(unrolled=False)
+    model = c.model
+    weights = Weights(unrolled=False)
     parts: list[object] = [*model.init, model.stops, model.constraint]
     for action in model.actions:
         parts += [*action.binders, *action.body]
@@ -245,7 +246,8 @@ def check_property(
 
 def _check_claim(c: Context, number: int, each: Claim) -> None:
     """Emit the check of a consistency claim. A history number's low bits flag violated claims."""
-    f, history = c.f, c.model.history
+    f = c.f
+    history = c.model.history
     assert history is not None, "a model with a claim has a history"
     entry = c.layout.entries[c.model.history_position]
     claim = [claim.name for claim in history.claims].index(each.name)
@@ -296,11 +298,13 @@ def _accept_function(c: Context) -> None:
 
 
 def _solve(c: Context, equation: Equation, copy: Operand) -> None:
-    entry, key = c.layout.entries[equation.variable.position], equation.variable.owner.key
+    entry = c.layout.entries[equation.variable.position]
+    key = equation.variable.owner.key
     weight = c.weights.of(equation.value)
     if key is not None and is_long(c, cardinality(key) * weight):
         write_poll(c, weight)
-    at, end = offset_of(c, entry.offset, entry.stride, copy), c.f.label("solved")
+    at = offset_of(c, entry.offset, entry.stride, copy)
+    end = c.f.label("solved")
     write_value(c, "%s", at, constant_value(c, entry.type, least_value(entry.type)))
     names = {equation.member: at_rank(c, key, copy)} if key and equation.member else {}
     value = evaluate(c, equation.value, Scope("%s", names, lambda *_: c.f.jump(end)))

@@ -133,14 +133,9 @@ def _once(c: Context, event: int, condition: Term, scope: Scope, *, wanted: bool
     ask, yes, end = f.label("ask"), f.label("said"), f.label("known")
     f.branch(f.value(f"icmp eq i8 {known}, 0", "c"), ask, end)
     f.begin(ask)
-    no = yes if not wanted else end
-    branch_on(
-        c,
-        condition,
-        evolve(scope, fail=_jumps_to(c, no)),
-        yes if wanted else end,
-        no,
-    )
+    if_true = yes if wanted else end
+    if_false = end if wanted else yes
+    branch_on(c, condition, evolve(scope, fail=_jumps_to(c, if_false)), if_true, if_false)
     f.begin(yes)
     report_event(c, event)
     f.jump(end)

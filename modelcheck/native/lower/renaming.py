@@ -80,7 +80,8 @@ def _rename_history(c: Context, histories: Histories) -> None:
     def new_names(sort: Sort) -> Value:
         return map_of(c, Map(sort, sort), lambda member: rename(c, Word(sort, member)))
 
-    sorts, entry = c.symmetry.in_history, c.layout.entries[c.model.history_position]
+    sorts = c.symmetry.in_history
+    entry = c.layout.entries[c.model.history_position]
     new = ask_history(c, histories, histories.renaming(sorts), [*map(new_names, sorts)], "%s")
     # A negative result means that the tracker raised; the search then ends with that exception.
     c.f.when(c.f.icmp("sge", new, 0), lambda: write_bits(c, "%out", entry.offset, entry.bits, new))
@@ -156,7 +157,8 @@ def byte_of(c: Context, table: str, sort: Sort, member: Operand) -> Operand:
 
 def rename(c: Context, value: Value) -> Value:
     """Emit a copy of a value, of the same type, with each member replaced according to `%names`."""
-    f, type_ = c.f, value.type
+    f = c.f
+    type_ = value.type
     if not c.symmetry.changes(type_) or not width(type_) or not cardinality(type_):
         return value
     match type_:
@@ -186,7 +188,8 @@ def rename(c: Context, value: Value) -> Value:
             each_element(c, value, lambda each: insert(rename(c, each)))
             return finish_list(c, base, count, type_)
     assert isinstance(type_, Seq)
-    base, length = new_buffer(c, type_), length_of(c, value)
+    base = new_buffer(c, type_)
+    length = length_of(c, value)
     f.loop(0, length, lambda i: put_element(c, base, type_, i, rename(c, element_at(c, value, i))))
     return list_of(c, base, type_, length)
 

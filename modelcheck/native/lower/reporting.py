@@ -46,7 +46,8 @@ def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
         return
     if isinstance(site.span, OneOf):
         for number, span in enumerate(site.span.spans):
-            here, one = c.f.icmp("eq", site.span.number, number), evolve(site, span=span)
+            here = c.f.icmp("eq", site.span.number, number)
+            one = evolve(site, span=span)
             c.f.when(here, lambda one=one: record_failure(c, one, shown))  # type: ignore[misc]
         return
     c.sites.append(site)

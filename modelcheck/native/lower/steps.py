@@ -136,7 +136,8 @@ def _counter(c: Context, action: Action) -> Operand:
 
 def copy_state(c: Context, out: str) -> None:
     """Emit a copy of the current state `%s` to the buffer `out`."""
-    f, words = c.f, c.layout.words
+    f = c.f
+    words = c.layout.words
     if words <= _COPIED_ONE_BY_ONE:
         for i in range(words):
             f.store(f.fetch("%s", i), f.word(out, i))
@@ -149,7 +150,8 @@ def copy_state(c: Context, out: str) -> None:
 
 def _is_stuttering(c: Context, out: str) -> Flag:
     """Emit a test that the successor at `out` equals the state, ignoring ghost variables."""
-    f, ghosts = c.f, ghost_bits(c.model, c.layout)
+    f = c.f
+    ghosts = ghost_bits(c.model, c.layout)
     masks = [signed(~ghosts >> (i * WORD)) for i in range(c.layout.words)]
     differing: Operand = 0
     for mask, group in groupby(range(c.layout.words), masks.__getitem__):
@@ -167,7 +169,8 @@ def _is_stuttering(c: Context, out: str) -> Flag:
 
 def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], same: Operand) -> None:
     """Emit a call that tells the kernel which fairness instance takes a non-stuttering step."""
-    fairness, f = action.fairness, c.f
+    fairness = action.fairness
+    f = c.f
     if not c.fair or fairness is None:
         return
     key = f.alloca(max(1, instance_words(action)), "key")
@@ -177,7 +180,8 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
         for position in fairness.per:
             type_ = action.binders[position].type
             at = put_words(c, key, at, retype(c, arguments[position], type_), type_)
-        number, strong = fair_number(c.model.actions, action), int(fairness.strong)
+        number = fair_number(c.model.actions, action)
+        strong = int(fairness.strong)
         f.line(f"call void @fair(ptr %ctx, i64 {number}, i64 {strong}, ptr {key}, i64 {at})")
 
     f.when(f.icmp("eq", same, 0), call)
@@ -187,8 +191,11 @@ class _Writer:
     """Emits the code of one action into `@step`."""
 
     def __init__(self, c: Context, number: int, action: Action, rests: str, enabled: str) -> None:
-        self.c, self.number, self.action = c, number, action
-        self.rests, self.enabled = rests, enabled
+        self.c = c
+        self.number = number
+        self.action = action
+        self.rests = rests
+        self.enabled = enabled
         whens = tuple(takewhile(lambda g: not (isinstance(g, Guard) and g.limit), action.guards))
         self.early = hoist_guards(action, whens)
         self.guards = (*self.early.rest, *action.guards[len(whens) :])
@@ -208,7 +215,9 @@ class _Writer:
     # --- parameters and guards ---
 
     def _choose(self, depth: int, scope: Scope, arguments: list[Value]) -> None:
-        c, f, binders = self.c, self.c.f, self.action.binders
+        c = self.c
+        f = self.c.f
+        binders = self.action.binders
         if depth == len(binders):
             self._guarded(scope, arguments)
             return
@@ -238,7 +247,8 @@ class _Writer:
 
     def _skip_twins(self, value: Value, skip: str) -> None:
         """Emit code that lets one of several interchangeable members take the steps for all."""
-        c, f, self.times = self.c, self.c.f, 1
+        c, f = self.c, self.c.f
+        self.times = 1
         if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
             first = len(c.model.actions) + len(c.at_limits) + c.symmetry.numbers(value.type).start
             self.times = f.fetch("%counts", f.add(code_of(c, value), first))
@@ -369,7 +379,9 @@ class _Writer:
 
     def _put_process(self, arguments: Sequence[Value], step: Step | None) -> None:
         """Record the acting process: an argument that indexes a group, else the first written."""
-        c, f, position = self.c, self.c.f, self.action.process
+        c = self.c
+        f = self.c.f
+        position = self.action.process
         if not c.detailed or not f.reachable:
             return
         lane = c.model.lane(self.action)
@@ -458,7 +470,8 @@ class _Writer:
         weight = c.weights.of(each.parts)
         if is_long(c, c.weights.chosen(self.action.binders, weight)):
             write_poll(c, weight)  # the weight of the action's own loops leaves properties out
-        passed, names = list[Value](), list[str]()
+        passed = list[Value]()
+        names = list[str]()
         if event is not None:
             for name, value, binder in zip(
                 event.names, arguments, self.action.binders, strict=True

@@ -293,13 +293,16 @@ def _quantify(
     binder, rest = binders[0], binders[1:]
     skips = is_unordered(binder)
     if skips:
-        skipped, second, again = f.alloca(hint="skipped"), f.alloca(hint="second"), f.label("again")
+        skipped = f.alloca(hint="skipped")
+        second = f.alloca(hint="second")
+        again = f.label("again")
         f.store(0, skipped)
         f.store(0, second)
         f.begin(again)
 
     def one(value: Value) -> None:
-        skip, inner = f.label("skip"), scope.bind(binder.name, value)
+        skip = f.label("skip")
+        inner = scope.bind(binder.name, value)
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
             f.when(f.truth(f.load(second)), lambda: scope.fail(site, shown))
@@ -406,7 +409,8 @@ def _number(c: Context, term: Arithmetic | ExtremeOfTwo, scope: Scope) -> Value:
 
 
 def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope) -> Operand:
-    f, operator = c.f, term.operator
+    f = c.f
+    operator = term.operator
     a, b = left.operand, right.operand
     undefined_if(
         c,
@@ -432,7 +436,8 @@ def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope)
 
 
 def _aggregate(c: Context, term: Count | Sum, scope: Scope) -> Value:
-    f, cell = c.f, c.f.alloca(hint="total")
+    f = c.f
+    cell = c.f.alloca(hint="total")
     f.store(0, cell)
 
     def one(inner: Scope) -> None:
@@ -450,7 +455,8 @@ def _aggregate(c: Context, term: Count | Sum, scope: Scope) -> Value:
 
 
 def _the(c: Context, term: The, scope: Scope) -> Value:
-    f, binder = c.f, term.binder
+    f = c.f
+    binder = term.binder
     count = f.alloca(hint="fitting")
     f.store(0, count)
     kept: list[Cells] = []

@@ -89,7 +89,8 @@ def get_field(
 
 
 def _with(c: Context, term: Replace, scope: Scope) -> Value:
-    old, union = c.evaluate(c, term.subject, scope), term.type
+    old = c.evaluate(c, term.subject, scope)
+    union = term.type
     assert isinstance(union, Union)
     return _by_form(c, old, lambda form: _with_in(c, term, union, form, old, scope), union)
 
@@ -97,7 +98,9 @@ def _with(c: Context, term: Replace, scope: Scope) -> Value:
 def _by_form(c: Context, subject: Value, of: Callable[[int], Value], type_: Type) -> Value:
     """Emit a switch that evaluates `of(variant)` for the subject's variant at run time."""
     assert isinstance(subject.type, Union)
-    f, labels, none = c.f, [c.f.label("form") for _ in subject.type.forms], c.f.label("none")
+    f = c.f
+    labels = [c.f.label("form") for _ in subject.type.forms]
+    none = c.f.label("none")
     f.switch(tag_of(c, subject), list(enumerate(labels)), none)
     f.begin(none)
     f.unreachable()

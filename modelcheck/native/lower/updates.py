@@ -130,11 +130,13 @@ def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: Ste
         lower_block(c, statement.body, chain, inner, step)
 
     each_choice(c, statement.binders, scope, one, c.weights.of(statement.body))
-    step.passes, step.looping = passes, looping
+    step.passes = passes
+    step.looping = looping
 
 
 def _invoke(c: Context, statement: Invoke, chain: Chain, scope: Scope, step: Step) -> None:
-    effect, names = statement.effect, dict[str, Value]()
+    effect = statement.effect
+    names = dict[str, Value]()
     for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
         value = evaluate(c, argument, scope)
         what = f"`{name}` of `{effect.name}`"
@@ -350,7 +352,8 @@ def _do_together(
     if target is None:
         return
     first = write.executed
-    group, taking_part = [write], [write.executed]
+    group = [write]
+    taking_part = [write.executed]
     for other, at in zip(writes, targets, strict=True):
         if other is write or at is None or other.operator == ":=":
             continue
@@ -383,7 +386,8 @@ def _paths(
         yield ()
     elif isinstance(path[0], AtField):
         assert isinstance(type_, Union)
-        name, places = path[0].name, fields_of(type_, path[0].name, path[0].type)
+        name = path[0].name
+        places = fields_of(type_, path[0].name, path[0].type)
         fields = [f.fields[i] for f, i in zip(type_.forms, places, strict=True) if i is not None]
         for inside in dict.fromkeys(field.type for field in fields):
             for rest in _paths(inside, path[1:], keys):

@@ -131,7 +131,8 @@ def set_type(element: Type, most: int) -> Set:
 
     The result is a bit set, unless the element type has many values and a list is shorter.
     """
-    listed, count = most * width(element), cardinality(element)
+    listed = most * width(element)
+    count = cardinality(element)
     if count <= max(WIDEST_BIT_SET, min(listed, WIDEST_VALUE)):
         return Set(element)
     if listed > WIDEST_VALUE:
@@ -173,7 +174,8 @@ def equal_bits(c: Context, a: Memory, b: Memory, bits: int) -> Flag:
 
 def precedes(c: Context, a: Value, b: Value) -> Flag:
     """Emit a test that `a` is less than `b` in canonical order. Both must have the same type."""
-    f, type_ = c.f, a.type
+    f = c.f
+    type_ = a.type
     if isinstance(type_, Int | Range):
         assert isinstance(a, Word) and isinstance(b, Word)
         return f.icmp("slt", a.operand, b.operand)
@@ -208,7 +210,9 @@ def _option_before(c: Context, a: Value, b: Value) -> Flag:
 
 def _union_before(c: Context, a: Value, b: Value) -> Flag:
     assert isinstance(a.type, Union)
-    f, tag, other = c.f, tag_of(c, a), tag_of(c, b)
+    f = c.f
+    tag = tag_of(c, a)
+    other = tag_of(c, b)
     result = f.widen(f.icmp("ult", tag, other))
     same = f.icmp("eq", tag, other)
     for number, form in enumerate(a.type.forms):
@@ -239,7 +243,8 @@ def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
 
     The set with the least member that the other lacks comes first, unless the other ends there.
     """
-    f, words = c.f, words_of(a.type)
+    f = c.f
+    words = words_of(a.type)
 
     def first(index: Operand, found: Operand) -> Operand:
         index = f.sub(words - 1, index)
@@ -262,7 +267,9 @@ def _bit_set_before(c: Context, a: Value, b: Value) -> Flag:
 
 
 def _list_before(c: Context, a: Value, b: Value) -> Flag:
-    f, left, right = c.f, length_of(c, a), length_of(c, b)
+    f = c.f
+    left = length_of(c, a)
+    right = length_of(c, b)
     shorter = f.icmp("slt", left, right)
 
     def elements(index: Operand) -> tuple[Value, Value]:
@@ -283,7 +290,8 @@ def _parts_before(
 ) -> Flag:
     """Emit a lexicographic less-than over `count` pairs; the result is `equal` if none differs."""
     f = c.f
-    cell, end = f.alloca(hint="before"), f.label("before")
+    cell = f.alloca(hint="before")
+    end = f.label("before")
 
     def compare(index: str) -> None:
         x, y = parts(index)
@@ -340,7 +348,9 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
 
 def if_fits(c: Context, value: Value, to: Type, then: Callable[[Value], Operand]) -> Operand:
     """Emit `then` applied to the value converted to type `to`, or 0 if the value does not fit."""
-    f, result, end = c.f, c.f.alloca(hint="fits"), c.f.label("fits")
+    f = c.f
+    result = c.f.alloca(hint="fits")
+    end = c.f.label("fits")
     f.store(0, result)
     fitting = coerce(c, value, to, lambda *_: f.jump(end))
     if f.reachable:
@@ -351,7 +361,10 @@ def if_fits(c: Context, value: Value, to: Type, then: Callable[[Value], Operand]
 
 def _to_range(c: Context, value: Value, to: Range, misfit: Misfit) -> Value:
     assert isinstance(value, Word)
-    f, low, high, number = c.f, to.low, to.high, value.operand
+    f = c.f
+    low = to.low
+    high = to.high
+    number = value.operand
     source = value.type
     if isinstance(source, Range) and low <= source.low and source.high <= high:
         return Word(to, number)
@@ -379,7 +392,8 @@ def _to_option(c: Context, value: Value, to: Option, misfit: Misfit) -> Value:
     assert isinstance(source, Option)
     if isinstance(source.item, Nothing):
         return make_none(c, to)
-    f, arms = c.f, list[tuple[Value, str]]()
+    f = c.f
+    arms = list[tuple[Value, str]]()
     yes, no, end = f.label("some"), f.label("none"), f.label("option")
     f.branch(is_present(c, value), yes, no)
     f.begin(yes)
@@ -400,7 +414,9 @@ def _add_arm(c: Context, arms: list[tuple[Value, str]], value: Value, end: str) 
 def _to_union(c: Context, value: Value, to: Union, misfit: Misfit) -> Value:
     source = value.type
     assert isinstance(source, Union)
-    f, arms, end = c.f, list[tuple[Value, str]](), c.f.label("union")
+    f = c.f
+    arms = list[tuple[Value, str]]()
+    end = c.f.label("union")
     tag = tag_of(c, value)
     for number, form in enumerate(to.forms):
         here, other = f.label("form"), f.label("other")
@@ -423,10 +439,12 @@ def _to_map(c: Context, value: Value, to: Map, misfit: Misfit) -> Value:
 
 def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
     """Emit code that builds a map whose value for the key at position i is `entry(i)`."""
-    f, keys = c.f, cardinality(to.key)
+    f = c.f
+    keys = cardinality(to.key)
     if keys <= WRITTEN_OUT:
         return assemble(c, to, [(entry_offset(to, i), entry(i)) for i in range(keys)])
-    bits, base = width(to.value), new_buffer(c, to)
+    bits = width(to.value)
+    base = new_buffer(c, to)
 
     def put(index: Operand) -> None:
         value = entry(index)
@@ -438,9 +456,12 @@ def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
 
 def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
     """Emit the conversion of a bag or sequence: check its elements in order, then its length."""
-    f, source = c.f, value.type
+    f = c.f
+    source = value.type
     assert isinstance(source, Bag | Seq)
-    length, most, target_capacity = length_of(c, value), capacity(source), capacity(to)
+    length = length_of(c, value)
+    most = capacity(source)
+    target_capacity = capacity(to)
     base = new_buffer(c, to)
 
     def put(i: str) -> None:
@@ -448,7 +469,8 @@ def _to_list(c: Context, value: Value, to: Bag | Seq, misfit: Misfit) -> Value:
         fits = f.icmp("slt", i, target_capacity)
         f.when(fits, lambda: put_element(c, base, to, i, element))
 
-    if not (at_once := packed_alike(source, to)):
+    at_once = packed_alike(source, to)
+    if not at_once:
         f.loop(0, length, put)
     if most > target_capacity:
         _check_length(c, length, to, misfit)
@@ -552,7 +574,8 @@ def check_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
     count = cardinality(to.element)
     if to.bound is None or to.bound >= count:
         return value
-    size, bound = bit_count(c, value), to.bound
+    size = bit_count(c, value)
+    bound = to.bound
     bail_out_if(
         c,
         c.f.icmp("sgt", size, bound),
@@ -576,7 +599,9 @@ def merge_arms(c: Context, labels: Sequence[str], of: Callable[[int], Value], no
 
     none  the type of the placeholder that is returned if no block produces a value
     """
-    f, end, arms = c.f, c.f.label("merged"), list[tuple[Value, str]]()
+    f = c.f
+    end = c.f.label("merged")
+    arms = list[tuple[Value, str]]()
     for number, label in enumerate(labels):
         f.begin(label)
         value = of(number) if f.reachable else None

@@ -96,7 +96,9 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
     """Emit a test that an assignment to a whole value agrees with an assignment to a part of it."""
     f = c.f
     no, end = f.label("no"), f.label("agree")
-    value, type_, covered = outer.value, outer.place.type, len(outer.keys)
+    value = outer.value
+    type_ = outer.place.type
+    covered = len(outer.keys)
     for at, key in zip(inner.place.path[covered:], inner.keys[covered:], strict=True):
         if isinstance(value.type, Nothing):  # the element of `[]`
             f.jump(no)
@@ -106,7 +108,8 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
             assert isinstance(type_, Union)
             places = fields_of(type_, at.name, at.type)
             scope = Scope("null", {}, lambda site, shown: f.jump(no))
-            value, type_ = get_field(c, value, at.name, places, scope, None), key.type
+            value = get_field(c, value, at.name, places, scope, None)
+            type_ = key.type
         else:
             value = _part_inside(c, value, key, no)
             assert isinstance(type_, Map | Seq)

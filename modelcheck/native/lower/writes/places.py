@@ -116,12 +116,14 @@ class Target:
 
 def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target | None:
     """Emit code that locates an update's target, or records an error and jumps to `missing`."""
-    f, variable = c.f, write.place.variable
+    f = c.f
+    variable = write.place.variable
     entry = c.layout.entries[variable.position]
     offset: Operand = entry.offset
     if write.slot is not None:
         offset = offset_of(c, entry.offset, entry.stride, write.slot)
-    type_, positions = entry.type, list[Operand | Field]()
+    type_ = entry.type
+    positions = list[Operand | Field]()
     span = write.place.span or write.span
     for part, key in zip(write.place.path, write.keys, strict=True):
         if not f.reachable:
@@ -154,12 +156,15 @@ def _field_place(
     The update is lowered once for each type that the field may have, so a variant in which it has
     another of these types is skipped.
     """
-    f, union = c.f, here.type
+    f = c.f
+    union = here.type
     assert isinstance(union, Union)
-    tag, places = tag_of(c, here), fields_of(union, part.name, part.type)
+    tag = tag_of(c, here)
+    places = fields_of(union, part.name, part.type)
     at: Operand = 0
     for number, form in enumerate(union.forms):
-        place, is_here = places[number], f.icmp("eq", tag, number)
+        place = places[number]
+        is_here = f.icmp("eq", tag, number)
         if place is None:
             message = no_field_message(field.name, form.name)
 
@@ -187,12 +192,19 @@ def _key_place(
     """Emit the position of a key or index; return it with its bit offset and the type there."""
     f = c.f
     if isinstance(type_, Map):
-        key_type, keys = key.type, type_.key
+        key_type = key.type
+        keys = type_.key
 
         def misfit(kind: str, number: Operand, explain: Explain) -> None:
-            defer_failure(c, write.order, "undefined",
-                lambda shown: no_key_message(keys, shown[0], key_type), span, (key,), step,
-            )  # fmt: skip
+            defer_failure(
+                c,
+                write.order,
+                "undefined",
+                lambda shown: no_key_message(keys, shown[0], key_type),
+                span,
+                (key,),
+                step,
+            )
             f.jump(missing)
 
         index = rank_of(c, coerce(c, key, keys, misfit))
@@ -200,10 +212,17 @@ def _key_place(
     assert isinstance(type_, Seq) and isinstance(key, Word)
     length = length_of(c, here)
     index = f.sub(key.operand, 1)
-    _note_if(c, f.icmp("uge", index, length), write.order, "undefined",
-        lambda shown: index_failure(shown[0], shown[1]), span,
-        (Word(INT, key.operand), Word(INT, length)), step, missing,
-    )  # fmt: skip
+    _note_if(
+        c,
+        f.icmp("uge", index, length),
+        write.order,
+        "undefined",
+        lambda shown: index_failure(shown[0], shown[1]),
+        span,
+        (Word(INT, key.operand), Word(INT, length)),
+        step,
+        missing,
+    )
     return index, element_bit(c, type_, index), type_.element
 
 
@@ -283,7 +302,8 @@ def name_parts(c: Context, write: Update) -> list[Value]:
 
 def place_name(c: Context, write: Update, shown: Sequence[Any]) -> str:
     """Format an update's target as a trace shows it: `n1.role`, `network.acks[n1]`."""
-    variable, values = write.place.variable, list(shown)
+    variable = write.place.variable
+    values = list(shown)
     owner = variable.owner.name
     if write.member is not None:
         assert variable.owner.key is not None

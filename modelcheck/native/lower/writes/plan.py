@@ -131,7 +131,8 @@ def _sites(
 def _seen(term: Term, frame: _Frame) -> _Key:
     """Resolve an expression that is an effect's parameter to the argument passed for it."""
     while isinstance(term, Name) and term.name in frame.arguments and frame.outer is not None:
-        term, frame = frame.arguments[term.name], frame.outer
+        term = frame.arguments[term.name]
+        frame = frame.outer
     return _Key(term, frame)
 
 

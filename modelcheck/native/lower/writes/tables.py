@@ -115,7 +115,8 @@ def prepare_tables(
 
 def _see(c: Context, write: Update, chain: Chain, step: Step) -> None:
     assert step.seen is not None
-    place, type_ = write.place, write.value.type
+    place = write.place
+    type_ = write.value.type
     updates = step.seen.setdefault((place.variable.position, _path(write)), {})
     seen = updates.setdefault(chain, _Seen(write))
     seen.type = join(seen.type, type_)
@@ -239,7 +240,8 @@ def _meet_rows(
     c: Context, write: Update, own: Table, row: Operand, other: Table, step: Step
 ) -> None:
     """Emit conflict checks against the rows of another depth that overlap the update's target."""
-    f, depth = c.f, min(len(own.path), len(other.path))
+    f = c.f
+    depth = min(len(own.path), len(other.path))
     if own.path[:depth] != other.path[:depth] or len(own.path) == len(other.path):
         return
 
@@ -296,14 +298,18 @@ def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None)
         if isinstance(step, Field):
             keys.append(step)
             continue
-        position, row = f.urem(row, _parts(step)), f.udiv(row, _parts(step))
+        position = f.urem(row, _parts(step))
+        row = f.udiv(row, _parts(step))
         if isinstance(step, Map):
             keys.append(unrank(c, step.key, position))
         else:
             keys.append(Word(INT, f.add(position, 1)))
-    place, member, slot = table.writes[0].place, None, None
+    place = table.writes[0].place
+    member = None
+    slot = None
     if place.variable.owner.key is not None:
-        member, slot = unrank(c, place.variable.owner.key, row), row
+        member = unrank(c, place.variable.owner.key, row)
+        slot = row
     return Update(
         order, operator or ":=", place, span, True, member, slot, tuple(keys[::-1]), value
     )
@@ -340,7 +346,8 @@ def write_tables(c: Context, step: Step) -> None:
 
 def _path(write: Update) -> Path:
     """Return the maps, sequences and fields on the route to an update's target."""
-    path, type_ = list[Field | Map | Seq](), write.place.variable.type
+    path = list[Field | Map | Seq]()
+    type_ = write.place.variable.type
     for key in write.keys:
         if isinstance(key, Field):
             path.append(key)
@@ -367,11 +374,12 @@ class Sums:
 
     def __init__(self, c: Context, type_: Type, most: int, rows: int) -> None:
         """Allocate rows for values of `type_` that have at most `most` elements in total."""
-        self.c, self.type = c, _together(type_, most)
-        listed = isinstance(self.type, Bag)
-        listed = listed or (isinstance(self.type, Set) and not is_bit_set(self.type))
+        self.c = c
+        self.type = _together(type_, most)
+        is_listed_set = isinstance(self.type, Set) and not is_bit_set(self.type)
+        is_list = isinstance(self.type, Bag) or is_listed_set
         # A list begins with a word for its length.
-        self._head = int(listed)
+        self._head = 1 if is_list else 0
         self.words = self._head + (1 if self.type == INT else width(self.type) // WORD + 2)
         self._base = c.f.alloca(rows * self.words, "pile")
 
@@ -385,10 +393,14 @@ class Sums:
 
     def put(self, value: Value, row: Operand) -> None:
         """Emit code that adds a value to a row's accumulator."""
-        c, f, to, base = self.c, self.c.f, self.type, self._row(row)
+        c = self.c
+        f = self.c.f
+        to = self.type
+        base = self._row(row)
         if self._head:
             assert isinstance(to, Set | Bag)
-            buffer, distinct = f.word(base, 1), isinstance(to, Set)
+            buffer = f.word(base, 1)
+            distinct = isinstance(to, Set)
 
             def insert(each: Value) -> None:
                 insert_sorted(c, buffer, base, to, retype(c, each, to.element), distinct=distinct)
@@ -404,7 +416,10 @@ class Sums:
 
     def get(self, row: Operand) -> Value:
         """Emit a read of the total that a row has accumulated."""
-        c, f, to, base = self.c, self.c.f, self.type, self._row(row)
+        c = self.c
+        f = self.c.f
+        to = self.type
+        base = self._row(row)
         if self._head:
             assert isinstance(to, Set | Bag)
             return finish_list(c, f.word(base, 1), base, to)
