@@ -82,7 +82,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
     file = api.load(str(DATA.parent.parent / row["file"]))
     check = file.instance(row["check"], list(row["settings"].items()))
     with (
-        patch.object(breadth_first, "_LOG_ROOM", 1),  # the kernel returns after each level
+        patch.object(breadth_first, "_LOG_CAPACITY", 1),  # the kernel returns after each level
         patch.object(breadth_first.Search, "_count_level", note),
     ):
         outcome = api.check(check, keep_going=True, progress=lambda now: now.checking is not None)

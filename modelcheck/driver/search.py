@@ -147,8 +147,8 @@ def _all_found(
             yield answer
         else:
             assert judge is not None
-            late = judge.found[each.name]
-            yield _told(run, each, late) if isinstance(each, Refinement) else late.found
+            late = judge.results[each.name]
+            yield _told(run, each, late) if isinstance(each, Refinement) else late.result
     yield run.deadlock()
     for kind in ERROR_KINDS:
         yield run.error(kind) if judge is None else judge.error(kind)
@@ -166,7 +166,7 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
 
 def _told(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
     """With the trace's states as mapped, and what is wrong with the last of them."""
-    found, name = late.found, each.abstract.name
+    found, name = late.result, each.abstract.name
     if found.trace is None:
         return found
     states = found.trace.states

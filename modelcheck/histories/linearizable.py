@@ -313,7 +313,9 @@ class Orders:
         self, lanes: tuple[Lane, ...], configurations: frozenset[Configuration]
     ) -> frozenset[Configuration]:
         """Remove the configurations that another one subsumes."""
-        if not any(each.adrift or self._owes(lanes, each) for each in configurations):
+        if not any(
+            each.adrift or self._has_pending_returns(lanes, each) for each in configurations
+        ):
             return configurations
         alike: dict[tuple[object, object], list[Configuration]] = {}
         for each in configurations:
@@ -325,12 +327,12 @@ class Orders:
             if not any(other is not each and _can_do_all(other, each) for other in group)
         )
 
-    def _owes(self, lanes: tuple[Lane, ...], here: Configuration) -> bool:
+    def _has_pending_returns(self, lanes: tuple[Lane, ...], here: Configuration) -> bool:
         return not self.in_time and not _explains(lanes, here)
 
     def _to_write(self, lanes: tuple[Lane, ...], here: Configuration) -> tuple[Progress, ...]:
         """Return the progress after skipping each queue's leading returned read-only operations."""
-        if not self._owes(lanes, here):
+        if not self._has_pending_returns(lanes, here):
             return here.progress
         after = []
         for lane, progress in zip(lanes, here.progress, strict=True):

@@ -132,7 +132,7 @@ class Tracker:
         return len(self._histories)
 
     @property
-    def questions(self) -> list[HistoryQuery]:
+    def queries(self) -> list[HistoryQuery]:
         """The history transitions that have been computed so far, as (number, event) pairs."""
         return list(self._known)
 

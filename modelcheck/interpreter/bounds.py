@@ -43,11 +43,11 @@ def bounds_checker(type_: Type, what: str, verb: str, span: Span | None) -> Boun
         return lru_cache(_FITTING)(raise_misfit)
     low, high = type_.low, type_.high
 
-    def judge_number(value: Value) -> None:
+    def check_number(value: Value) -> None:
         if not low <= value <= high:  # type: ignore[operator]
             raise_misfit(value)
 
-    return judge_number
+    return check_number
 
 
 def fit_test() -> Fits:

@@ -36,9 +36,9 @@ from modelcheck.model.types import Map
 from modelcheck.model.values import key_positions, make_bag, make_set, values_of
 
 _Literal: TypeAlias = SetOf | BagOf | AsBag | SeqOf | MapOf
-_Question: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
+_Query: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
 _Sequence: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
-Container: TypeAlias = _Literal | _Question | _Sequence
+Container: TypeAlias = _Literal | _Query | _Sequence
 
 
 def container_evaluator(term: Container, of: Of) -> Evaluator:
@@ -47,7 +47,7 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
         case SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
             return _literal(term, of)
         case In() | Subset() | Combine() | Size() | IsEmpty() | Extreme() | Majority():
-            return _question(term, of)
+            return _query(term, of)
         case (
             At() | Slice() | End() | Rest() | Concat() | Lookup() | Multiplicity()
         ):  # fmt: skip
@@ -90,7 +90,7 @@ def _map(term: MapOf, body: Evaluator) -> Evaluator:
     return each
 
 
-def _question(term: _Question, of: Of) -> Evaluator:
+def _query(term: _Query, of: Of) -> Evaluator:
     match term:
         case In():
             element, collection = of(term.element), of(term.collection)

@@ -32,17 +32,17 @@ class MemoizingEvaluators(Evaluators):
 
     def of_state(self, term: Term) -> Evaluator:
         """Build a memoizing evaluator for an expression without free names."""
-        meaning = self._remembered(self.of(term), term)
-        return lambda frame: meaning(Frame(frame.state, {}, frame.after, frame.result))
+        evaluator = self._remembered(self.of(term), term)
+        return lambda frame: evaluator(Frame(frame.state, {}, frame.after, frame.result))
 
-    def _remembered(self, meaning: Evaluator, term: Term) -> Evaluator:
+    def _remembered(self, evaluator: Evaluator, term: Term) -> Evaluator:
         """Wrap an evaluator in a cache keyed by the variables read and the bound names.
 
         Frames must bind exactly the expression's free names, always in the same order.
         """
         reads = self._read_by(term)
         if None in reads:
-            return meaning
+            return evaluator
         variables = itemgetter(*reads) if reads else itemgetter(slice(0))
         known: dict[object, Any] = {}
 
@@ -52,7 +52,7 @@ class MemoizingEvaluators(Evaluators):
             if value is None:
                 if len(known) >= _MOST:
                     known.clear()
-                value = known[key] = meaning(frame)
+                value = known[key] = evaluator(frame)
             return value
 
         return remembered

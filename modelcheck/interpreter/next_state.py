@@ -84,7 +84,7 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
         if group[0].fits is not None:
             # An assignment around this one may have put another variant there.
             now, type_ = _resolve(after, group[0])
-            _judge(type_, _get(after, now), group[0])
+            _check_bounds(type_, _get(after, now), group[0])
     return tuple(after)
 
 
@@ -209,7 +209,7 @@ def _combined(old: Any, group: list[Write]) -> Any:
     return (*old, added[0])
 
 
-def _judge(type_: Type, value: Any, write: Write) -> None:
+def _check_bounds(type_: Type, value: Any, write: Write) -> None:
     if write.fits is None or write.fits(type_, value):
         return
     failure = misfit_failure(type_, value, f"`{place_name(write)}`", "would become", write.span)

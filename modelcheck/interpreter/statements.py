@@ -173,7 +173,7 @@ def _lose(statement: Lose, of: Of) -> Execution:
 
 
 def _write(operator: str, place: Place, value: Term, span: Span | None, of: Of) -> Execution:
-    variable, owner, meaning = place.variable, place.variable.owner, of(value)
+    variable, owner, evaluate = place.variable, place.variable.owner, of(value)
     fits = None if always_fits(place.type) else fit_test()
     index = None if place.index is None else of(place.index)
     index_type = None if place.index is None else place.index.type
@@ -192,7 +192,7 @@ def _write(operator: str, place: Place, value: Term, span: Span | None, of: Of) 
         path: tuple[Step, ...] = ()
         for key in keys:
             path += (key if isinstance(key, str) else (key[0](frame), key[1]),)
-        new = meaning(frame)
+        new = evaluate(frame)
         written.writes.append(Write(operator, place, member, member_slot, path, new, span, fits))
         written.touched.append((owner, member))
 

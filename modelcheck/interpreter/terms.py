@@ -231,12 +231,12 @@ def _function(function: Function, of: Of) -> Evaluator:
     if fit is None:
         return body
 
-    def judged(frame: Frame) -> Any:
+    def checked(frame: Frame) -> Any:
         value = body(frame)
         fit(value)
         return value
 
-    return judged
+    return checked
 
 
 def _call(term: Call, of: Of, body: Evaluator) -> Evaluator:
@@ -364,18 +364,18 @@ def _replace(term: Replace, of: Of) -> Evaluator:
     subject, union = of(term.subject), term.type
     assert isinstance(union, Union)
     fields = [(position_in(union, name), name, of(value)) for name, value in term.fields]
-    judges = [
+    checkers = [
         [field_checker(form, name, value) for name, value in term.fields] for form in union.forms
     ]
 
     def replace(frame: Frame) -> Any:
         old = subject(frame)
         form, new = old[0], list(old)
-        for (places, name, meaning), fit in zip(fields, judges[form], strict=True):
+        for (places, name, evaluate), fit in zip(fields, checkers[form], strict=True):
             place = places[form]
             if place is None:
                 raise undefined(no_field_message(name, union.forms[form].name), term.span)
-            new[place] = value = meaning(frame)
+            new[place] = value = evaluate(frame)
             if fit is not None:
                 fit(value)
         return tuple(new)

@@ -168,7 +168,7 @@ class Histories:
 
     def answers(self) -> dict[HistoryQuery, int | Failure]:
         """Return all history transitions that the tracker has computed so far."""
-        return {query: self.follow(query) for query in self.tracker.questions}
+        return {query: self.follow(query) for query in self.tracker.queries}
 
     def rely_on(
         self, ask: Callable[[HistoryQuery], int | Failure], known: dict[HistoryQuery, int | Failure]

@@ -54,10 +54,10 @@ def check(
     stats = run.stats
     so_far = Snapshot(stats.distinct, stats.generated, stats.depth, 0, 0, 0, stats.seconds)
     with stopping_when(interruptible.is_over, TRACE_GRACE_SECONDS):
-        found, cut = find_in_time(Case(run, why_open(run.complete, run.limits)), interruptible)
+        results, cut = find_in_time(Case(run, why_open(run.complete, run.limits)), interruptible)
     return conclude(
         check,
-        found,
+        results,
         run.stats,
         complete=run.complete,
         limits=run.limits or cut,

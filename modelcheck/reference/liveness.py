@@ -19,7 +19,7 @@ from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.model.values import Binding, State, Value
 from modelcheck.reference.fairness import fair_components, with_fairness
-from modelcheck.reference.pending import PendingGraph, owed_graph
+from modelcheck.reference.pending import PendingGraph, pending_graph
 from modelcheck.reference.possible import can_reach
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import Path, shortest_path, step_of, trace_of
@@ -59,12 +59,12 @@ class _Claim:
     premise: Sequence[bool]
     goal: Sequence[bool]
 
-    def owed(self, run: Exploration) -> PendingGraph:
+    def product(self, run: Exploration) -> PendingGraph:
         """Build the product graph that tracks where this claim is pending.
 
         It is built on demand, since there may be many claims.
         """
-        return owed_graph(run.graph, self.obligation, self.premise, self.goal)
+        return pending_graph(run.graph, self.obligation, self.premise, self.goal)
 
     def broken(self, verdict: Verdict, steps: int, trace: Trace) -> Broken:
         """Return a violation of this claim with the given verdict and trace."""
@@ -83,8 +83,8 @@ def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) ->
         broken = first_broken(run, each.obligations, view)
     except NoValue:
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
-    said = coverage_of(run, each) if broken is None else ()
-    return liveness_found(each, broken, said)
+    coverage = coverage_of(run, each) if broken is None else ()
+    return liveness_found(each, broken, coverage)
 
 
 def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View) -> Broken | None:
@@ -95,8 +95,8 @@ def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View
     claims = [claim for each in obligations for claim in _claims(run, each, view)]
     if None in claims:
         raise NoValue
-    for way in (_blocks, _livelocks):
-        found = [way(run, claim) for claim in claims if claim is not None]
+    for find_violation in (_blocks, _livelocks):
+        found = [find_violation(run, claim) for claim in claims if claim is not None]
         broken = [each for each in found if each is not None]
         if broken:
             return min(broken, key=Broken.length)
@@ -142,15 +142,15 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
     open_ = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
     if len(open_) == len(run.graph.states):
         return None
-    owed = claim.owed(run)
+    product = claim.product(run)
     targets = Targets()
-    for number, base in enumerate(owed.base):
-        if owed.owed[number] and base not in open_:
-            targets.add(owed.graph.depths[number], Target(number))
+    for number, base in enumerate(product.base):
+        if product.pending[number] and base not in open_:
+            targets.add(product.graph.depths[number], Target(number))
     if not targets:
         return None
-    path = shortest_path(owed.graph, targets)
-    trace = trace_of(owed.graph, path, run.semantics.model.actions, loop=len(path.edges))
+    path = shortest_path(product.graph, targets)
+    trace = trace_of(product.graph, path, run.semantics.model.actions, loop=len(path.edges))
     return claim.broken(Verdict.BLOCKS, len(path.edges), trace)
 
 
@@ -159,19 +159,21 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
 
 def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
     """Return a violation if a fair run can leave the goal pending for ever."""
-    owed = claim.owed(run)
-    fair = with_fairness(owed.graph, run.semantics.model)
+    product = claim.product(run)
+    fair = with_fairness(product.graph, run.semantics.model)
     must_visit = None
     if claim.obligation.kind == "eventually always":
         # The property fails if the goal is false infinitely often.
-        must_visit = frozenset(n for n, base in enumerate(owed.base) if not claim.goal[base])
+        must_visit = frozenset(n for n, base in enumerate(product.base) if not claim.goal[base])
         components = [
             component
-            for component in fair_components(fair, range(len(owed.base)))
+            for component in fair_components(fair, range(len(product.base)))
             if not must_visit.isdisjoint(component)
         ]
     else:
-        components = fair_components(fair, [n for n, owes in enumerate(owed.owed) if owes])
+        components = fair_components(
+            fair, [n for n, is_pending in enumerate(product.pending) if is_pending]
+        )
     if not components:
         return None
     home: dict[int, frozenset[int]] = {}
@@ -179,12 +181,12 @@ def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
         home |= dict.fromkeys(component, frozenset(component))
     targets = Targets()
     for state in polling(sorted(home)):
-        targets.add(owed.graph.depths[state], Target(state))
-    stem = shortest_path(owed.graph, targets)
+        targets.add(product.graph.depths[state], Target(state))
+    stem = shortest_path(product.graph, targets)
     entry = stem.states[-1]
     must = None if must_visit is None else must_visit.__contains__
     loop = fair_loop(fair, home[entry].__contains__, entry, must)
-    return _lasso(run, claim, owed.graph, stem, loop)
+    return _lasso(run, claim, product.graph, stem, loop)
 
 
 def _lasso(

@@ -19,17 +19,17 @@ from modelcheck.results.graph import Graph
 class PendingGraph:
     """The product of the state graph with a bit that says whether a liveness goal is pending.
 
-    graph  the model's graph, with a state once for each value of the bit it is reached with
-    base   for each state of the product, its number in the model's own graph
-    owed   for each state of the product, whether the goal is pending there
+    graph    the model's graph, with a state once for each value of the bit it is reached with
+    base     for each state of the product, its number in the model's own graph
+    pending  for each state of the product, whether the goal is pending there
     """
 
     graph: Graph
     base: Sequence[int]
-    owed: Sequence[bool]
+    pending: Sequence[bool]
 
 
-def owed_graph(
+def pending_graph(
     graph: Graph, obligation: Obligation, premise: Sequence[bool], goal: Sequence[bool]
 ) -> PendingGraph:
     """Build the product graph that tracks where a liveness obligation is pending.
@@ -42,23 +42,23 @@ def owed_graph(
         case "eventually always":
             return PendingGraph(graph, range(len(goal)), [True] * len(goal))
         case "eventually":
-            return _with_bit(graph, True, lambda owed, state: owed and not goal[state])
+            return _with_bit(graph, True, lambda pending, state: pending and not goal[state])
         case "leads to":
             return _with_bit(
-                graph, False, lambda owed, state: (owed or premise[state]) and not goal[state]
+                graph, False, lambda pending, state: (pending or premise[state]) and not goal[state]
             )
 
 
 def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:
     """Build the product with a bit that starts as `first` and is updated by `arrive`."""
-    product, base, owed = Graph(), list[int](), list[bool]()
+    product, base, pending = Graph(), list[int](), list[bool]()
     numbers: dict[tuple[int, bool], int] = {}
 
     def number(state: int, bit: bool, depth: int) -> int:
         if (state, bit) not in numbers:
             numbers[state, bit] = product.add(graph.states[state], depth)
             base.append(state)
-            owed.append(bit)
+            pending.append(bit)
         return numbers[state, bit]
 
     for state, depth in enumerate(graph.depths):
@@ -67,7 +67,7 @@ def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) ->
     at = 0
     while at < len(base):  # grows as it goes
         for edge in polling(graph.edges[base[at]]):
-            target = number(edge.target, arrive(owed[at], edge.target), product.depths[at] + 1)
+            target = number(edge.target, arrive(pending[at], edge.target), product.depths[at] + 1)
             product.edges[at].append(edge._replace(target=target))
         at += 1
-    return PendingGraph(product, base, owed)
+    return PendingGraph(product, base, pending)

@@ -47,7 +47,7 @@ class RankChecker:
         self.names: dict[str, Value] = {}
         self.choices = choices(ranking.obligation.binders, semantics.evaluators.of)
         # Evaluators are cached by the identity of an expression, so build each expression once.
-        self.owed, self.reached, self.changes = ranking.owed, ranking.reached, ranking.changes
+        self.pending, self.reached, self.changes = ranking.owed, ranking.reached, ranking.changes
         self.demands, self.false = ranking.demands, Not(ranking.obligation.goal)
 
     def breach(self, condition: Condition, state: State) -> Breach | None:
@@ -66,7 +66,7 @@ class RankChecker:
             demand = self.demands[condition.demand]
             if self._holds(demand.given, state) and not self._holds(demand.wanted, state):
                 return self._breach(condition, state, None, demand.about)
-        elif not self._holds(self.owed, state):
+        elif not self._holds(self.pending, state):
             pass
         elif condition.kind != "stuck":
             return next(self._failing_steps(condition, state), None)
@@ -80,7 +80,7 @@ class RankChecker:
             after = step.after
             if step.action.name != condition.action or after is None:
                 continue
-            if not self._holds(self.owed, after):
+            if not self._holds(self.pending, after):
                 if condition.kind == "dropped" and not self._holds(self.reached, after):
                     lasting = ranking.lasting or ranking.obligation.premise
                     yield self._breach(condition, state, step, lasting or ranking.obligation.goal)

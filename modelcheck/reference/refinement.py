@@ -63,7 +63,7 @@ def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None
     if why_open is not None:
         return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=why_open)
     if each.liveness:
-        return _judge_its_liveness(run, each, abstract, mapped)
+        return _check_abstract_liveness(run, each, abstract, mapped)
     return PropertyResult(each.name, "refines", Verdict.HOLDS)
 
 
@@ -183,7 +183,7 @@ class _Initial:
 # --- liveness ----------------------------------------------------------------------
 
 
-def _judge_its_liveness(
+def _check_abstract_liveness(
     run: Exploration, each: Refinement, abstract: Semantics, mapped: Sequence[State]
 ) -> PropertyResult:
     """Check the abstract liveness properties on the concrete model's fair runs."""
@@ -202,10 +202,10 @@ def _judge_its_liveness(
                 )
             if found is not None:
                 broken.append((name, found))
-    judged = refined_liveness_found(each, broken)
-    if judged.trace is None:
-        return judged
-    return evolve(judged, trace=_with_mapped(run.semantics, each, judged.trace))
+    result = refined_liveness_found(each, broken)
+    if result.trace is None:
+        return result
+    return evolve(result, trace=_with_mapped(run.semantics, each, result.trace))
 
 
 def _with_mapped(semantics: Semantics, each: Refinement, trace: Trace) -> Trace:

@@ -105,7 +105,7 @@ class Safety:
         for each in semantics.model.properties:
             self._prepare(each, semantics)
         self._steps_of = {
-            action.name: self._judging(action.name) for action in semantics.model.actions
+            action.name: self._step_properties_of(action.name) for action in semantics.model.actions
         }
 
     def _prepare(self, each: Property, semantics: Semantics) -> None:
@@ -127,7 +127,9 @@ class Safety:
             case _:
                 pass  # checked later, on the whole graph
 
-    def _judging(self, action: str) -> list[tuple[StepProperty, Event | None, Evaluator, Targets]]:
+    def _step_properties_of(
+        self, action: str
+    ) -> list[tuple[StepProperty, Event | None, Evaluator, Targets]]:
         """Return the step properties that apply to an action, each with its matching event."""
         return [
             (each, event, holds, targets)

@@ -30,10 +30,10 @@ def coverage_of(run: Exploration, each: Property) -> tuple[Coverage, ...]:
     def frames() -> Iterator[Frame]:
         return _steps(run, each) if isinstance(each, StepProperty) else _states(run)
 
-    return tuple(_said(run, line, frames) for line in lines_of(each))
+    return tuple(_line_coverage(run, line, frames) for line in lines_of(each))
 
 
-def _said(run: Exploration, line: Line, frames: _Frames) -> Coverage:
+def _line_coverage(run: Exploration, line: Line, frames: _Frames) -> Coverage:
     chosen = line.chosen is None or _ever(run, line.chosen, True, frames)
     if line.triggered is not None:
         triggered = _ever(run, line.triggered, True, frames)

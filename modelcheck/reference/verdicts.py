@@ -78,17 +78,17 @@ def find_in_time(
     Unlike in `find_all`, a result that runs out of time is undecided or lacks its trace. The second
     value then holds the time limit, as `Outcome.limits` lists it.
     """
-    found: list[PropertyResult] = []
+    results: list[PropertyResult] = []
     cut: tuple[Stop, ...] = ()
     for name, kind, find in _finders(case):
         try:
-            found.append(find(case))
+            results.append(find(case))
         except OutOfTime:
             cut = (deadline.reason,)
             # What was not evaluated may hide a runtime error, so nothing more is known to hold.
             case = Case(case.run, case.why_open or why_open(False, cut))
-            found.append(_without_time(case, name, kind))
-    return tuple(found), cut
+            results.append(_without_time(case, name, kind))
+    return tuple(results), cut
 
 
 def _without_time(case: Case, name: str, kind: PropertyKind) -> PropertyResult:
@@ -126,15 +126,15 @@ def _of_property(case: Case, each: Property) -> PropertyResult:
 
 def _of_safety(case: Case, each: Invariant | StepProperty, kind: PropertyKind) -> PropertyResult:
     targets = case.run.safety.violated[each.name]
-    said = coverage_of(case.run, each)
+    coverage = coverage_of(case.run, each)
     if not targets:
         reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-        return PropertyResult(each.name, kind, verdict, reason=reason, coverage=said)
+        return PropertyResult(each.name, kind, verdict, reason=reason, coverage=coverage)
     path = shortest_path(case.run.graph, targets)
     part = first_violated(each.parts, case.run.semantics, _frame_at_end(case, each, path))
     return PropertyResult(
-        each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, coverage=said
+        each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, coverage=coverage
     )
 
 
@@ -143,12 +143,12 @@ def _of_claim(case: Case, each: Claim, kind: PropertyKind) -> PropertyResult:
     assert semantics.tracker is not None, "a model with a claim has a history"
     claims = semantics.tracker.claims
     returned = any(claims[number].name == each.name for number in semantics.statements.returned)
-    said = (Coverage(chosen=True, triggered=returned, needed=True),)
+    coverage = (Coverage(chosen=True, triggered=returned, needed=True),)
     if not targets:
         verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
-        return PropertyResult(each.name, kind, verdict, reason=case.why_open, coverage=said)
+        return PropertyResult(each.name, kind, verdict, reason=case.why_open, coverage=coverage)
     trace = case.trace(shortest_path(case.run.graph, targets))
-    return PropertyResult(each.name, kind, Verdict.FAILS, targets.steps, trace, coverage=said)
+    return PropertyResult(each.name, kind, Verdict.FAILS, targets.steps, trace, coverage=coverage)
 
 
 def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:

@@ -56,7 +56,7 @@ UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
 """A part that exceeds its share of the states by this factor triggers a repartition."""
 
 _LOST = Stop(StopReason.MACHINE_LOST)
-_STATES_TO_TELL = 10_000
+_MIN_STATES_FOR_BALANCE = 10_000
 _PACKETS_A_TURN = 32
 _TABLE_BYTES = 9
 """A lower bound on the hash table's bytes per state."""
@@ -297,7 +297,11 @@ class ClusterSearch(Search):
 
     def _is_uneven(self, factor: float) -> bool:
         total = sum(each.inserted for each in self._reports)
-        return self._learns and total > _STATES_TO_TELL * len(self._names) and self._uneven > factor
+        return (
+            self._learns
+            and total > _MIN_STATES_FOR_BALANCE * len(self._names)
+            and self._uneven > factor
+        )
 
     @property
     def _uneven(self) -> float:
@@ -329,10 +333,10 @@ class ClusterSearch(Search):
         self._ready, self.between_levels = False, True
         raise _Ended
 
-    def _answer(self, question: Any) -> Any:
+    def _answer(self, query: Any) -> Any:
         """Answer a part's history query, so that all parts use the same history numbers."""
         assert self.model.history is not None
-        return histories_of(self.model.history).follow(question)
+        return histories_of(self.model.history).follow(query)
 
     def _seen(self) -> list[int]:
         return sorted({event for each in self._reports for event in each.hits})
@@ -430,8 +434,8 @@ class ClusterSearch(Search):
         """
         store = self._store
         if self.limits.memory is None:  # a part may have taken what was free
-            room = store.bytes + int(SHARE * available_memory())
-            self.budget = store.budget = min(self.budget, room)
+            allowed = store.bytes + int(SHARE * available_memory())
+            self.budget = store.budget = min(self.budget, allowed)
         self.reason = NeedsOneMachine(self.budget)
         if self._outgrown or self._ends[-1] * (store.shape.stride + _TABLE_BYTES) > self.budget:
             return False

@@ -80,8 +80,8 @@ class Code:
         return found
 
     def _stepper(self, level: int, mappings: Sequence[str]) -> Stepper:
-        judged = tuple(Predicate(evaluated(self.refinement(name))) for name in mappings)
-        program = lower_claims(self.model, judged, level, detailed=True) if judged else None
+        predicates = tuple(Predicate(evaluated(self.refinement(name))) for name in mappings)
+        program = lower_claims(self.model, predicates, level, detailed=True) if predicates else None
         return Stepper(self.model, level, self.shape, program)
 
     def __getstate__(self) -> tuple[Any, ...]:
@@ -264,7 +264,7 @@ class Part(Searcher):
             self._busy,
         )
 
-    def _make_room(self) -> None:
+    def _grow(self) -> None:
         """Grow the store, and any outbox that the successors of a single state have filled."""
         size = 8 * self.program.shape.words
         for box in (each for each in self._outboxes if each.count == each.capacity):
@@ -273,7 +273,7 @@ class Part(Searcher):
             ctypes.memmove(larger, box.states, box.capacity * size)
             box.point("states", larger)
             box.capacity *= 2
-        super()._make_room()
+        super()._grow()
 
     def _tick(self) -> None:
         poll()  # a part in the driver's own process cannot be killed

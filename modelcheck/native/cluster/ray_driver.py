@@ -46,7 +46,7 @@ class ModelcheckActor:
 
     def __init__(self) -> None:
         self._asking = threading.Lock()
-        self._questions: SimpleQueue[bytes] = SimpleQueue()
+        self._queries: SimpleQueue[bytes] = SimpleQueue()
         self._answers: SimpleQueue[bytes] = SimpleQueue()
 
     def survey(self) -> tuple[str | None, float]:
@@ -87,18 +87,18 @@ class ModelcheckActor:
 
         return _outcome(work), *sent
 
-    def next_question(self, answer: bytes | None) -> bytes:
+    def next_query(self, answer: bytes | None) -> bytes:
         """Deliver the answer to the worker's last query, and wait for its next query.
 
         The driver always keeps one such call pending.
         """
         if answer is not None:
             self._answers.put(answer)
-        return self._questions.get()
+        return self._queries.get()
 
-    def _ask(self, question: object) -> Any:
+    def _ask(self, query: object) -> Any:
         with self._asking:
-            self._questions.put(pickle.dumps(question))
+            self._queries.put(pickle.dumps(query))
             return pickle.loads(self._answers.get())
 
 
@@ -177,7 +177,7 @@ class Driver:
             actor = self._actor_class.options(
                 num_cpus=int(node["Resources"]["CPU"]),
                 scheduling_strategy=NodeAffinitySchedulingStrategy(node["NodeID"], soft=False),
-                max_concurrency=2,  # a call, and `next_question`
+                max_concurrency=2,  # a call, and `next_query`
                 max_restarts=0,
                 max_task_retries=0,
                 enable_task_events=False,
@@ -228,7 +228,7 @@ class Driver:
         self._names, self._places, self._mail, self._done = [], [], [], SimpleQueue()
 
     def _listen(self, number: int, answer: bytes | None) -> None:
-        self._watch(number, self._actors[number].next_question.remote(answer), asks=True)
+        self._watch(number, self._actors[number].next_query.remote(answer), asks=True)
 
     def _watch(self, number: int, call: Any, *, asks: bool) -> None:
         done = self._done  # `close` replaces the queue, so replies of killed actors are ignored
@@ -251,7 +251,7 @@ class Driver:
             if (error := future.exception()) is not None:
                 raise _explained(error, self._names[number])
             if asks:
-                self._pipe.send(("question", future.result()))
+                self._pipe.send(("query", future.result()))
                 self._listen(number, self._pipe.recv())
             else:
                 results[number] = future.result()

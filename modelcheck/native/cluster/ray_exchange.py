@@ -106,7 +106,7 @@ class RayExchange:
                     due = time.monotonic() + _TICK_SECONDS
                 if driver.pipe.poll(_TICK_SECONDS):
                     kind, content = driver.receive()
-                    if kind != "question":
+                    if kind != "query":
                         break
                     driver.send(pickle.dumps(self._answer(pickle.loads(content))))
         except BaseException:

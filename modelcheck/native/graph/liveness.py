@@ -160,7 +160,7 @@ class Obligations:
             if self._families[claim] in settled:
                 continue
             blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
-            found = self._judge_of(claim, looping).broken(claim, blocks_only=blocks)
+            found = self._checker_for(claim, looping).broken(claim, blocks_only=blocks)
             broken += [found] if found else []
             # Only the length of the loop that is drawn may differ within a family.
             loops = isinstance(found, Broken) and found.steps != found.trace.loop
@@ -168,10 +168,10 @@ class Obligations:
         if broken:
             return LivenessResult(min(broken, key=order))
         return LivenessResult(
-            None, coverage=tuple(self._said(line, claims) for line in range(lines))
+            None, coverage=tuple(self._coverage(line, claims) for line in range(lines))
         )
 
-    def _said(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
+    def _coverage(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
         """Return the coverage of one line of a property: see `analysis/antecedent.py`."""
         own = [claim for claim in claims if claim.line == line]
         triggered = any(c.premise is None or self.truths.maps[c.premise] for c in own)
@@ -294,7 +294,7 @@ class Obligations:
         members = [(s, m) for s in self.run.shape.symmetry.sorts for m in range(cardinality(s))]
         return self._pinning(members, self.claims, self._memory)
 
-    def _judge_of(self, claim: BoundObligation, looping: Collection[Family]) -> Obligations:
+    def _checker_for(self, claim: BoundObligation, looping: Collection[Family]) -> Obligations:
         """Return the checker to use for a claim: this one, or one without symmetry reduction.
 
         If each claim of a family needs its own loop, one unreduced search may be cheaper than a

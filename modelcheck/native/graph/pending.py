@@ -61,8 +61,8 @@ def shortest_pending(
     lowered, program = prepared.lowered, prepared.program
     initial = combinations(lowered, program.native)
     if premise is None:
-        owed = 1 << lowered.layout.entries[-1].offset
-        initial = evolve(initial, base=initial.base | owed)
+        pending_bit = 1 << lowered.layout.entries[-1].offset
+        initial = evolve(initial, base=initial.base | pending_bit)
     limits = Limits(seconds=monitor.deadline.remaining(), memory=max(1, store.budget - store.bytes))
     explored = explore(
         program,

@@ -92,14 +92,14 @@ class GraphFinding:
     last  how the trace of a failed refinement ends, "state" or "step"; None for any other result
     """
 
-    found: PropertyResult
+    result: PropertyResult
     last: str | None = None
 
 
 class GraphChecker:
     """Checks the liveness, `always possible` and `refines` properties of a finished search.
 
-    The constructor does the work, and leaves the results in `found`.
+    The constructor does the work, and leaves the results in `results`.
 
     choices  enumerates the values of an obligation's bound variables
     seconds  the time that the checks took
@@ -109,7 +109,7 @@ class GraphChecker:
 
     def __init__(self, run: Run, choices: Choices) -> None:
         self.run, self.model, self._choices = run, run.model, choices
-        self.found: dict[str, GraphFinding] = {}
+        self.results: dict[str, GraphFinding] = {}
         self.errors: dict[ErrorKind, int] = {}
         """For each kind of runtime error that these checks met, its least depth."""
         self.cut: Reason | None = None
@@ -118,7 +118,7 @@ class GraphChecker:
         """For each property not yet evaluated in every state, the runtime errors it could raise."""
         self._broken: set[str] = set()
         """The names of the liveness properties known so far to be violated."""
-        self._judged: list[tuple[Predicate, Where]] = []
+        self._evaluated: list[tuple[Predicate, Where]] = []
         self._mappings: list[str] = []
         self._whole_stepper: Stepper | None = None
         began = time.monotonic()
@@ -128,10 +128,10 @@ class GraphChecker:
         remaining = deadline.remaining()
         hurry = remaining is not None and remaining < _HURRY_SECONDS
         self._level = FOR_LONG_SEARCHES if long and not hurry else AT_ONCE
-        self._judge_all()
+        self._check_all()
         self.seconds = time.monotonic() - began
 
-    def _judge_all(self) -> None:
+    def _check_all(self) -> None:
         run = self.run
         late = [
             p
@@ -146,29 +146,33 @@ class GraphChecker:
         possible = [p for p in self.model.properties if isinstance(p, AlwaysPossible)]
         if possible and not self._lacks_graph(*possible):
             self._possible(possible)
-        lively = self._lively([p for p in self.model.properties if isinstance(p, Liveness)])
+        liveness_predicates = self._check_liveness(
+            [p for p in self.model.properties if isinstance(p, Liveness)]
+        )
         for each in late:
             match each:
                 case AlwaysPossible() if self._lacks_graph():
                     pass
                 case AlwaysPossible():
-                    self._judged.append((Predicate(as_invariant(each)), in_property(each.name)))
+                    self._evaluated.append((Predicate(as_invariant(each)), in_property(each.name)))
                 case Refinement() if self._is_enough():
                     self._undecided(each, Undecided.ENDED_EARLY)
                     self._unseen[each.name] = frozenset(ERROR_KINDS)
                     self.cut = Undecided.ENDED_EARLY
                 case Refinement():
                     where = Where(Evaluated.MAPPING, each.name)
-                    self._judged.append((Predicate(evaluated(each)), where))
+                    self._evaluated.append((Predicate(evaluated(each)), where))
                     self._mappings.append(each.name)
                     self._refined(each)
-                    self._its_liveness(each)
+                    self._check_abstract_liveness(each)
                 case Liveness():
-                    self._judged += [(p, in_property(each.name)) for p in lively.get(each.name, ())]
+                    self._evaluated += [
+                        (p, in_property(each.name)) for p in liveness_predicates.get(each.name, ())
+                    ]
 
     def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: Reason) -> None:
-        found = PropertyResult(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
-        self.found[each.name] = GraphFinding(found)
+        result = PropertyResult(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
+        self.results[each.name] = GraphFinding(result)
 
     def _lacks_graph(self, *properties: AlwaysPossible | Refinement | Liveness) -> bool:
         """Return true if the graph is incomplete or on other machines.
@@ -194,9 +198,9 @@ class GraphChecker:
     def _is_violated(self, name: str) -> bool:
         if name in self._broken or self.run.is_seen(name):
             return True
-        return name in self.found and self.found[name].found.verdict in VIOLATED
+        return name in self.results and self.results[name].result.verdict in VIOLATED
 
-    def _within_limits(self, about: str, judge: Callable[[], None]) -> Reason | None:
+    def _within_limits(self, about: str, run_check: Callable[[], None]) -> Reason | None:
         """Run a check under the time and memory limits; return why it stopped early, or None.
 
         `about` names the property, or the first of several that are checked together.
@@ -208,7 +212,7 @@ class GraphChecker:
             self._monitor.check()
             budget = Budget(self._monitor.deadline, self.run.store.budget)
             with budget.applied(), stopping_when(self._monitor.is_over):
-                judge()
+                run_check()
             return None
         except (OutOfTime, Stopped):
             stop = self._monitor.stop
@@ -223,10 +227,10 @@ class GraphChecker:
         self.cut = reasons.Stopped((stop,))
         return self.cut
 
-    def _in_passes(self, places: list[Pass], judge: Callable[[Passes], None]) -> None:
+    def _in_passes(self, places: list[Pass], run_check: Callable[[Passes], None]) -> None:
         """Run a check that makes passes over all states, and stop its threads afterwards."""
         with closing(Passes(self.run.store, places, self._monitor)) as passes:
-            judge(passes)
+            run_check(passes)
 
     # --- always possible ---
 
@@ -234,12 +238,12 @@ class GraphChecker:
         run, name = self.run, properties[0].name
         shape, threads = run.shape, run.options.threads
 
-        def judge() -> None:
+        def run_check() -> None:
             code = PossibilityChecker(self.model, properties, shape, threads, self._level)
             self._unseen[name] = code.may_meet
-            self._in_passes(code.places, partial(judge_in, code))
+            self._in_passes(code.places, partial(check_in, code))
 
-        def judge_in(code: PossibilityChecker, passes: Passes) -> None:
+        def check_in(code: PossibilityChecker, passes: Passes) -> None:
             truths = code.truths(run.explored, passes)
             self._met(name, truths.errors)
             possible = code.check(run.explored, truths, passes)
@@ -251,16 +255,16 @@ class GraphChecker:
                 if goal is None and run.explored.counts.outside:
                     self._undecided(each, Undecided.CONSTRAINED)
                     continue
-                found = PropertyResult(each.name, "always possible", Verdict.HOLDS)
+                result = PropertyResult(each.name, "always possible", Verdict.HOLDS)
                 if goal is not None:
                     trace = run.path_to(goal).trace
-                    found = evolve(found, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
-                self.found[each.name] = GraphFinding(found)
+                    result = evolve(result, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
+                self.results[each.name] = GraphFinding(result)
 
-        reason = self._within_limits(name, judge)
+        reason = self._within_limits(name, run_check)
         if reason is not None:
             for each in properties:
-                if each.name not in self.found:
+                if each.name not in self.results:
                     self._undecided(each, reason)
 
     def _met(self, name: str, errors: dict[ErrorKind, int]) -> None:
@@ -276,44 +280,44 @@ class GraphChecker:
         run = self.run
         shape, threads = run.shape, run.options.threads
 
-        def judge() -> None:
+        def run_check() -> None:
             code = RefinementChecker(self.model, each, shape, threads, self._level)
             self._unseen[each.name] = code.may_meet
-            self._in_passes(code.places, partial(judge_in, code))
+            self._in_passes(code.places, partial(check_in, code))
 
-        def judge_in(code: RefinementChecker, passes: Passes) -> None:
+        def check_in(code: RefinementChecker, passes: Passes) -> None:
             refined = code.check(run.explored, passes)
             self._met(each.name, refined.errors)
             if refined.unclear:
                 self._undecided(each, Undecided.NO_VALUE)
             elif refined.initial is not None:
                 state = run.unpack(run.explored.initial_state(refined.initial))
-                found = PropertyResult(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
-                self.found[each.name] = GraphFinding(found, "state")
+                result = PropertyResult(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
+                self.results[each.name] = GraphFinding(result, "state")
             elif refined.goal is not None:
-                way = run.path_or_reason(refined.goal)
-                found = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
-                self.found[each.name] = (
-                    GraphFinding(evolve(found, reason=way))
-                    if isinstance(way, NoTrace)
+                path = run.path_or_reason(refined.goal)
+                result = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
+                self.results[each.name] = (
+                    GraphFinding(evolve(result, reason=path))
+                    if isinstance(path, NoTrace)
                     else GraphFinding(
-                        evolve(found, trace=way.trace), "step" if way.end else "state"
+                        evolve(result, trace=path.trace), "step" if path.end else "state"
                     )
                 )
             elif run.why_open is not None:
                 self._undecided(each, run.why_open)
             else:
-                self.found[each.name] = GraphFinding(
+                self.results[each.name] = GraphFinding(
                     PropertyResult(each.name, "refines", Verdict.HOLDS)
                 )
 
-        reason = self._within_limits(each.name, judge)
+        reason = self._within_limits(each.name, run_check)
         if reason is not None:
             self._undecided(each, reason)
 
     # --- liveness ---
 
-    def _lively(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
+    def _check_liveness(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
         """Check all liveness properties, and return the predicates of each by its name."""
         if self.run.explored.counts.outside:
             for each in properties:
@@ -323,36 +327,36 @@ class GraphChecker:
             return {}
         wanted = self.run.options.until
         first = sorted(properties, key=lambda each: each.name not in wanted)
-        asked = [NamedObligations(each.name, each.obligations, self.model) for each in first]
-        answers, reason, predicates = self._oblige(asked)
+        groups = [NamedObligations(each.name, each.obligations, self.model) for each in first]
+        answers, reason, predicates = self._check_obligations(groups)
         for each in properties:
             answer = answers.get(each.name)
             if answer is not None:
-                self.found[each.name] = GraphFinding(_liveness_found(each, answer))
+                self.results[each.name] = GraphFinding(_liveness_result(each, answer))
             else:
                 self._undecided(each, reason or Undecided.ENDED_EARLY)
         return predicates
 
-    def _its_liveness(self, each: Refinement) -> None:
+    def _check_abstract_liveness(self, each: Refinement) -> None:
         """Check the abstract model's liveness properties, if the refinement's steps are valid."""
-        late = self.found.get(each.name)
-        if not each.liveness or late is None or late.found.verdict is not Verdict.HOLDS:
+        late = self.results.get(each.name)
+        if not each.liveness or late is None or late.result.verdict is not Verdict.HOLDS:
             return
         if self.run.explored.counts.outside:
             self._undecided(each, Undecided.CONSTRAINED)
             return
         if self._lacks_graph(each):
             return
-        asked = [
+        groups = [
             NamedObligations(
                 f"{each.name}.{claimed.name}", claimed.obligations, each.abstract, each
             )
             for claimed in each.abstract.properties
             if isinstance(claimed, Liveness)
         ]
-        answers, reason, predicates = self._oblige(asked)
+        answers, reason, predicates = self._check_obligations(groups)
         for name, own in predicates.items():
-            self._judged += [(predicate, in_property(name)) for predicate in own]
+            self._evaluated += [(predicate, in_property(name)) for predicate in own]
         if reason is not None:
             self._undecided(each, reason)
             return
@@ -362,18 +366,18 @@ class GraphChecker:
         broken = [(name, a.broken) for name, a in answers.items() if a.broken is not None]
         first = min(broken, key=lambda named: order(named[1]), default=None)
         if first is not None and isinstance(first[1], TraceOmitted):
-            name, untold = first
-            reason = AbstractLiveness(name, untold.verdict is Verdict.BLOCKS, has_trace=False)
-            found = PropertyResult(
-                each.name, "refines", untold.verdict, untold.steps, reason=reason
+            name, omitted = first
+            reason = AbstractLiveness(name, omitted.verdict is Verdict.BLOCKS, has_trace=False)
+            result = PropertyResult(
+                each.name, "refines", omitted.verdict, omitted.steps, reason=reason
             )
         else:
-            told = [(name, b) for name, b in broken if isinstance(b, Broken)]
-            found = refined_liveness_found(each, told)
-        self.found[each.name] = GraphFinding(found)
+            with_traces = [(name, b) for name, b in broken if isinstance(b, Broken)]
+            result = refined_liveness_found(each, with_traces)
+        self.results[each.name] = GraphFinding(result)
 
-    def _oblige(
-        self, asked: Sequence[NamedObligations]
+    def _check_obligations(
+        self, groups: Sequence[NamedObligations]
     ) -> tuple[dict[str, LivenessResult], Reason | None, dict[str, list[Predicate]]]:
         """Check groups of obligations together.
 
@@ -382,12 +386,12 @@ class GraphChecker:
         predicates, own = list[Predicate](), dict[str, list[Predicate]]()
         claims = dict[str, tuple[BoundObligation, ...]]()
         answers: dict[str, LivenessResult] = {}
-        if not asked:
+        if not groups:
             return answers, None, own
-        name = asked[0].name
+        name = groups[0].name
 
-        def judge() -> None:
-            for each in asked:
+        def run_check() -> None:
+            for each in groups:
                 first = len(predicates)
                 choices = partial(self._choices, model=each.model)
                 claims[each.name] = claims_of(
@@ -398,28 +402,28 @@ class GraphChecker:
             self._unseen[name] = runs.code.program.may_meet
             truths = runs.truths()
             self._met(name, truths.errors)
-            with closing(Obligations(runs, truths, list(chain(*claims.values())))) as owed:
-                for each in asked:
+            with closing(Obligations(runs, truths, list(chain(*claims.values())))) as checker:
+                for each in groups:
                     if self._is_enough():
                         return
                     self._monitor.about, lines = each.name, len(each.obligations)
-                    answer = answers[each.name] = owed.answer(lines, claims[each.name])
+                    answer = answers[each.name] = checker.answer(lines, claims[each.name])
                     if answer.broken is not None:
                         self._broken.add(each.name)
 
-        reason = self._within_limits(name, judge)
+        reason = self._within_limits(name, run_check)
         return answers, reason, own
 
     # --- errors ---
 
     def error(self, kind: ErrorKind) -> PropertyResult:
         """Return the result for one kind of runtime error, from the search or the later checks."""
-        found = self.run.error(kind)
-        late, early = self.errors.get(kind), found.steps
+        result = self.run.error(kind)
+        late, early = self.errors.get(kind), result.steps
         if late is None or (early is not None and early < late):
-            return self.unless_cut(found)
-        if early == late and found.reason == IN_INIT:
-            return found
+            return self.unless_cut(result)
+        if early == late and result.reason == IN_INIT:
+            return result
         traced = self.run.in_time(lambda: self._traced_error(kind, late, met_early=early == late))
         return traced or PropertyResult(kind, kind, Verdict.FAILS, late, reason=NoTimeForTrace())
 
@@ -434,27 +438,27 @@ class GraphChecker:
             stepper, self.run.explored, least=self.run.options.least, mappings=self._mappings
         )
         try:
-            way = backtracker.path_to(goal)
+            path = backtracker.path_to(goal)
         except StatesLost:
             return PropertyResult(kind, kind, Verdict.FAILS, late, reason=TraceLost())
-        failure, where = self._explain(kind, way, expanded=goal.expanding is not None)
+        failure, where = self._explain(kind, path, expanded=goal.expanding is not None)
         return PropertyResult(
-            kind, kind, Verdict.FAILS, late, way.trace, failure=failure, reason=where
+            kind, kind, Verdict.FAILS, late, path.trace, failure=failure, reason=where
         )
 
-    def unless_cut(self, found: PropertyResult) -> PropertyResult:
+    def unless_cut(self, result: PropertyResult) -> PropertyResult:
         """Turn a "no runtime error" result into undecided if an unfinished check could raise it."""
-        may_be = any(found.kind in kinds for kinds in self._unseen.values())
-        if may_be and found.verdict is Verdict.HOLDS:
-            return evolve(found, verdict=Verdict.UNDECIDED, reason=self.cut)
-        return found
+        may_be = any(result.kind in kinds for kinds in self._unseen.values())
+        if may_be and result.verdict is Verdict.HOLDS:
+            return evolve(result, verdict=Verdict.UNDECIDED, reason=self.cut)
+        return result
 
     def _stepper(self) -> Stepper:
         """Return a stepper that also evaluates the predicates and mappings checked here."""
         if self._whole_stepper is None:
-            judged = tuple(predicate for predicate, _ in self._judged)
+            predicates = tuple(predicate for predicate, _ in self._evaluated)
             shape = self.run.shape
-            program = lower_claims(self.model, judged, AT_ONCE, detailed=True)
+            program = lower_claims(self.model, predicates, AT_ONCE, detailed=True)
             self._whole_stepper = Stepper(self.model, AT_ONCE, shape, program)
         return self._whole_stepper
 
@@ -469,15 +473,15 @@ class GraphChecker:
         return Goal(steps, events.checking + number, expanding, events.stepping + number)
 
     def _explain(
-        self, kind: ErrorKind, way: ShortestPath, *, expanded: bool
+        self, kind: ErrorKind, path: ShortestPath, *, expanded: bool
     ) -> tuple[Failure, Where | None]:
-        if way.end is not None:
-            return self.run.explain_step(kind, way)
-        seen: list[tuple[Record, Where]] = list(self.run.failures_at(way.last, expanded=expanded))
+        if path.end is not None:
+            return self.run.explain_step(kind, path)
+        seen: list[tuple[Record, Where]] = list(self.run.failures_at(path.last, expanded=expanded))
         own = len(self.model.properties)
         seen += [
-            (each, self._judged[each.number - own][1])
-            for each in self._stepper().check(way.last)
+            (each, self._evaluated[each.number - own][1])
+            for each in self._stepper().check(path.last)
             if each.what == record.STATE_PROPERTY and each.number >= own
         ]
         for each, where in seen:
@@ -486,7 +490,7 @@ class GraphChecker:
         raise AssertionError("the last state has the failure that was seen there")
 
 
-def _liveness_found(each: Liveness, answer: LivenessResult) -> PropertyResult:
+def _liveness_result(each: Liveness, answer: LivenessResult) -> PropertyResult:
     if answer.unclear:
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     if isinstance(answer.broken, TraceOmitted):

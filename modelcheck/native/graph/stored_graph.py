@@ -71,9 +71,9 @@ class StoredGraph:
         is_stuttering = not (seen.code ^ source) & ~self._ghost_bits
         if action.fairness is None or is_stuttering:
             return edge, None
-        asked: tuple[Value, ...] = tuple(seen.arguments[p] for p in action.fairness.per)
+        arguments: tuple[Value, ...] = tuple(seen.arguments[p] for p in action.fairness.per)
         instance = FairInstance(
-            fair_number(self.run.model.actions, action), asked, action.fairness.strong
+            fair_number(self.run.model.actions, action), arguments, action.fairness.strong
         )
         number = self._numbers.setdefault(instance, len(self._numbers))
         if number == len(self.instances):

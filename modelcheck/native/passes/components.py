@@ -108,13 +108,13 @@ class ComponentFinder:
             region.close()
         self.store.reserve(-self._taken)
 
-    def _make_instances(self, room: int) -> None:
+    def _make_instances(self, capacity: int) -> None:
         """Allocate an empty table and empty sets for the given number of fairness instances."""
         c = self.c
-        c.instance_capacity, c.instances, c.crowded, c.at = room, 0, False, 0
-        c.allocate("table", 2 * room * (2 + self._key_words))
+        c.instance_capacity, c.instances, c.crowded, c.at = capacity, 0, False, 0
+        c.allocate("table", 2 * capacity * (2 + self._key_words))
         for each in ("strong", "enabled", "always", "sometimes", "taken"):
-            c.allocate(each, room // 64)
+            c.allocate(each, capacity // 64)
 
     # --- walking ---
 

@@ -63,8 +63,8 @@ class PossibilityChecker:
         level: int,
     ) -> None:
         self.count = len(properties)
-        judged = tuple(as_invariant(each) for each in properties)
-        program = lower(evolve(without_faults(model), properties=judged, stops=None), level)
+        invariants = tuple(as_invariant(each) for each in properties)
+        program = lower(evolve(without_faults(model), properties=invariants, stops=None), level)
         self.native = with_kernel("possible", program.module, shape, level)
         self.places = places_of(program, threads)
         self._predicates = Predicates(self.native, program, self.places)

@@ -44,7 +44,7 @@ NEVER = -2
 """The value of `first_hit` for an event that no expansion has seen."""
 
 _LARGE_LEVEL = 1 << 12
-_LOG_ROOM = 1 << 16
+_LOG_CAPACITY = 1 << 16
 _STATES_A_RECORD = 1 << 20
 """Small levels are written to the checkpoint together once they hold about this many states."""
 _TRUSTED_GROWTH = 5
@@ -204,12 +204,12 @@ class Search(Searcher):
         try:
             self.open(pinned)
             self._prepare()
-            goes_on, asked = self._begin(initial), None
+            goes_on, last_hits = self._begin(initial), None
             while goes_on:
                 if self.level_inside == 0:
                     self.complete = True
                     break
-                if self.first_hit != asked and self.decided(asked := self.first_hit.copy()):
+                if self.first_hit != last_hits and self.decided(last_hits := self.first_hit.copy()):
                     break
                 self._stop_between_levels()
                 goes_on = not self.cut and self._advance()
@@ -228,7 +228,7 @@ class Search(Searcher):
     def _prepare(self) -> None:
         small, shape = self.small, self.program.shape
         self.known = as_bytes(small.allocate("known", shape.hit_words))
-        self.log = small.allocate("log", _LOG_ROOM)
+        self.log = small.allocate("log", _LOG_CAPACITY)
         self.begun_counts = small.allocate("begun_counts", shape.counts_length)
         self._store.reserve(small.bytes)
         most = self.limits.states
@@ -294,17 +294,17 @@ class Search(Searcher):
         worker = store.workers[0].c
         self.job = job_of(self.levels.ranges(len(self.levels) - 1), 4096)
         small.job = self.job.address
-        room = len(self.log)
+        capacity = len(self.log)
         if self.limits.depth is not None:
-            room = min(room, self.limits.depth - len(self.levels) + 1)
+            capacity = min(capacity, self.limits.depth - len(self.levels) + 1)
         if self.limits.states is not None and store.shape.symmetry:
-            room = 1  # the kernel would compare the limit with the number of representatives
+            capacity = 1  # the kernel would compare the limit with the number of representatives
         small.begun_next, small.begun_block_end = worker.next, worker.block_end
         small.begun_shared = store.c.next
         small.begun_inside = worker.inside
         small.others = store.inserted - worker.inserted
         small.others_inside = store.inside - worker.inside
-        small.log_capacity, small.most_inside = room, self.most_inside
+        small.log_capacity, small.most_inside = capacity, self.most_inside
         if self.checkpoint is not None:
             small.most_inside = min(self.most_inside, store.inside + _STATES_A_RECORD)
         self._begin_level()
@@ -350,10 +350,10 @@ class Search(Searcher):
         if self.writer is not None:
             self.writer.wait(self._tick)
 
-    def _make_room(self) -> None:
+    def _grow(self) -> None:
         if self._store.has_full_dictionary:  # growing moves it while the writer may read it
             self._written()
-        super()._make_room()
+        super()._grow()
 
     def _readable(self, depth: int) -> Record | None:
         """Return the checkpoint's record at `depth`, unless it is damaged or spans a limit."""

@@ -206,9 +206,9 @@ class Marker:
 
         The second result is the number of `process` after renaming to the state's representative.
         """
-        room, c = state_words(code, self.store.shape.words), self._next
+        buffer, c = state_words(code, self.store.shape.words), self._next
         c.process = process
-        row = self.stepper.native.function("find_mark", 2)(c.address, ctypes.addressof(room))
+        row = self.stepper.native.function("find_mark", 2)(c.address, ctypes.addressof(buffer))
         return row, c.process
 
     def with_states(self, marked: Marked) -> Marked:

@@ -93,15 +93,15 @@ def _divided(ranges: Sequence[Range], most: int, threads: int) -> Iterator[list[
     total = sum(end - first for first, end in ranges)
     count = -(-total // most)
     size = most if count <= 1 else -(-total // (count + -count % threads))
-    share, room = list[Range](), size
+    share, free = list[Range](), size
     for first, end in ranges:
         while first < end:
-            some = min(end - first, room)
+            some = min(end - first, free)
             share.append((first, first + some))
-            first, room = first + some, room - some
-            if not room:
+            first, free = first + some, free - some
+            if not free:
                 yield share
-                share, room = [], size
+                share, free = [], size
     if share:
         yield share
 

@@ -54,8 +54,8 @@ class Prepared:
             Content(evolve(self.lowered.model, shown=())),
             self.program.shape.tuning.listed,
         )
-        said = code_digest(), model.text, self.lowered.module.text(), listed
-        return sha256(repr(said).encode()).hexdigest()[:32]
+        inputs = code_digest(), model.text, self.lowered.module.text(), listed
+        return sha256(repr(inputs).encode()).hexdigest()[:32]
 
 
 def text_of(model: Model) -> str:
@@ -149,12 +149,12 @@ def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
     function = stoppable(native.function(f"choice.{position}", 1), polls=lowered.module.polls)
     words = record.words_of(type_)
     count = function(0)
-    room = (ctypes.c_uint64 * (count * words + 1))()
-    function(ctypes.addressof(room))
+    buffer = (ctypes.c_uint64 * (count * words + 1))()
+    function(ctypes.addressof(buffer))
     if words == 1:
-        codes = list(room[:count])
+        codes = list(buffer[:count])
     else:
-        raw, size = bytes(room), 8 * words
+        raw, size = bytes(buffer), 8 * words
         codes = [int.from_bytes(raw[i * size : (i + 1) * size], "little") for i in range(count)]
     domain = lowered.model.initial[position].choice
     if isinstance(domain, Values) and isinstance(domain.term.type, Seq):

@@ -210,7 +210,7 @@ class Searcher:
                 store.c.stop = 0
                 self.growing = True
                 try:
-                    self._make_room()
+                    self._grow()
                 except OutOfMemory:
                     self._out_of_memory()
                     return False
@@ -228,7 +228,7 @@ class Searcher:
         for worker in self._store.workers:
             worker.c.next = worker.c.checked
 
-    def _make_room(self) -> None:
+    def _grow(self) -> None:
         self._store.ensure_capacity(self.pool)
 
     def _stop(self) -> None:

@@ -193,9 +193,9 @@ class Store:
 
     def state(self, index: int) -> tuple[int, ...]:
         """Return the stored state at `index`, as unsigned 64-bit words."""
-        room = (ctypes.c_uint64 * self.shape.words)()
-        self.copy_states(index, index + 1, ctypes.addressof(room))
-        return tuple(room)
+        buffer = (ctypes.c_uint64 * self.shape.words)()
+        self.copy_states(index, index + 1, ctypes.addressof(buffer))
+        return tuple(buffer)
 
     def copy_states(self, first: int, end: int, address: int) -> None:
         """Copy the stored states in `range(first, end)` to `address`, uncompressed."""
@@ -243,14 +243,14 @@ class Store:
         for c, words in self._dictionaries:
             if c.count < c.capacity:
                 continue
-            room, each = int(c.capacity * _GROWTH) + self.shape.block, 8 * (words + 1)
-            if room >> NUMBER_BITS:
+            capacity, each = int(c.capacity * _GROWTH) + self.shape.block, 8 * (words + 1)
+            if capacity >> NUMBER_BITS:
                 raise OutOfMemory("the values of a part of a state have 32-bit numbers")
-            self._check(room * each)
-            values, slots = allocate(room * words), allocate(room + 1)
+            self._check(capacity * each)
+            values, slots = allocate(capacity * words), allocate(capacity + 1)
             ctypes.memmove(values, c.values, 8 * words * c.capacity)
-            self._elsewhere += (room - c.capacity) * each
-            c.capacity = room
+            self._elsewhere += (capacity - c.capacity) * each
+            c.capacity = capacity
             c.point("values", values)
             c.point("slots", slots)
             self.program.native.function("index_values", 2)(c.address, words)
@@ -283,7 +283,7 @@ class Store:
         """Allocate an empty hash table of `lines` cache lines."""
         try:
             # Growth in place needs space after the table, which costs only address space.
-            table = Region.of(max(lines * _LINE_BYTES, self._room_for_table()), reserved=True)
+            table = Region.of(max(lines * _LINE_BYTES, self._largest_table_bytes()), reserved=True)
         except OutOfMemory:
             table = Region.of(lines * _LINE_BYTES)
         table.use_huge_pages(after=_HUGE_PAGES_FROM)
@@ -296,7 +296,7 @@ class Store:
         short = self.slots < self.shape.tuning.short
         self.c.index_bits = C.SHORT_INDEX_BITS if short else C.INDEX_BITS
 
-    def _room_for_table(self) -> int:
+    def _largest_table_bytes(self) -> int:
         """Return the bytes of the largest table within the budget; 0 if addresses are scarce."""
         if address_space_is_limited():
             return 0

@@ -26,7 +26,7 @@ Successor: TypeAlias = tuple[bytes, int]
 """A packed successor state, and a flag that is set if the target event occurs in it."""
 
 _WORD_BYTES = 8
-_ROOM = 1 << 12
+_MOST_SUCCESSORS = 1 << 12
 """The maximum number of successors listed for a state; the rest are left out."""
 
 _NO_ACTION = -1
@@ -49,7 +49,7 @@ class Replayer:
         self.program, self._filter = self._stepper.program, struct("Filter")
         self._label = self._filter.allocate("label", self.program.argument_words + 2)
         self._stepper.c.filter = self._filter.address
-        self._stepper.ensure_capacity(_ROOM)
+        self._stepper.ensure_capacity(_MOST_SUCCESSORS)
 
     @property
     def work(self) -> int:
@@ -69,7 +69,7 @@ class Replayer:
         stepper, skip = self._stepper, self.program.record_words * _WORD_BYTES
         hit = stepper.call("expand", state, goal)
         data, width = as_bytes(stepper.entries), stepper.entry_words * _WORD_BYTES
-        starts = range(skip, min(stepper.c.count, _ROOM) * width, width)
+        starts = range(skip, min(stepper.c.count, _MOST_SUCCESSORS) * width, width)
         return bool(hit), [(bytes(data[at : at + len(state)]), data[at - skip]) for at in starts]
 
     def label(self, state: bytes, position: int) -> Label:

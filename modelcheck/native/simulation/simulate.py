@@ -314,7 +314,7 @@ class _Simulation:
             expected = self._is_expected_to_be_met(name)
             if (
                 not expected
-                or _may_need_room(self.check, name)
+                or _may_need_capacity(self.check, name)
                 or all_decided(self.check, known.__contains__)
             ):
                 return met
@@ -409,7 +409,7 @@ class _Verdicts:
         }
         self.interrupted = simulation.interrupted
         self.origins: list[tuple[str, Origin]] = []
-        self._teller: TraceBuilder | None = None
+        self._builder: TraceBuilder | None = None
         self._tracing = StopCondition(self._is_over, TRACE_GRACE_SECONDS)
 
     def _is_over(self) -> bool:
@@ -418,15 +418,15 @@ class _Verdicts:
     def sampled(self) -> SimulationResult:
         """Build the simulation's result, with a verdict for every property and runtime error."""
         simulation, tally = self.simulation, self.simulation.tally
-        found = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]
+        results = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]
         events = simulation.events
-        found.append(self._of_event("deadlock", "deadlock", [events.deadlock]))
+        results.append(self._of_event("deadlock", "deadlock", [events.deadlock]))
         for number, kind in enumerate(ERROR_KINDS):
             firsts = (events.initial, events.checking, events.expanding, events.stepping)
-            found.append(self._of_event(kind, kind, [first + number for first in firsts]))
-        found = [evolve(each, shortest=each.steps is None) for each in found]
+            results.append(self._of_event(kind, kind, [first + number for first in firsts]))
+        results = [evolve(each, shortest=each.steps is None) for each in results]
         as_expected, unmet = check_expectations(
-            self.check, found, Stats(0, 0, 0, ()), complete=False
+            self.check, results, Stats(0, 0, 0, ()), complete=False
         )
         actions = [action.name for action in self.model.actions]
         stats = Stats(
@@ -440,7 +440,7 @@ class _Verdicts:
         if self.interrupted:
             limits += (INTERRUPTION,)
         outcome = Outcome(
-            self.check, stats, False, limits, tuple(found), as_expected, unmet,
+            self.check, stats, False, limits, tuple(results), as_expected, unmet,
             tuple(self._warnings()),
         )  # fmt: skip
         settings = simulation.settings
@@ -480,12 +480,12 @@ class _Verdicts:
                 return PropertyResult(each.name, kind, Verdict.HOLDS, met.step)
             reason = NotInRuns(self.simulation.tally.runs, is_goal=True)
             return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
-        found = self._of_event(each.name, kind, [number])
+        result = self._of_event(each.name, kind, [number])
         if met is not None:  # the runs that were counted may end before it
-            return found
+            return result
         hits = self.simulation.tally.hits
-        said = self.simulation.events.coverage_of(number, lambda event: bool(hits[event]))
-        return evolve(found, coverage=said)
+        coverage = self.simulation.events.coverage_of(number, lambda event: bool(hits[event]))
+        return evolve(result, coverage=coverage)
 
     def _of_event(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
         """Return the result for a property or error that any one of `events` violates."""
@@ -495,11 +495,11 @@ class _Verdicts:
             return PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason)
         event = min(met)[1]
         place = self.met[event]
-        if not (matters(self.check, name) or _may_need_room(self.check, name)):
+        if not (matters(self.check, name) or _may_need_capacity(self.check, name)):
             return PropertyResult(name, kind, Verdict.FAILS, place.step)
         try:
             with self._tracing.applied():
-                told, steps = self._tell(event, place)
+                run_trace, steps = self._build_trace(event, place)
         except OutOfTime:
             self.simulation.limits = self.simulation.limits or self._time_limit()
             return PropertyResult(name, kind, Verdict.FAILS, place.step, reason=NoTimeForTrace())
@@ -508,10 +508,10 @@ class _Verdicts:
             name,
             kind,
             Verdict.FAILS,
-            len(told.trace.steps),
-            told.trace,
-            failure=told.failure,
-            reason=told.reason,
+            len(run_trace.trace.steps),
+            run_trace.trace,
+            failure=run_trace.failure,
+            reason=run_trace.reason,
         )
 
     def _time_limit(self) -> tuple[Stop, ...]:
@@ -519,15 +519,15 @@ class _Verdicts:
         deadline = self.simulation.deadline
         return (deadline.reason,) if deadline.has_expired else ()
 
-    def _tell(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
+    def _build_trace(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
         """Build the shortened trace of an event; also return its length before shortening."""
-        if self._teller is None:
-            self._teller = TraceBuilder(self.model)
-        teller = self._teller
+        if self._builder is None:
+            self._builder = TraceBuilder(self.model)
+        builder = self._builder
         if met.state is not None:
-            return teller.build_initial(event, met.state), 0
-        path = teller.path(self.simulation.path(met))
-        shortener = teller.shortener(event, path, self.simulation.some_starts())
+            return builder.build_initial(event, met.state), 0
+        path = builder.path(self.simulation.path(met))
+        shortener = builder.shortener(event, path, self.simulation.some_starts())
         try:
             if not self.interrupted:
                 # Shortening stops first, which leaves time to build a trace from its result.
@@ -537,9 +537,9 @@ class _Verdicts:
             self.simulation.limits = self.simulation.limits or self._time_limit()
         except KeyboardInterrupt:
             self.interrupted = True
-        told = teller.build(event, shortener.path)
-        return told, met.step + len(told.trace.steps) - len(shortener.path)
+        run_trace = builder.build(event, shortener.path)
+        return run_trace, met.step + len(run_trace.trace.steps) - len(shortener.path)
 
 
-def _may_need_room(check: Check, error: str) -> bool:
+def _may_need_capacity(check: Check, error: str) -> bool:
     return any(each.kind == error for each in check.model.inferred)

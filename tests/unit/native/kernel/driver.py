@@ -115,7 +115,7 @@ def main() -> None:
             "link.compile_ir": compiler(options.source, options.cflags.split(), Path(scratch)),
             "memory.Region.of": region,
             "search.prepare.Tuning": partial(Tuning, buffer=8, block=16, segment=256, lines=4),
-            "search.store.Store._room_for_table": lambda _: 1 << 14,
+            "search.store.Store._largest_table_bytes": lambda _: 1 << 14,
             "search.breadth_first.available_memory": lambda: 1 << 28,
             "search.breadth_first._LARGE_LEVEL": 64,
             "search.tier_up._AFTER_SECONDS": float("inf"),

@@ -269,7 +269,7 @@ def test_a_limit_of_memory_ends_it_before_more_is_taken(tuning: str, threads: in
 def test_a_table_that_cannot_grow_in_its_place_moves(
     tuning: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Store, "_room_for_table", lambda store: 0)
+    monkeypatch.setattr(Store, "_largest_table_bytes", lambda store: 0)
     model = two_phase(7)
     found = explored(model, TUNINGS[tuning])
     assert (found.counts.distinct, found.counts.generated) == (296_448, 2_744_706)
