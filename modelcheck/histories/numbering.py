@@ -158,7 +158,9 @@ class Tracker:
         if known is None:
             with self._lock:
                 known = self._known[key] = self._answered(number, event)
-                self._origins += [key] * (self.count - 1 - len(self._origins))
+                # Every history but the first has an origin. An interruption may have left a gap.
+                missing = self.count - 1 - len(self._origins)
+                self._origins += [key] * missing
         return known
 
     def origins(self, start: int) -> list[Any]:

@@ -174,7 +174,9 @@ def decider(binders: Sequence[Binder], body: Evaluator, deciding: bool, of: Of) 
     if not binders:
         return body if deciding else lambda frame: not body(frame)
     binder, rest = binders[0], decider(binders[1:], body, deciding, of)
-    name, domain, accept = binder.name, domain_values(binder.domain, of), acceptance(binder, of)
+    name = binder.name
+    domain = domain_values(binder.domain, of)
+    accept = acceptance(binder, of)
     skipped = Failed if is_unordered(binder) else ()
 
     def decides(frame: Frame) -> bool:
@@ -204,7 +206,9 @@ def _sum(walk: Choices, body: Evaluator) -> Evaluator:
 
 
 def _the(term: The, walk: Choices, body: Evaluator) -> Evaluator:
-    name, type_, span = term.binder.name, term.binder.type, term.span
+    name = term.binder.name
+    type_ = term.binder.type
+    span = term.span
 
     def the(frame: Frame) -> Any:
         fitting = [frame.names[name] for _ in walk(frame) if body(frame)]

@@ -161,7 +161,9 @@ def _part(term: _Sequence, of: Of) -> Evaluator:
 
 
 def _at(term: At, of: Of) -> Evaluator:
-    sequence, index, span = of(term.sequence), of(term.index), term.span
+    sequence = of(term.sequence)
+    index = of(term.index)
+    span = term.span
 
     def at(frame: Frame) -> Any:
         elements, position = sequence(frame), index(frame)
@@ -179,7 +181,9 @@ def _slice(term: Slice, of: Of) -> Evaluator:
     high = of(term.high)
 
     def cut(frame: Frame) -> Any:
-        elements, start, end = sequence(frame), low(frame), high(frame)
+        elements = sequence(frame)
+        start = low(frame)
+        end = high(frame)
         return elements[max(1, start) - 1 : max(0, end)]
 
     return cut
@@ -200,7 +204,10 @@ def _end(term: End | Rest, sequence: Evaluator) -> Evaluator:
 
 
 def _lookup(term: Lookup, of: Of) -> Evaluator:
-    map_, key, key_type, span = of(term.map), of(term.key), term.key.type, term.span
+    map_ = of(term.map)
+    key = of(term.key)
+    key_type = term.key.type
+    span = term.span
     map_type = term.map.type
     assert isinstance(map_type, Map)
     keys, positions = map_type.key, key_positions(map_type.key)

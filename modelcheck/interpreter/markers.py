@@ -92,7 +92,9 @@ def _return(
     statement: ReturnOperation, of: Of, tracker: Tracker | None, returned: set[int]
 ) -> Execution:
     value = None if statement.value is None else of(statement.value)
-    kind, who, caller_kind = -1, None, -1
+    kind = -1
+    who = None
+    caller_kind = -1
     if tracker is not None and statement.caller is not None:
         who, caller_kind = of(statement.caller), tracker.kind(statement.caller.type)
         kind = _kind(statement.value, tracker)

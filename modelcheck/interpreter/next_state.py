@@ -179,7 +179,9 @@ def _combinable(first: Write, at: _Target, second: Write, where: _Target) -> Non
 
 def _agree(outer: Write, inner: Write) -> bool:
     """Return true if the outer assignment's value contains the inner assignment's value."""
-    type_, value, covered = outer.place.type, outer.value, len(outer.path)
+    type_ = outer.place.type
+    value = outer.value
+    covered = len(outer.path)
     try:
         for at, step in zip(inner.place.path[covered:], inner.path[covered:], strict=True):
             index, type_ = _enter(type_, value, at, step, None)

@@ -46,7 +46,8 @@ class Statements:
     """
 
     def __init__(self, evaluators: Evaluators, tracker: Tracker | None = None) -> None:
-        self._evaluators, self._tracker = evaluators, tracker
+        self._evaluators = evaluators
+        self._tracker = tracker
         self.returned: set[int] = set()
         self._effects: dict[int, tuple[Effect, Execution]] = {}
 
@@ -150,7 +151,10 @@ def _bind(name: str, value: Evaluator) -> Execution:
 
 def _choice(condition: Evaluator, then: Execution, otherwise: Execution) -> Execution:
     def choose(frame: Frame, written: Written) -> None:
-        (then if condition(frame) else otherwise)(frame, written)
+        if condition(frame):
+            then(frame, written)
+        else:
+            otherwise(frame, written)
 
     return choose
 
@@ -173,7 +177,9 @@ def _lose(statement: Lose, of: Of) -> Execution:
 
 
 def _write(operator: str, place: Place, value: Term, span: Span | None, of: Of) -> Execution:
-    variable, owner, evaluate = place.variable, place.variable.owner, of(value)
+    variable = place.variable
+    owner = place.variable.owner
+    evaluate = of(value)
     fits = None if always_fits(place.type) else fit_test()
     index = None if place.index is None else of(place.index)
     index_type = None if place.index is None else place.index.type

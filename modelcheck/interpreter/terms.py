@@ -181,7 +181,9 @@ def _read(term: Read, of: Of) -> Evaluator:
     position = term.variable.position
     if term.index is None:
         return lambda frame: frame.state[position]
-    index, index_type, span = of(term.index), term.index.type, term.span
+    index = of(term.index)
+    index_type = term.index.type
+    span = term.span
     key = term.variable.owner.key
     assert key is not None, "only variables of an `each` group have an index"
     if isinstance(key, Sort):  # a member is its own position
@@ -346,7 +348,10 @@ def position_in(union: Union, name: str) -> list[int | None]:
 
 
 def _get(term: Get, of: Of) -> Evaluator:
-    subject, union, name, span = of(term.subject), term.subject.type, term.field, term.span
+    subject = of(term.subject)
+    union = term.subject.type
+    name = term.field
+    span = term.span
     assert isinstance(union, Union)
     places = [None if place is None else place + 1 for place in term.places]
 
@@ -399,7 +404,9 @@ def _connective(term: _Connective, of: Of) -> Evaluator:
             left, right = of(term.left), of(term.right)
             return lambda frame: not left(frame) or right(frame)
         case If():
-            condition, then, otherwise = of(term.condition), of(term.then), of(term.otherwise)
+            condition = of(term.condition)
+            then = of(term.then)
+            otherwise = of(term.otherwise)
             return lambda frame: then(frame) if condition(frame) else otherwise(frame)
         case _:
             assert_never(term)

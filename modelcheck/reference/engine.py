@@ -34,7 +34,9 @@ def check(
     deadline    replaces `limits.seconds`, if the time began to run before this search
     """
     watch = Watch(check, progress, keep_going=keep_going, until=until)
-    limits, reports, so_far = limits or Limits(), Reports(watch.progress), NOTHING
+    limits = limits or Limits()
+    reports = Reports(watch.progress)
+    so_far = NOTHING
     deadline = deadline or Deadline(limits.seconds)
     # The exploration reports its own counts. Before and after it, this is how `progress` gets the
     # chance to end the work.

@@ -51,7 +51,9 @@ def pending_graph(
 
 def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:
     """Build the product with a bit that starts as `first` and is updated by `arrive`."""
-    product, base, pending = Graph(), list[int](), list[bool]()
+    product = Graph()
+    base = list[int]()
+    pending = list[bool]()
     numbers: dict[tuple[int, bool], int] = {}
 
     def number(state: int, bit: bool, depth: int) -> int:

@@ -43,12 +43,17 @@ class RankChecker:
     """
 
     def __init__(self, semantics: Semantics, ranking: Ranking, reliable: Reliable) -> None:
-        self.semantics, self.ranking, self.reliable = semantics, ranking, reliable
+        self.semantics = semantics
+        self.ranking = ranking
+        self.reliable = reliable
         self.names: dict[str, Value] = {}
         self.choices = choices(ranking.obligation.binders, semantics.evaluators.of)
         # Evaluators are cached by the identity of an expression, so build each expression once.
-        self.pending, self.reached, self.changes = ranking.owed, ranking.reached, ranking.changes
-        self.demands, self.false = ranking.demands, Not(ranking.obligation.goal)
+        self.pending = ranking.owed
+        self.reached = ranking.reached
+        self.changes = ranking.changes
+        self.demands = ranking.demands
+        self.false = Not(ranking.obligation.goal)
 
     def breach(self, condition: Condition, state: State) -> Breach | None:
         """Return how a ranking condition is violated in a state, or None if it holds there.

@@ -165,7 +165,8 @@ class Safety:
 
     def see_state(self, graph: Graph, number: int) -> None:
         """Check the state properties in a newly discovered state."""
-        frame, depth = Frame(graph.states[number], {}), graph.depths[number]
+        frame = Frame(graph.states[number], {})
+        depth = graph.depths[number]
         for name, holds, targets, wanted in self._of_states:
             answer = self.errors.ask(holds, frame, graph, number, in_property(name))
             if answer is None:

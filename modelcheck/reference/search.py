@@ -134,7 +134,8 @@ class _Search:
             self._stop_between_levels(depth)
             if self.found.limits or not self._expand_level(level, depth):
                 return
-            depth, level = depth + 1, range(level.stop, len(self.found.graph.states))
+            depth = depth + 1
+            level = range(level.stop, len(self.found.graph.states))
 
     def _begin(self) -> bool:
         """Add the initial states to the graph; return false if a limit was reached first."""

@@ -137,7 +137,8 @@ class Semantics:
 
     def initial_state(self, chosen: Sequence[int]) -> State | None:
         """Return the initial state given by a value index per entry of `choices`, or None."""
-        state, choices = next(self.combinations(), None), self.choices()
+        state = next(self.combinations(), None)
+        choices = self.choices()
         if state is None or len(chosen) != len(choices):
             return None
         for (variable, member, values), at in zip(choices, chosen, strict=True):
@@ -270,7 +271,8 @@ class _Steps:
         self.guards = [guard_evaluator(each, semantics.evaluators) for each in action.guards]
         self.limits = [each.limit if isinstance(each, Guard) else None for each in action.guards]
         self.updates = semantics.statements.block(action.updates)
-        self.lane, self.collective = semantics.model.lane(action), is_collective(action)
+        self.lane = semantics.model.lane(action)
+        self.collective = is_collective(action)
         keys = {o.name: o.key for o in semantics.model.owners if o.key is not None}
         self.members: Container[Value] = key_positions(keys[self.lane]) if self.lane in keys else ()
 

@@ -39,7 +39,8 @@ class Targets:
         """Add a trace target whose state is at `depth`, unless a nearer one is known."""
         steps = depth if target.step is None else depth + 1
         if self.steps is None or steps < self.steps:
-            self.steps, self.nearest = steps, []
+            self.steps = steps
+            self.nearest = []
         if steps == self.steps:
             self.nearest.append(target)
 

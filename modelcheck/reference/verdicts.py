@@ -139,7 +139,8 @@ def _of_safety(case: Case, each: Invariant | StepProperty, kind: PropertyKind) -
 
 
 def _of_claim(case: Case, each: Claim, kind: PropertyKind) -> PropertyResult:
-    targets, semantics = case.run.safety.violated[each.name], case.run.semantics
+    targets = case.run.safety.violated[each.name]
+    semantics = case.run.semantics
     assert semantics.tracker is not None, "a model with a claim has a history"
     claims = semantics.tracker.claims
     returned = any(claims[number].name == each.name for number in semantics.statements.returned)

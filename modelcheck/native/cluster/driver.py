@@ -86,15 +86,22 @@ class ClusterSearch(Search):
 
     def __init__(self, prepared: Prepared, cluster: Exchange | str, hand_over: int, *how: Any):
         self.exchange = _on_ray(cluster) if isinstance(cluster, str) else cluster
-        self.code, self.hand_over, self.model = Code(prepared), hand_over, prepared.lowered.model
+        self.code = Code(prepared)
+        self.hand_over = hand_over
+        self.model = prepared.lowered.model
         self.first = 0
         self.reason: Reason | None = None
         """See `Elsewhere`. `first` is 0 as long as all levels are on this machine."""
         self.records: list[Record] = []
         """One record for each level that the parts have finished."""
         self._handed: Counts | None = None
-        self._outgrown = self._ready = self._over = self._cut_short = self._lost = False
-        self._learns, self._given_up_at = True, inf
+        self._outgrown = False  # the search no longer fitted into this machine's memory
+        self._ready = False  # the parts are running, and hold all finished levels
+        self._over = False  # the search has ended; the parts only serve traces and refinements
+        self._cut_short = False  # the search ended in the middle of a level
+        self._lost = False  # the parts' states are gone for good
+        self._learns = True
+        self._given_up_at = inf
         self._is_over: Callable[[], bool] = bool
         self._names: Sequence[str] = ()
         self._sizes: Sequence[tuple[int, int]] = ()
@@ -127,9 +134,11 @@ class ClusterSearch(Search):
                 if self.cut != (Stop(StopReason.MEMORY, self.budget),):
                     return False
                 self._forget_level()
-                self._outgrown, self.cut = True, ()
+                self._outgrown = True
+                self.cut = ()
             self._written()
-            self.first, self._handed = len(self.levels), self.exact
+            self.first = len(self.levels)
+            self._handed = self.exact
         try:
             record = self._surviving(lambda: self._level(self.finished, self.exact))
         except _Ended:
@@ -141,7 +150,8 @@ class ClusterSearch(Search):
 
     def _forget_level(self) -> None:
         """Discard the events seen in the unfinished level, which the cluster searches again."""
-        begun, self.between_levels = self.finished - 1, True
+        begun = self.finished - 1
+        self.between_levels = True
         self.first_hit[:] = [NEVER if each == begun else each for each in self.first_hit]
 
     # --- the parts ---
@@ -164,12 +174,15 @@ class ClusterSearch(Search):
                 if not self.records:
                     raise
                 _log.warning(error.reason)
-                self._ready, self.between_levels, self.cut = False, True, (*self.cut, _LOST)
+                self._ready = False
+                self.between_levels = True
+                self.cut = (*self.cut, _LOST)
                 raise _Ended from None
             except _Uneven:
                 _log.info(f"one machine has too many of the states; {self._what_follows()}")
                 self._learns = False
-            self._ready, self.between_levels = False, True
+            self._ready = False
+            self.between_levels = True
             if losses == MOST_LOSSES:
                 self.cut += (Stop(StopReason.MACHINE_LOST, losses),)
                 raise _Ended
@@ -189,9 +202,11 @@ class ClusterSearch(Search):
         self._starting += time.monotonic() - began
         self._sizes = self._call("describe")
         if not self.records:
-            machines = f"{len(self._names)} machine{'s' * (len(self._names) > 1)}"
+            plural = "s" if len(self._names) > 1 else ""
+            machines = f"{len(self._names)} machine{plural}"
             _log.info(f"the cluster takes over at depth {self.first - 1}, with {machines}")
-        self._set_up_at, last = time.monotonic(), self.first - 1
+        self._set_up_at = time.monotonic()
+        last = self.first - 1
         if self._learns:
             polls = self.code.prepared.lowered.module.polls
             owners = learned(self._store, self.levels.ranges(last), self._shares, polls)
@@ -203,7 +218,8 @@ class ClusterSearch(Search):
         except OutOfMemory:
             self._end_full(min(range(len(self._sizes)), key=self._shares.__getitem__))
         for first, end in ((0, last), (last, last + 1)):
-            packets, parts = iter(self._packed(first, end)), len(self._names)
+            packets = iter(self._packed(first, end))
+            parts = len(self._names)
             while some := list(islice(packets, parts * _PACKETS_A_TURN)):
                 self._work("load", [(some[part::parts],) for part in range(parts)])
             size = self._end_level_of_parts()
@@ -278,12 +294,15 @@ class ClusterSearch(Search):
     def _end_level_of_parts(self, save: int | None = None) -> int:
         """End the current level on all parts, and return its number of states."""
         self._turn("end_level", [(save,)] * len(self._names))
-        before, self._before = self._before, self._reports
+        before = self._before
+        self._before = self._reports
         return sum(each.inserted for each in self._before) - sum(each.inserted for each in before)
 
     def _turn(self, method: str, arguments: Sequence[tuple[Any, ...]]) -> None:
         self._reports = self.exchange.turn(method, arguments, self._waiting)
-        for part in (part for part, report in enumerate(self._reports) if report.full):
+        for part, report in enumerate(self._reports):
+            if not report.full:
+                continue
             if self._is_uneven(UNEVEN_WHEN_FULL):
                 raise _Uneven
             self._end_full(part)
@@ -330,7 +349,8 @@ class ClusterSearch(Search):
     def _give_up(self) -> NoReturn:
         """Stop waiting for the parts, and discard the level that they were expanding."""
         self._must_end()
-        self._ready, self.between_levels = False, True
+        self._ready = False
+        self.between_levels = True
         raise _Ended
 
     def _answer(self, query: Any) -> Any:
@@ -396,12 +416,14 @@ class ClusterSearch(Search):
     def _explored(self) -> Explored:
         if not self.first:
             return super()._explored()
-        machines, size = self._machines(), sum(each.bytes for each in self._reports)
+        machines = self._machines()
+        size = sum(each.bytes for each in self._reports)
         explored = evolve(super()._explored(), machines=machines, bytes=size or self._store.bytes)
         if not (self.records or explored.partial):
             return explored
         gathered = self._needs_graph() and self._gather()
-        self._over, self._cut_short = True, explored.partial
+        self._over = True
+        self._cut_short = explored.partial
         if gathered:
             self.exchange.close()
         seconds = time.monotonic() - self.started
@@ -414,16 +436,16 @@ class ClusterSearch(Search):
         try:
             self._call("cut_level")
         except (Lost, NoCluster, _Ended):
-            self._ready, self.between_levels = False, True
+            self._ready = False
+            self.between_levels = True
             return self.exact
         self._note_hits(self._seen(), self.finished - 1)
         return counts
 
     def _needs_graph(self) -> bool:
         return self.complete and any(
-            each.liveness
-            if isinstance(each, Refinement)
-            else isinstance(each, AlwaysPossible | Liveness)
+            isinstance(each, AlwaysPossible | Liveness)
+            or (isinstance(each, Refinement) and each.liveness)
             for each in self.model.properties
         )
 
@@ -500,7 +522,8 @@ class ClusterSearch(Search):
                 raise _Ended
             return self._call(method, *arguments)
 
-        self._is_over, self._given_up_at = is_over, inf
+        self._is_over = is_over
+        self._given_up_at = inf
         if not self._lost:
             with suppress(_Ended):
                 return self._surviving(work)

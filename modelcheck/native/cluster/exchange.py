@@ -23,7 +23,8 @@ class NoCluster(Exception):
 
     def __init__(self, reason: str, *help: str) -> None:
         super().__init__(reason, *help)
-        self.reason, self.help = reason, help
+        self.reason = reason
+        self.help = help
 
 
 @frozen
@@ -78,7 +79,9 @@ class InProcess:
     """An Exchange whose workers take turns in this process: for tests and measurements."""
 
     def __init__(self, workers: int, threads: int = 1, memory: int = 1 << 30) -> None:
-        self._count, self._threads, self._memory = workers, threads, memory
+        self._count = workers
+        self._threads = threads
+        self._memory = memory
         self._workers: list[Any] = []
         self._mail: list[list[Any]] = []
 

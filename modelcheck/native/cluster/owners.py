@@ -47,7 +47,8 @@ class Owners:
 
         Raises OutOfMemory.
         """
-        shape, box = store.shape, struct("Outbox", own=own, enough=enough, capacity=capacity)
+        shape = store.shape
+        box = struct("Outbox", own=own, enough=enough, capacity=capacity)
         box.point("mask", state_words(self.mask % (1 << 64 * shape.words), shape.words))
         table = (ctypes.c_uint32 * C.BUCKETS)(*self.parts)
         as_bytes(box.allocate("owners", C.BUCKETS // 2))[:] = bytes(table)
@@ -70,7 +71,8 @@ def learned(
 
     polls  true if a step may take long (see `stoppable`); the function may then raise OutOfTime
     """
-    groups, bits = round(_GROUPS_A_PART / min(shares)), store.shape.bits
+    groups = round(_GROUPS_A_PART / min(shares))
+    bits = store.shape.bits
     size = min(max(_LEAST_SAMPLE, _SAMPLE_A_GROUP * groups), _MOST_SAMPLE_BITS // max(1, bits))
     indices = _evenly(ranges, size)
     if len(indices) < _SAMPLE_A_GROUP // 4 * groups:
@@ -80,7 +82,8 @@ def learned(
     mask = _chosen(_columns(states, bits), _columns(changes, bits), len(states), groups)
     if mask == ALL_BITS:
         return by_all_bits(shares)
-    bucket, words = store.program.native.function("bucket", 2), store.shape.words
+    bucket = store.program.native.function("bucket", 2)
+    words = store.shape.words
     chooses, *arrays = (state_words(code, words) for code in (mask, *states))
     seen = Counter(bucket(ctypes.addressof(each), ctypes.addressof(chooses)) for each in arrays)
     unseen = len(states) / C.BUCKETS / 4  # with weight 0, they would all go to one part
@@ -101,14 +104,18 @@ def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
 
     The steps are taken by a thread that owns no state, so every successor lands in its outbox.
     """
-    worker, size = Worker(store.c, store.shape), 8 * store.shape.words
+    worker = Worker(store.c, store.shape)
+    size = 8 * store.shape.words
     box = Owners(0, [0] * C.BUCKETS).outbox(_NOBODY, store, _NOBODY, _MOST_STEPS)
-    worker.c.outbox, changes = box.address, list[int]()
+    worker.c.outbox = box.address
+    changes = list[int]()
     store.use_latest_code()
     store.c.stop = store.c.pause = 0
     expand = stoppable(store.program.native.function("expand", 2), polls=polls)
     for index in indices:
-        job, source, box.count = job_of([(index, index + 1)], 1), _code(store, index), 0
+        job = job_of([(index, index + 1)], 1)
+        source = _code(store, index)
+        box.count = 0
         status = expand(worker.c.address, job.address)
         sent = ctypes.string_at(box.states, size * box.count)
         after = (sent[at : at + size] for at in range(0, len(sent), size))
@@ -130,7 +137,9 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
     Each bit chosen separates the most pairs of states per step that it sends to another part.
     `ones` and `changes` are the `_columns` of the states and of the steps.
     """
-    mask, crossing, large = 0, 0, [(1 << states) - 1]
+    mask = 0
+    crossing = 0
+    large = [(1 << states) - 1]
 
     def worth(bit: int) -> float:
         counts = (((group & ones[bit]).bit_count(), group.bit_count()) for group in large)
@@ -150,7 +159,8 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
 
 def _dealt(weights: Sequence[float], shares: Sequence[float]) -> list[int]:
     """Assign buckets to parts, heaviest first, each to the least loaded part for its share."""
-    parts, loads = [0] * len(weights), [(0.0, part) for part in range(len(shares))]
+    parts = [0] * len(weights)
+    loads = [(0.0, part) for part in range(len(shares))]
     for bucket in sorted(range(len(weights)), key=lambda each: -weights[each]):
         load, part = loads[0]
         parts[bucket] = part

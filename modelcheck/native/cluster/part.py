@@ -69,8 +69,10 @@ class Code:
     """
 
     def __init__(self, prepared: Prepared) -> None:
-        self.prepared, self.is_copy = prepared, False
-        self.model, self.shape = prepared.lowered.model, prepared.program.shape
+        self.prepared = prepared
+        self.is_copy = False
+        self.model = prepared.lowered.model
+        self.shape = prepared.program.shape
         self.stepper = cache(self._stepper)
 
     def refinement(self, name: str) -> Refinement:
@@ -144,7 +146,9 @@ class Part(Searcher):
                 f"not every machine has the folder `{folder.parent}`",
                 "for `--checkpoint`, name a folder that all machines share under the same path",
             )
-        self.code, self.place, self.folder = code, place, folder
+        self.code = code
+        self.place = place
+        self.folder = folder
         self._file = None if folder is None else StatesFile(folder)
         history = code.model.history
         self._histories = None if history is None else histories_of(history)
@@ -153,7 +157,9 @@ class Part(Searcher):
         self._outboxes: list[Struct] = []
         self._checkers: dict[str, RefinementChecker] = {}
         self._work: Sequence[Callable[[], int]] = ()
-        self._turn_ends, self._sent, self._busy = inf, 0, 0.0
+        self._turn_ends = inf
+        self._sent = 0
+        self._busy = 0.0
         budget = place.memory if memory is None else min(memory, place.memory)
         super().__init__(code.prepared.program, place.threads, budget)
 

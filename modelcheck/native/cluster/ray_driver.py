@@ -225,7 +225,10 @@ class Driver:
         """Kill all actors, and discard their pending messages."""
         while self._actors:
             ray.kill(self._actors.pop())
-        self._names, self._places, self._mail, self._done = [], [], [], SimpleQueue()
+        self._names = []
+        self._places = []
+        self._mail = []
+        self._done = SimpleQueue()
 
     def _listen(self, number: int, answer: bytes | None) -> None:
         self._watch(number, self._actors[number].next_query.remote(answer), asks=True)

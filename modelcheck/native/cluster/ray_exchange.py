@@ -77,7 +77,8 @@ class RayExchange:
 
     def close(self) -> None:
         """Stop all workers, and keep the connection to Ray for the next search."""
-        driver, self._driver = self._driver, None
+        driver = self._driver
+        self._driver = None
         if driver is not None:
             with suppress(OSError):
                 driver.pipe.send(("close", ()))
@@ -182,7 +183,8 @@ def _cluster(address: str) -> tuple[str, dict[str, Any]]:
     if ray is not None and ray.is_initialized():
         context = ray.get_runtime_context()
         if address in ("auto", context.gcs_address):
-            address, runtime_env = context.gcs_address, json.loads(context.get_runtime_env_string())
+            address = context.gcs_address
+            runtime_env = json.loads(context.get_runtime_env_string())
     if address == "auto":
         address = os.environ.get("RAY_ADDRESS") or address
     if not re.fullmatch(r"auto|[^/\s]+:\d+", address):

@@ -116,7 +116,8 @@ def families(
                 position = positions[claim.first, _renamed(claim.binding, old, new)]
                 digits = (symmetry.numbers(sort)[member] for sort, member in new)
                 family.table[reduce(lambda a, b: a * symmetry.members + b, digits)] = position
-                family.members[claims[position]], found[claims[position]] = new, family
+                family.members[claims[position]] = new
+                found[claims[position]] = family
     return found
 
 

@@ -140,7 +140,10 @@ class Obligations:
     """
 
     def __init__(self, runs: FairRuns, truths: Truths, claims: Sequence[BoundObligation]) -> None:
-        self.runs, self.run, self.truths, self.claims = runs, runs.run, truths, claims
+        self.runs = runs
+        self.run = runs.run
+        self.truths = truths
+        self.claims = claims
         self._used = _bits(self.run.store.used())
         self._memory = ExitStack()
         self._families = families(claims, self.run.shape.symmetry, self.run.store.group.pinned)
@@ -161,10 +164,14 @@ class Obligations:
                 continue
             blocks = any(each.verdict is Verdict.BLOCKS for each in broken)
             found = self._checker_for(claim, looping).broken(claim, blocks_only=blocks)
-            broken += [found] if found else []
+            if found:
+                broken.append(found)
             # Only the length of the loop that is drawn may differ within a family.
             loops = isinstance(found, Broken) and found.steps != found.trace.loop
-            (looping if loops else settled).add(self._families[claim])
+            if loops:
+                looping.add(self._families[claim])
+            else:
+                settled.add(self._families[claim])
         if broken:
             return LivenessResult(min(broken, key=order))
         return LivenessResult(
@@ -199,34 +206,42 @@ class Obligations:
 
         Computing it also fills `_pending`.
         """
-        runs, roots, nowhere = self.runs, self._bitmap(0), self._bitmap(0)
+        runs = self.runs
+        roots = self._bitmap(0)
+        nowhere = self._bitmap(0)
         obligations = [self._obligation(claim, nowhere) for claim in self.claims]
         dirty = self._bitmap(self._pending_any(self.claims))
         places = [stepping_place(self._finder.program) for _ in runs.code.places]
         for c in (place.c for place in places):
             c.allocate("obligations", len(obligations))[:] = [each.address for each in obligations]
             c.allocate("pending", len(obligations))
-            c.obligation_count, c.dirty, c.roots = len(obligations), dirty.address, roots.address
+            c.obligation_count = len(obligations)
+            c.dirty = dirty.address
+            c.roots = roots.address
         with closing(Passes(self.run.store, places, runs.monitor)) as passes:
             while dirty:
                 passes.go(runs.code.native, "sweep", self.run.store.used())
                 # What one pass in the order of the arena has left over is followed depth first.
                 for place in places:
-                    place.c.unvisited_capacity = 2 * len(
-                        place.c.allocate("unvisited", _STACK_WORDS)
-                    )
+                    stack = place.c.allocate("unvisited", _STACK_WORDS)
+                    place.c.unvisited_capacity = 2 * len(stack)
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:
         """Build the kernel's `Obligation`, marking the states where the claim becomes pending."""
-        family, kind, maps = self._families[claim], claim.obligation.kind, self.truths.maps
-        made, begins = struct("Obligation", goal=maps[claim.goal].address), self._open(claim)
+        family = self._families[claim]
+        kind = claim.obligation.kind
+        maps = self.truths.maps
+        made = struct("Obligation", goal=maps[claim.goal].address)
+        begins = self._open(claim)
         if kind == "eventually always" or family.table is None:
-            made.goal, begins = nowhere.address, self._used
+            made.goal = nowhere.address
+            begins = self._used
         else:
             numbers = [self.run.shape.symmetry.numbers(s)[m] for s, m in family.members[claim]]
             made.allocate("members", len(numbers))[:] = numbers
-            made.arity, made.renamed = len(numbers), ctypes.addressof(family.table)
+            made.arity = len(numbers)
+            made.renamed = ctypes.addressof(family.table)
             if claim.premise is not None:
                 begins &= maps[claim.premise].bits
             elif kind == "eventually":
@@ -262,7 +277,8 @@ class Obligations:
         if not allowed & open_:
             return None
         with ExitStack() as memory:
-            within, must = self._bitmap(allowed, memory), self._bitmap(open_, memory)
+            within = self._bitmap(allowed, memory)
+            must = self._bitmap(open_, memory)
             found = self._finder.components(within, self._roots, must, self.runs.monitor)
             if not memory.enter_context(closing(found)).fair:
                 return None
@@ -300,7 +316,8 @@ class Obligations:
         If each claim of a family needs its own loop, one unreduced search may be cheaper than a
         pinned search per claim.
         """
-        family, full = self._families[claim], self.run.explored.counts.distinct
+        family = self._families[claim]
+        full = self.run.explored.counts.distinct
         one_each = len(family.members) * (len(family.members) - 1) * self.run.store.inside
         return self._unreduced if family in looping and full < min(one_each, _FEW_STATES) else self
 
@@ -338,7 +355,8 @@ class Obligations:
         """Extend the stem by a fair loop that visits a state in which the goal is false."""
         run, index = self.run, cache(self.run.index)
         entry = run.prepared.lowered.layout.pack(stem.states[-1])
-        graph, inside = StoredGraph(run, self.runs.monitor), found.same(index(entry))
+        graph = StoredGraph(run, self.runs.monitor)
+        inside = found.same(index(entry))
         try:
             loop = fair_loop(graph, lambda s: inside(index(s)), entry, lambda s: open_[index(s)])
         except TooFar:

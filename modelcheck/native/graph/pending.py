@@ -44,7 +44,9 @@ def shortest_pending(
 
     Raises OutOfTime, OutOfMemory, TooLong, Unsupported.
     """
-    store, options, symmetry = run.store, run.options, run.shape.symmetry
+    store = run.store
+    options = run.options
+    symmetry = run.shape.symmetry
     assert store.indexed and store.sound
     known = SearchAddresses(
         store.program.native.address("find"),

@@ -108,7 +108,9 @@ class GraphChecker:
     """
 
     def __init__(self, run: Run, choices: Choices) -> None:
-        self.run, self.model, self._choices = run, run.model, choices
+        self.run = run
+        self.model = run.model
+        self._choices = choices
         self.results: dict[str, GraphFinding] = {}
         self.errors: dict[ErrorKind, int] = {}
         """For each kind of runtime error that these checks met, its least depth."""
@@ -183,7 +185,8 @@ class GraphChecker:
         if reason is None and elsewhere is not None:
             reason = elsewhere.reason
             for each in properties:
-                self.cut, self._unseen[each.name] = reason, frozenset(ERROR_KINDS)
+                self.cut = reason
+                self._unseen[each.name] = frozenset(ERROR_KINDS)
         if reason is None:
             return False
         for each in properties:
@@ -207,7 +210,8 @@ class GraphChecker:
 
         No progress is reported while code is compiled, so the user may interrupt at that point.
         """
-        self._monitor.about, self._unseen[about] = about, frozenset(ERROR_KINDS)
+        self._monitor.about = about
+        self._unseen[about] = frozenset(ERROR_KINDS)
         try:
             self._monitor.check()
             budget = Budget(self._monitor.deadline, self.run.store.budget)
@@ -297,13 +301,11 @@ class GraphChecker:
             elif refined.goal is not None:
                 path = run.path_or_reason(refined.goal)
                 result = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
-                self.results[each.name] = (
-                    GraphFinding(evolve(result, reason=path))
-                    if isinstance(path, NoTrace)
-                    else GraphFinding(
-                        evolve(result, trace=path.trace), "step" if path.end else "state"
-                    )
-                )
+                if isinstance(path, NoTrace):
+                    self.results[each.name] = GraphFinding(evolve(result, reason=path))
+                else:
+                    last = "step" if path.end else "state"
+                    self.results[each.name] = GraphFinding(evolve(result, trace=path.trace), last)
             elif run.why_open is not None:
                 self._undecided(each, run.why_open)
             else:
@@ -383,7 +385,8 @@ class GraphChecker:
 
         Returns the results by name, the reason why any are missing, and the predicates by name.
         """
-        predicates, own = list[Predicate](), dict[str, list[Predicate]]()
+        predicates = list[Predicate]()
+        own = dict[str, list[Predicate]]()
         claims = dict[str, tuple[BoundObligation, ...]]()
         answers: dict[str, LivenessResult] = {}
         if not groups:
@@ -406,7 +409,8 @@ class GraphChecker:
                 for each in groups:
                     if self._is_enough():
                         return
-                    self._monitor.about, lines = each.name, len(each.obligations)
+                    self._monitor.about = each.name
+                    lines = len(each.obligations)
                     answer = answers[each.name] = checker.answer(lines, claims[each.name])
                     if answer.broken is not None:
                         self._broken.add(each.name)
@@ -465,7 +469,8 @@ class GraphChecker:
     def _error_goal(
         self, kind: ErrorKind, steps: int, stepper: Stepper, *, met_early: bool
     ) -> Goal:
-        events, number = stepper.program.events, ERROR_KINDS.index(kind)
+        events = stepper.program.events
+        number = ERROR_KINDS.index(kind)
         if not met_early:
             return Goal(steps, events.checking + number)
         own = self.run.error_goal(kind, steps)

@@ -75,19 +75,25 @@ class ComponentFinder:
     """
 
     def __init__(self, native: Native, program: Program, store: Store) -> None:
-        self.native, self.program, self.store = native, program, store
+        self.native = native
+        self.program = program
+        self.store = store
         self.size = store.c.next
         if self.size > MOST_STATES:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
         self._key_words = key_words(program.model)
-        self._taken, self._regions = 0, list[Region]()
+        self._taken = 0
+        self._regions = list[Region]()
         self._marks = self._region(4 * self.size)
         self._path = self._region(8 * self.size)
         self._unvisited = self._region(4 * self.size)
         self.c = c = stepping_place(program).c
-        c.store, c.marks = store.c.address, self._marks.address
-        c.frames, c.stack = self._path.address, self._path.address + self._path.size
-        c.unvisited, c.unvisited_capacity = self._unvisited.address, min(self.size, _MOST_UNVISITED)
+        c.store = store.c.address
+        c.marks = self._marks.address
+        c.frames = self._path.address
+        c.stack = self._path.address + self._path.size
+        c.unvisited = self._unvisited.address
+        c.unvisited_capacity = min(self.size, _MOST_UNVISITED)
         if members := program.symmetry.members:
             c.tree = self._region(4 * self.size).address
             c.in_tree = self._region(self.size // 8 + 8).address
@@ -111,7 +117,10 @@ class ComponentFinder:
     def _make_instances(self, capacity: int) -> None:
         """Allocate an empty table and empty sets for the given number of fairness instances."""
         c = self.c
-        c.instance_capacity, c.instances, c.crowded, c.at = capacity, 0, False, 0
+        c.instance_capacity = capacity
+        c.instances = 0
+        c.crowded = False
+        c.at = 0
         c.allocate("table", 2 * capacity * (2 + self._key_words))
         for each in ("strong", "enabled", "always", "sometimes", "taken"):
             c.allocate(each, capacity // 64)
@@ -139,9 +148,11 @@ class ComponentFinder:
         before: Bitmap | None = None
         while True:
             left = Bitmap(store, self.size)
-            c.allowed, c.roots = allowed.address, roots.address
+            c.allowed = allowed.address
+            c.roots = roots.address
             c.left = left.address
-            c.root_word, c.order = 0, 1
+            c.root_word = 0
+            c.order = 1
             if c.label < 2 * MOST_STATES:
                 raise OutOfMemory("there are too many components")
             self._walk(monitor)
@@ -160,7 +171,8 @@ class ComponentFinder:
         c = self.c
         self.store.c.stop = 0
         monitor.total = self.store.inserted
-        function, address = stoppable(self.native.function("components", 1)), c.address
+        function = stoppable(self.native.function("components", 1))
+        address = c.address
 
         def stop() -> None:
             self.store.c.stop = 1

@@ -39,7 +39,9 @@ class Passes:
     """
 
     def __init__(self, store: Store, places: Sequence[Pass], monitor: PassMonitor) -> None:
-        self.store, self.places, self.monitor = store, places, monitor
+        self.store = store
+        self.places = places
+        self.monitor = monitor
         self.pool = ThreadPool(len(places), self._stop, self._tick)
         store.c.stop = 0
         for place in places:
@@ -125,7 +127,8 @@ class Bitmap:
         self.words = -(-size // 64)
         bytes_ = _WORD_BYTES * (self.words + 1)
         store.reserve(bytes_)
-        self._store, self._bytes = store, bytes_
+        self._store = store
+        self._bytes = bytes_
         self._region = Region.of(bytes_)
         self.address = self._region.address
 

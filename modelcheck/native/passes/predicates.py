@@ -43,7 +43,8 @@ class Predicates:
 
         Raises OutOfTime, OutOfMemory.
         """
-        store, count = explored.store, len(self.program.model.properties)
+        store = explored.store
+        count = len(self.program.model.properties)
         assert store is not None
         maps = tuple(Bitmap(store, store.c.next) for _ in range(count))
         for place in self.places:

@@ -76,7 +76,9 @@ class RefinementChecker:
         self, model: Model, each: Refinement, shape: Shape, threads: int, level: int
     ) -> None:
         program, layout = lower_mapped(model, each, level)
-        self.name, self.words, self.may_meet = each.name, layout.words, program.may_meet
+        self.name = each.name
+        self.words = layout.words
+        self.may_meet = program.may_meet
         self.native = with_kernel(
             "refinement", program.module, shape, level, ABSTRACT_WORDS=self.words
         )
@@ -132,7 +134,10 @@ class RefinementChecker:
         """
         places = [place.c for place in self.places]
         for c in places:
-            c.steps, c.failed, c.misfit, c.no_step = steps, 0, False, False
+            c.steps = steps
+            c.failed = 0
+            c.misfit = False
+            c.no_step = False
         passes.go(self.native, "refine", ranges)
         failed = reduce(or_, (c.failed for c in places))
         return Seen(failed, any(c.misfit for c in places), any(c.no_step for c in places))
@@ -149,10 +154,8 @@ class RefinementChecker:
     def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
         """Return the index of the first initial state that maps to no abstract initial state."""
         place, known = self.places[0], dict[int, bool]()
-        map_state, accepts = (
-            stoppable(self.native.function("map_state", 2), polls=self._polls),
-            stoppable(self.abstract.function("accepts", 2), polls=self._polls),
-        )
+        map_state = stoppable(self.native.function("map_state", 2), polls=self._polls)
+        accepts = stoppable(self.abstract.function("accepts", 2), polls=self._polls)
         mapped = (ctypes.c_uint64 * self.words).from_address(place.c.mapped)
         abstract = place.c.abstract
         for first, stop in ranges:
@@ -183,7 +186,8 @@ class _First:
     """
 
     def __init__(self, first: Combinations) -> None:
-        self._fixed, self._base = -1, first.base
+        self._fixed = -1
+        self._base = first.base
         self._choices = [
             (choice.offset, (1 << choice.width) - 1, frozenset(choice.values))
             for choice in first.choices

@@ -104,10 +104,8 @@ class Explored:
         assert store is not None and self.initial is not None
         if not store.shape.symmetry:
             return joined(store.state(index))
-        out, find = (
-            state_words(0, store.shape.words),
-            stoppable(store.program.native.function("first_initial", 4), polls=True),
-        )
+        out = state_words(0, store.shape.words)
+        find = stoppable(store.program.native.function("first_initial", 4), polls=True)
         find(store.c.address, self.initial.c.address, index, ctypes.addressof(out))
         return joined(out[:-1])
 
@@ -173,7 +171,9 @@ class Search(Searcher):
         deadline: Deadline | None = None,
         checkpoint: Checkpoint | None = None,
     ) -> None:
-        self.limits, self.decided, self.reports = limits, decided, Reports(progress)
+        self.limits = limits
+        self.decided = decided
+        self.reports = Reports(progress)
         self.deadline = deadline or Deadline(limits.seconds)
         self.checkpoint = checkpoint
         self.first_hit = [NEVER] * program.shape.hits
@@ -209,8 +209,10 @@ class Search(Searcher):
                 if self.level_inside == 0:
                     self.complete = True
                     break
-                if self.first_hit != last_hits and self.decided(last_hits := self.first_hit.copy()):
-                    break
+                if self.first_hit != last_hits:  # only a new event can decide anything
+                    last_hits = self.first_hit.copy()
+                    if self.decided(last_hits):
+                        break
                 self._stop_between_levels()
                 goes_on = not self.cut and self._advance()
         except OutOfMemory:
@@ -272,10 +274,13 @@ class Search(Searcher):
             finished = self._expand_together()
         else:
             finished = self._expand_alone()
-        news = self._note_hits(self._hits(), len(self.levels) - 1 - finished)
+        # If the expansion finished, the level that it discovered is already the last one.
+        expanded = len(self.levels) - (2 if finished else 1)
+        news = self._note_hits(self._hits(), expanded)
         if self.writer is not None and len(self.levels) > first:
             self._written()
-            sizes, hits = self.levels.sizes(first), news if finished else []
+            sizes = self.levels.sizes(first)
+            hits = news if finished else []
             record = Record(first, sizes, self.level_inside, self.exact, hits)
             self.writer.write(record, self._store, self.levels.spanning(first, record.end))
         return finished
@@ -299,18 +304,21 @@ class Search(Searcher):
             capacity = min(capacity, self.limits.depth - len(self.levels) + 1)
         if self.limits.states is not None and store.shape.symmetry:
             capacity = 1  # the kernel would compare the limit with the number of representatives
-        small.begun_next, small.begun_block_end = worker.next, worker.block_end
+        small.begun_next = worker.next
+        small.begun_block_end = worker.block_end
         small.begun_shared = store.c.next
         small.begun_inside = worker.inside
         small.others = store.inserted - worker.inserted
         small.others_inside = store.inside - worker.inside
-        small.log_capacity, small.most_inside = capacity, self.most_inside
+        small.log_capacity = capacity
+        small.most_inside = self.most_inside
         if self.checkpoint is not None:
             small.most_inside = min(self.most_inside, store.inside + _STATES_A_RECORD)
         self._begin_level()
         finished = self._run([partial(self._kernel, "levels", worker.address, small.address)])
         self._place_level()
-        logged, small.logged = small.logged, 0
+        logged = small.logged
+        small.logged = 0
         self.levels.end_many(memoryview(self.log)[:logged])
         if finished:
             self._count_level(self._counts(), small.level_inside, logged)
@@ -331,7 +339,8 @@ class Search(Searcher):
     def _count_level(self, counts: Counts, inside: int, levels: int = 1) -> None:
         """Update the counts after levels ended; the last has `inside` states in the constraint."""
         self.exact = evolve(counts, depth=self.exact.depth + levels - (not inside))
-        self.level_inside, self.between_levels = inside, True
+        self.level_inside = inside
+        self.between_levels = True
 
     def _summed(self, of_first: Words, inserted: int, inside: int, depth: int) -> Counts:
         return super()._summed(of_first, inserted, inside, depth) + self._not_stepped
@@ -340,7 +349,8 @@ class Search(Searcher):
         """Record the expansion that first saw each event, and return the new events."""
         news = [event for event in events if self.first_hit[event] == NEVER]
         for event in news:
-            self.known[event], self.first_hit[event] = 1, expansion
+            self.known[event] = 1
+            self.first_hit[event] = expansion
         return news
 
     # --- the checkpoint ---
@@ -387,7 +397,9 @@ class Search(Searcher):
         return True
 
     def _take(self, record: Record) -> None:
-        self.exact, self.level_inside, self.between_levels = record.counts, record.inside, True
+        self.exact = record.counts
+        self.level_inside = record.inside
+        self.between_levels = True
         self._note_hits(record.hits, record.end - 2)
 
     # --- progress ---
@@ -420,7 +432,8 @@ class Search(Searcher):
         )
 
     def _estimate(self) -> Estimate | None:
-        levels, (later, now) = self.levels, self._growth()
+        levels = self.levels
+        (later, now) = self._growth()
 
         def within(count: int) -> int:
             entry = count - len(levels) - 1

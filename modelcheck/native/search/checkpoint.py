@@ -166,7 +166,8 @@ class Checkpoint:
     """
 
     def __init__(self, folder: Path, histories: Histories | None = None) -> None:
-        self.folder, self._histories = folder.absolute(), histories
+        self.folder = folder.absolute()
+        self._histories = histories
         self.states = StatesFile(self.folder)
         self._records: dict[int, Record] = {}
         self._before = {1: _Position(0, 0, 0)}
@@ -211,7 +212,8 @@ class Checkpoint:
 
     def add(self, record: Record) -> None:
         """Append a record to the checkpoint's index, after its states have been written."""
-        before, histories = self._before[record.first], self._histories
+        before = self._before[record.first]
+        histories = self._histories
         origins = [] if histories is None else histories.tracker.origins(before.histories)
         text = json.dumps([astuple(record), origins], separators=(",", ":")).encode()
         line = b"%08x %b\n" % (zlib.crc32(text, before.checksum), text)
@@ -297,7 +299,8 @@ class Writer:
     """
 
     def __init__(self, checkpoint: Checkpoint, threads: int, packers: Packers) -> None:
-        self._checkpoint, self._packers = checkpoint, packers
+        self._checkpoint = checkpoint
+        self._packers = packers
         self._thread, _ = start_threads(1, "checkpoint")
         self._pool = ThreadPool(threads)
         self._writing: Future[None] | None = None
@@ -322,7 +325,8 @@ class Writer:
         self._pool.close()
 
     def _write(self, record: Record, store: Store, ranges: Sequence[Range]) -> None:
-        checkpoint, in_order = self._checkpoint, len(record.sizes) > 1
+        checkpoint = self._checkpoint
+        in_order = len(record.sizes) > 1
         packets = packed(store, ranges, self._pool, self._packers, in_order=in_order)
         try:
             wanted = takewhile(lambda _: not self._closing, packets)

@@ -70,7 +70,8 @@ class Levels:
         found = []
         piece = bisect_right(self._piece_counts, first) - 1
         while first < last:
-            count, start = self._piece_counts[piece], self._piece_starts[piece]
+            count = self._piece_counts[piece]
+            start = self._piece_starts[piece]
             end = last
             if piece + 1 < len(self._piece_counts):
                 end = min(last, self._piece_counts[piece + 1])
@@ -83,7 +84,8 @@ class Levels:
     def add_piece(self, count: int, start: int) -> None:
         """Record that the states from number `count` on lie in the arena from index `start` on."""
         if self._piece_counts:
-            last_count, last_start = self._piece_counts[-1], self._piece_starts[-1]
+            last_count = self._piece_counts[-1]
+            last_start = self._piece_starts[-1]
             if start - last_start == count - last_count:
                 return
             if last_count == count:
@@ -102,7 +104,8 @@ class Levels:
         states    the total number of states, including those of the unfinished level
         expanded  the number of states of the last finished level that were expanded
         """
-        self._all, self._expanded = states, expanded
+        self._all = states
+        self._expanded = expanded
 
     def end_many(self, counts: memoryview) -> None:
         """Finish several levels, given the running total of states after each as 64-bit words."""

@@ -136,7 +136,9 @@ class Marker:
     """
 
     def __init__(self, stepper: Stepper, store: Store, levels: Levels, *, least: bool) -> None:
-        self.stepper, self.store, self.levels = stepper, store, levels
+        self.stepper = stepper
+        self.store = store
+        self.levels = levels
         self.columns = len(stepper.processes) + 2
         self.faults = [int(action.fault and not least) for action in stepper.model.actions]
         self.collective = [least or is_collective(each) for each in stepper.model.actions]
@@ -154,9 +156,10 @@ class Marker:
         c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
         # Of a level that was cut short, only the expanded states have steps.
         whole = goal.checking is not None or goal.state is not None
+        ranges = self.levels.ranges(goal.steps) if whole else self.levels.expanded(goal.steps)
         chunks = [
             (at, min(end, at + self._chunk))
-            for first, end in (self.levels.ranges if whole else self.levels.expanded)(goal.steps)
+            for first, end in ranges
             for at in range(first, end, self._chunk)
         ]
         threads = len(self.store.workers)
@@ -182,7 +185,8 @@ class Marker:
     def _own(self) -> tuple[Struct, Struct, memoryview, memoryview]:
         """Return this thread's kernel `Stepper` and `Marks`, and their two output buffers."""
         if not hasattr(self._local, "own"):
-            stepper, c = self.stepper.new_struct(), struct("Marks", store=self.store.c.address)
+            stepper = self.stepper.new_struct()
+            c = struct("Marks", store=self.store.c.address)
             stepper.marks = c.address
             c.allocate("collective", len(self.faults))[:] = self.collective
             c.allocate("faults", len(self.faults))[:] = self.faults
@@ -195,9 +199,11 @@ class Marker:
     def look_among(self, marked: Marked) -> None:
         """Index the marked states for lookups by `find`. The caller must keep `marked` alive."""
         c = self._next
-        c.next_count, c.mask = marked.count, (1 << (2 * marked.count).bit_length()) - 1
+        c.next_count = marked.count
+        c.mask = (1 << (2 * marked.count).bit_length()) - 1
         c.next_indices = marked.indices.buffer_info()[0] if marked.indices else 0
-        c.next_states, c.next_rows = marked.states.buffer_info()[0], marked.rows.buffer_info()[0]
+        c.next_states = marked.states.buffer_info()[0]
+        c.next_rows = marked.rows.buffer_info()[0]
         c.allocate("table", c.mask + 1)
         self.stepper.native.function("index_marks", 1)(c.address)
 
@@ -206,7 +212,8 @@ class Marker:
 
         The second result is the number of `process` after renaming to the state's representative.
         """
-        buffer, c = state_words(code, self.store.shape.words), self._next
+        buffer = state_words(code, self.store.shape.words)
+        c = self._next
         c.process = process
         row = self.stepper.native.function("find_mark", 2)(c.address, ctypes.addressof(buffer))
         return row, c.process

@@ -39,7 +39,8 @@ class Packer:
     """
 
     def __init__(self, words: int) -> None:
-        self.words, self.most = words, most_states(words)
+        self.words = words
+        self.most = most_states(words)
         size = self.most * words
         self._arrays = allocate(size + 1), allocate(size), allocate(size * 5 // 4 + 3)
         self.states, self._scratch, self._out = map(ctypes.addressof, self._arrays)
@@ -62,7 +63,8 @@ class Packers:
     """Thread-local `Packer` objects, each created on first use."""
 
     def __init__(self, words: int) -> None:
-        self._words, self._local = words, threading.local()
+        self._words = words
+        self._local = threading.local()
 
     @property
     def own(self) -> Packer:
@@ -110,7 +112,9 @@ class Absorbing:
     """A shared queue of packets whose states several threads insert into a store."""
 
     def __init__(self, store: Store, packets: Iterable[bytes]) -> None:
-        self._store, self._packets, self._lock = store, iter(packets), threading.Lock()
+        self._store = store
+        self._packets = iter(packets)
+        self._lock = threading.Lock()
         self._native = kernel_alone("packet")
         self._inboxes = {worker: struct("Inbox") for worker in store.workers}
 
@@ -120,7 +124,8 @@ class Absorbing:
         As with a kernel function, call it again unless it returns DONE.
         """
         inbox = self._inboxes[worker]
-        words, unpack = self._store.shape.words, self._native.function("unpack", 3)
+        words = self._store.shape.words
+        unpack = self._native.function("unpack", 3)
         absorb = stoppable(self._store.program.native.function("absorb", 2))
         while (status := absorb(worker.c.address, inbox.address)) == Status.DONE:
             with self._lock:
@@ -129,5 +134,6 @@ class Absorbing:
                 break
             if not inbox.states:
                 inbox.allocate("states", most_states(words) * words + 1)
-            inbox.count, inbox.done = unpack(bytes_address(packet), words, inbox.states), 0
+            inbox.count = unpack(bytes_address(packet), words, inbox.states)
+            inbox.done = 0
         return status

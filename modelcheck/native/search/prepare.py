@@ -50,10 +50,8 @@ class Prepared:
     @property
     def digest(self) -> str:
         """A machine-independent hash that is equal only for searches with bit-identical levels."""
-        model, listed = (
-            Content(evolve(self.lowered.model, shown=())),
-            self.program.shape.tuning.listed,
-        )
+        model = Content(evolve(self.lowered.model, shown=()))
+        listed = self.program.shape.tuning.listed
         inputs = code_digest(), model.text, self.lowered.module.text(), listed
         return sha256(repr(inputs).encode()).hexdigest()[:32]
 
@@ -110,7 +108,8 @@ def prepare_code(
     was_long = ["optimised", lowered.module.text()]  # a hint: avoids lowering again in vain
 
     def optimised() -> tuple[str, int, tuple[str, ...], str]:
-        module = (long := write(FOR_LONG_SEARCHES)).module
+        long = write(FOR_LONG_SEARCHES)
+        module = long.module
         text = text_for_kernel(module, _compressing(long, shape))
         return text, FOR_LONG_SEARCHES, ("search", *module.parts), module.addresses
 

@@ -74,12 +74,15 @@ class Searcher:
     def __init__(
         self, program: SearchCode, threads: int, budget: int, beside: Callable[[], int] = int
     ) -> None:
-        self.program, self.budget, self.beside = program, budget, beside
+        self.program = program
+        self.budget = budget
+        self.beside = beside
         self.started = time.monotonic()
         self.pool = ThreadPool(threads, self._stop, self._tick)
         self.tier_up = TierUp(program, budget)
         self.store: Store | None = None
-        self.levels, self.packers = Levels(), Packers(program.shape.words)
+        self.levels = Levels()
+        self.packers = Packers(program.shape.words)
         self.job = job_of([], 1)
         self.cut: tuple[Stop, ...] = ()
         self.growing = False
@@ -161,8 +164,10 @@ class Searcher:
 
     def _summed(self, of_first: Words, inserted: int, inside: int, depth: int) -> Counts:
         """Add the given counters of the first thread to those of the other threads."""
-        symmetry, (first, *others) = self.program.shape.symmetry, self._store.workers
-        size, rows = symmetry.count_words, [of_first, *(each.counts for each in others)]
+        symmetry = self.program.shape.symmetry
+        (first, *others) = self._store.workers
+        size = symmetry.count_words
+        rows = [of_first, *(each.counts for each in others)]
         starts = range(0, len(of_first), size)
         *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
         if not symmetry:
@@ -224,7 +229,8 @@ class Searcher:
 
         The table still refers to them, so nothing more may be looked up or inserted.
         """
-        self.was_cancelled, self._store.sound = True, False
+        self.was_cancelled = True
+        self._store.sound = False
         for worker in self._store.workers:
             worker.c.next = worker.c.checked
 

@@ -120,10 +120,8 @@ class Stepper:
 
     def ensure_capacity(self, entries: int) -> None:
         """Replace the record list by an empty one with capacity for `entries` records."""
-        self.entries, self.c.capacity = (
-            self.c.allocate("list", entries * self.entry_words + 1),
-            entries,
-        )
+        self.entries = self.c.allocate("list", entries * self.entry_words + 1)
+        self.c.capacity = entries
 
     def call(self, name: str, state: State | int | bytes, *arguments: int) -> int:
         """Clear all records and counters, then run a function of `kernel/stepper.c` on a state."""
@@ -131,7 +129,9 @@ class Stepper:
             state = self.program.layout.pack(state)
         if isinstance(state, int):
             state = state.to_bytes(len(self._state), "little")
-        self._state[:], self.hits[:], self.c.count = state, bytes(len(self.hits)), 0
+        self._state[:] = state
+        self.hits[:] = bytes(len(self.hits))
+        self.c.count = 0
         ctypes.memset(self.counts, 0, ctypes.sizeof(self.counts))
         function = self.native.function(name, 1 + len(arguments))
         return stoppable(function, polls=self.program.module.polls)(self.c.address, *arguments)
@@ -162,7 +162,8 @@ class Stepper:
     def inside(self, state: State | int) -> bool:
         """Return true if the state satisfies the model's constraint. `hits` is left unchanged."""
         hits = bytes(self.hits)
-        inside, self.hits[:] = self.call("is_inside", state), hits
+        inside = self.call("is_inside", state)
+        self.hits[:] = hits
         return bool(inside)
 
     def _collect(self, name: str, state: State | int) -> tuple[bool, list[Record]]:
@@ -235,7 +236,8 @@ class Stepper:
         return site.failure(values)
 
     def _arguments(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
-        bound, known = words[record.BOUND], self._known_arguments[number]
+        bound = words[record.BOUND]
+        known = self._known_arguments[number]
         if bound == 0:
             return ()
         at = record.ARGUMENTS

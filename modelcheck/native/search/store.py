@@ -108,8 +108,11 @@ class Store:
     def __init__(
         self, program: SearchCode, threads: int, budget: int, pinned: Collection[Member] = ()
     ) -> None:
-        self.program, self.shape, self.budget = program, program.shape, budget
-        self.lines, self._most_load = 0, _COMPRESSED_LOAD if self.shape.compressed else _LOAD
+        self.program = program
+        self.shape = program.shape
+        self.budget = budget
+        self.lines = 0
+        self._most_load = _COMPRESSED_LOAD if self.shape.compressed else _LOAD
         self._segments: list[Region] = []
         self._table: Region | None = None
         self.indexed = not self.shape.direct
@@ -243,11 +246,13 @@ class Store:
         for c, words in self._dictionaries:
             if c.count < c.capacity:
                 continue
-            capacity, each = int(c.capacity * _GROWTH) + self.shape.block, 8 * (words + 1)
+            capacity = int(c.capacity * _GROWTH) + self.shape.block
+            each = 8 * (words + 1)
             if capacity >> NUMBER_BITS:
                 raise OutOfMemory("the values of a part of a state have 32-bit numbers")
             self._check(capacity * each)
-            values, slots = allocate(capacity * words), allocate(capacity + 1)
+            values = allocate(capacity * words)
+            slots = allocate(capacity + 1)
             ctypes.memmove(values, c.values, 8 * words * c.capacity)
             self._elsewhere += (capacity - c.capacity) * each
             c.capacity = capacity
@@ -287,7 +292,8 @@ class Store:
         except OutOfMemory:
             table = Region.of(lines * _LINE_BYTES)
         table.use_huge_pages(after=_HUGE_PAGES_FROM)
-        self._table, self.c.table = table, table.address
+        self._table = table
+        self.c.table = table.address
         self._set_lines(lines)
         self._set_limit()
 
@@ -357,7 +363,8 @@ class Store:
 
     def _run(self, pool: ThreadPool, name: str, ranges: Sequence[Range], *more: int) -> None:
         """Run a kernel job on all threads, without disturbing the level they are expanding."""
-        function, job = self.program.native.function(name, 2 + len(more)), job_of(ranges, 1 << 14)
+        function = self.program.native.function(name, 2 + len(more))
+        job = job_of(ranges, 1 << 14)
         threads = [struct("Thread", store=self.c.address) for _ in self.workers]
         statuses = pool.run([partial(function, t.address, job.address, *more) for t in threads])
         if any(status is not Status.DONE for status in statuses):

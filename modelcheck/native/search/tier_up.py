@@ -31,7 +31,8 @@ class TierUp:
     """
 
     def __init__(self, program: SearchCode, memory: int) -> None:
-        self._program, self._memory = program, memory
+        self._program = program
+        self._memory = memory
         self._budget = Budget()
         self._coming: Future[Native] | None = None
 

@@ -67,7 +67,9 @@ class Backtracker:
         mappings: Sequence[str] = (),
     ) -> None:
         assert explored.store is not None
-        self.stepper, self.explored, self.least = stepper, explored, least
+        self.stepper = stepper
+        self.explored = explored
+        self.least = least
         self.mappings = mappings
         self.marker = Marker(stepper, explored.store, explored.levels, least=least)
         self.columns = self.marker.columns
@@ -107,7 +109,8 @@ class Backtracker:
         left = min(costs)
         row = costs.index(left)
         here = self.explored.initial_state(first.indices[row])
-        states, steps = [self.stepper.program.layout.unpack(here)], list[Step]()
+        states = [self.stepper.program.layout.unpack(here)]
+        steps = list[Step]()
         acted: int | None = None
         while True:
             level = marked[len(steps)]

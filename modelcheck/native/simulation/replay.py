@@ -45,8 +45,10 @@ class Replayer:
     """
 
     def __init__(self, model: Model) -> None:
-        self.model, self._stepper = model, Stepper(model, _LEVEL)
-        self.program, self._filter = self._stepper.program, struct("Filter")
+        self.model = model
+        self._stepper = Stepper(model, _LEVEL)
+        self.program = self._stepper.program
+        self._filter = struct("Filter")
         self._label = self._filter.allocate("label", self.program.argument_words + 2)
         self._stepper.c.filter = self._filter.address
         self._stepper.ensure_capacity(_MOST_SUCCESSORS)
@@ -66,9 +68,11 @@ class Replayer:
         The number of successors listed is capped. A state outside the constraint has none.
         """
         self._select()
-        stepper, skip = self._stepper, self.program.record_words * _WORD_BYTES
+        stepper = self._stepper
+        skip = self.program.record_words * _WORD_BYTES
         hit = stepper.call("expand", state, goal)
-        data, width = as_bytes(stepper.entries), stepper.entry_words * _WORD_BYTES
+        data = as_bytes(stepper.entries)
+        width = stepper.entry_words * _WORD_BYTES
         starts = range(skip, min(stepper.c.count, _MOST_SUCCESSORS) * width, width)
         return bool(hit), [(bytes(data[at : at + len(state)]), data[at - skip]) for at in starts]
 
@@ -126,7 +130,11 @@ class Replayer:
     ) -> None:
         c = self._filter
         c.whats = sum(1 << what for what in whats)
-        c.position, c.kind, c.hit, c.label, c.taken = position, kind, hit, 0, 0
+        c.position = position
+        c.kind = kind
+        c.hit = hit
+        c.label = 0
+        c.taken = 0
 
     def _first(self, function: str, state: bytes) -> list[int]:
         self._filter.work += 1

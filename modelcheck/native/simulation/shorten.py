@@ -128,7 +128,9 @@ class Shortener:
         start = path.states[first]
         index = {state: i for i, state in enumerate(path.states)}
         came: dict[bytes, tuple[bytes, int] | None] = dict.fromkeys((start, *others))
-        level, best, through = list(came), 0, start
+        level = list(came)
+        best = 0
+        through = start
         for depth in range(len(path) - first):
             following: list[bytes] = []
             for state in level:

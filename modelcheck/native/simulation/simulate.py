@@ -199,7 +199,8 @@ class _Simulation:
             with stopping_when(self.is_over, TRACE_GRACE_SECONDS):
                 self._count(walkers)
         except OutOfTime:
-            self._stopping, self.limits = True, (self.deadline.reason,)
+            self._stopping = True
+            self.limits = (self.deadline.reason,)
             self._count(walkers)
 
     def is_over(self) -> bool:
@@ -399,7 +400,8 @@ class _Verdicts:
     """Converts the events of a finished simulation to its result."""
 
     def __init__(self, simulation: _Simulation) -> None:
-        self.simulation, self.check = simulation, simulation.check
+        self.simulation = simulation
+        self.check = simulation.check
         self.model: Model = simulation.check.model
         end, met = simulation.end, simulation.met
         self.met = {

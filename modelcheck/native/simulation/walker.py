@@ -98,11 +98,13 @@ class Walker:
 
     def __init__(self, walks: Walks, seed: int, most_steps: int) -> None:
         assert walks.tables is not None
-        self.walks, self.shape = walks, walks.shape
+        self.walks = walks
+        self.shape = walks.shape
         shape = walks.shape
         self.first = self.last = 0
         self.c = c = struct("Walk", seed=seed, most_steps=most_steps, starts_count=-1)
-        c.initial, c.tries = walks.tables.c.address, TRIES if walks.combinations.choices else 1
+        c.initial = walks.tables.c.address
+        c.tries = TRIES if walks.combinations.choices else 1
         self.known = as_bytes(c.allocate("known", shape.hit_words))
         self.hits, self._counts = shape.allocate_reports(c)
         c.allocate("spare_counts", shape.actions)
@@ -119,10 +121,12 @@ class Walker:
 
         If `last_steps` is given, the last run ends after that many steps.
         """
-        self.first, self.last = first, last
+        self.first = first
+        self.last = last
         c = self.c
         most = c.most_steps
-        c.run, c.last = first, last
+        c.run = first
+        c.last = last
         c.last_steps = most if last_steps is None else last_steps
         c.stage = c.step = 0
         c.steps = c.runs = c.longest = c.lost = 0
