@@ -1,1 +1,1 @@
-"""The page on which one explores a run: as one file, or live from a server on the loopback."""
+"""The interactive HTML page for exploring a trace, as a single file or from a local server."""

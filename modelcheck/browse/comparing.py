@@ -1,4 +1,4 @@
-"""The same steps under other rules: how far a run goes in another check of its file."""
+"""Replays a trace under another check of the same file, and describes what differs."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ from modelcheck.results.trace import Step, Trace
 
 
 def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace] | None:
-    """What is different in the other check, in sentences, and the run there.
+    """Replay a trace in another check; return sentences on the differences, and the new trace.
 
-    None if nothing is, or if its states are of other types.
+    Returns None if nothing differs, or if the other check has other state types or no corresponding
+    initial state.
     """
     there, own = ManualStepper(other.model), len(here.variables)
     if [(v.type, v.owner) for v in here.variables] != [
@@ -69,7 +70,7 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
 def _ways_out(
     there: ManualStepper, loop: tuple[State, ...], here: ManualStepper, own: tuple[State, ...]
 ) -> Iterator[str]:
-    """The actions that only the other check allows where the run stays."""
+    """Yield a sentence on the actions that only the other check enables on the trace's loop."""
     new: dict[str, None] = {}
     for state, ours in zip(loop, own, strict=True):
         known = {each.action.name for each in here.enabled(ours)}
@@ -81,7 +82,7 @@ def _ways_out(
 
 
 def _is_switched_off(there: ManualStepper, attempt: Attempt, state: State) -> bool:
-    """Whether what is false in the guard speaks of parameters alone."""
+    """Return true if the attempt fails on a guard conjunct that reads only model parameters."""
     answer = attempt.answer
     if not isinstance(answer, GuardFalse):
         return False
@@ -91,7 +92,7 @@ def _is_switched_off(there: ManualStepper, attempt: Attempt, state: State) -> bo
 
 
 def _takes_the_same(other: Instance, step: Step) -> bool:
-    """Whether both choose their arguments from the same channel."""
+    """Return true if `other` is not a fault, and chooses from the same channel as `step`."""
     ours, theirs = (
         {
             e.variable

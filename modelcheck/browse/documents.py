@@ -1,4 +1,4 @@
-"""What the page is given, as JSON: of a run, and of a matrix. The page only selects from it."""
+"""Builds the JSON data that the HTML page displays, for a trace or for a matrix."""
 
 from __future__ import annotations
 
@@ -34,14 +34,17 @@ from modelcheck.source import Source, Span
 from modelcheck.text import plural, prose, visible_lines
 
 _OFFERED = 3000
-"""Possible steps on one page; each state gets its share, and the last one as many again."""
+"""The number of enabled steps that a page shares among its states; the last gets as many again."""
 
 _COMPARED_ROWS = 400
-"""Of all pictures of other checks together; beyond that there are only the words."""
+"""The total rows in pictures of other checks; further checks are only described in text."""
 
 
 def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -> Document:
-    """A run and its picture. Cost: all steps from each of its states, by the referee."""
+    """Build the data for the HTML page of a trace: its picture, states and possible steps.
+
+    Cost: all steps from each state of the trace, in the reference engine.
+    """
     model, source = check.model, api.sources(file)[file.path]
     offers: dict[str, int] = {}
     steps = list(_steps(ManualStepper(model), trace, picture, offers))
@@ -68,7 +71,7 @@ def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -
 def _steps(
     stepper: ManualStepper, trace: Trace, picture: Picture, offers: dict[str, int]
 ) -> Iterator[Document]:
-    """Values are told where they change; what is offered, by its number in `offers`."""
+    """Yield each row's page data: the changed values, and possible steps as indices in `offers`."""
     known: dict[tuple[str, str], str] = {}
     shown_model, shown = with_proof_variables(stepper.model, trace)
     slots = [(lane.head, slot) for lane in lanes(shown_model) for slot in lane.slots]
@@ -115,7 +118,7 @@ def _declaration(name: Span) -> tuple[int, int]:
 
 
 def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
-    """The run in the file's other checks; first those that are expected to hold."""
+    """Yield the trace as replayed in the file's other checks, those expected to hold first."""
     ours, rows = dict(check.model.settings), 0
     for info in sorted(file.checks, key=lambda each: each.expectations != (ExpectHolds(),)):
         with contextlib.suppress(SpecError):
@@ -142,7 +145,11 @@ def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
 
 
 def matrix_document(file: api.File, matrix: Matrix) -> Document:
-    """The verdicts, with the run behind each violated cell and what repairs it."""
+    """Build the data for the HTML page of a matrix.
+
+    Each cell has its verdict. A violated cell also has its trace, and the changes of a single axis
+    that would make it hold.
+    """
     called = shipped.called(file.path)
     return {
         "kind": "matrix",

@@ -1,4 +1,4 @@
-"""A document as one HTML file that needs nothing else."""
+"""Renders page data as one self-contained HTML file."""
 
 from __future__ import annotations
 
@@ -20,12 +20,15 @@ _LONG_NAME = re.compile(r"(?<![\\\w])\w{100,}", re.ASCII)
 
 
 def shortened(text: str) -> str:
-    """With every absurdly long name cut; different names stay different."""
+    """Abbreviate names of 100 or more characters in a text, with a hash to keep them distinct."""
     return _LONG_NAME.sub(lambda m: f"{m[0][:30]}…{sha256(m[0].encode()).hexdigest()[:6]}", text)
 
 
 def page(document: Document) -> str:
-    """The HTML. Its policy lets only our script run, and a recorded page ask for nothing."""
+    """Render page data as a self-contained HTML document.
+
+    Its content security policy allows only our script, and no requests unless the page is live.
+    """
     script, sheet = (
         files(__package__).joinpath(n).read_text("utf-8") for n in ("page.js", "page.css")
     )

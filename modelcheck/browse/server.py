@@ -1,7 +1,7 @@
-"""A server on the loopback that answers only to its own token and host name.
+"""The local HTTP server of `modelcheck browse`, which requires its secret token and host name.
 
-Threads take the requests; the thread that calls `serve` works out every answer, one at a time. So a
-search runs where Ctrl-C reaches it, and nothing that it uses needs a lock.
+Threads accept the requests, but the thread that calls `serve` computes every response, one at a
+time. So Ctrl-C reaches a running search, and nothing that the search uses needs a lock.
 """
 
 from __future__ import annotations
@@ -16,13 +16,13 @@ from threading import Thread
 from typing import TypeAlias
 
 Answer: TypeAlias = Callable[[str, str], str | None]
-"""From route and query to a text; None if there is no such page."""
+"""A function from route and query string to the response body; None if there is no such page."""
 
 _BETWEEN_LOOKS_SECONDS = 0.1
 
 
 class Server(ThreadingHTTPServer):
-    """Listens on a port of 127.0.0.1; with 0 on any that is free. Raises OSError."""
+    """An HTTP server on 127.0.0.1; port 0 picks a free port. Raises OSError if it cannot listen."""
 
     def __init__(self, port: int = 0) -> None:
         super().__init__(("127.0.0.1", port), _Handler)
@@ -31,7 +31,7 @@ class Server(ThreadingHTTPServer):
         self.asked: SimpleQueue[tuple[str, str, SimpleQueue[str | None]]] = SimpleQueue()
 
     def serve(self, answer: Answer, is_over: Callable[[], bool]) -> None:
-        """Answer until it is over, then stop listening."""
+        """Answer HTTP requests with `answer` until `is_over()` is true, then stop listening."""
         Thread(target=self.serve_forever, args=(_BETWEEN_LOOKS_SECONDS,), daemon=True).start()
         try:
             while not is_over():
@@ -48,10 +48,12 @@ class _Handler(BaseHTTPRequestHandler):
     timeout = 60
 
     def handle(self) -> None:
+        """Handle a connection, ignoring a client that disconnects."""
         with contextlib.suppress(ConnectionError):  # the tab was closed
             super().handle()
 
     def do_GET(self) -> None:
+        """Authenticate a GET request, queue it for the serving thread, and send the response."""
         path, _, query = self.path.partition("?")
         token, _, route = path.removeprefix("/").partition("/")
         if not self._is_ours(token):

@@ -1,10 +1,10 @@
-"""The live pages. The address says everything, so each is a link to its position:
+"""The routes of `modelcheck browse`. A URL holds the whole state, so every view can be linked.
 
 .                 the files, and their checks
 matrix?file=      its matrix
 run?file=&check=  a search, and its counterexample; further keys:
     set, faults   as -D and --faults
-    show          a term to be shown, may be repeated
+    show          an expression to be shown, may be repeated
     property      whose trace is wanted
     then          instead of a search: steps taken by hand, with `|` between them
     start         which initial values these begin with
@@ -43,7 +43,7 @@ _MOST_STARTS = 100_000  # combinations that are tried for an initial state
 
 
 class Site:
-    """Answers for the given files and no others; `search` runs a check."""
+    """The pages that `modelcheck browse` serves for the given files; `search` runs a check."""
 
     def __init__(self, paths: Sequence[Path], search: Callable[[Check], Outcome]) -> None:
         self._paths = {shipped.called(path.as_posix()): path for path in paths}
@@ -52,7 +52,7 @@ class Site:
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
 
     def answer(self, route: str, query: str) -> str | None:
-        """The page, or the stamp; None if there is no such address."""
+        """Return the response body for a route and query string; None if there is no such page."""
         every = parse_qs(query, keep_blank_values=True)
         asked = {key: values[-1] for key, values in every.items()}
         name = asked.get("file", "")
@@ -84,7 +84,7 @@ class Site:
         return shipped.stamp([self._paths[name]])
 
     def _file(self, name: str) -> api.File:
-        """As it is on disk; read again if it was saved meanwhile."""
+        """Return the loaded file, reloading it if it has changed on disk."""
         while (stamp := self._stamp(name)) != self._files.get(name, [None])[0]:
             self._files[name] = stamp, api.load_file(self._paths[name])
         return self._files[name][1]
@@ -127,7 +127,7 @@ class Site:
     def _run(
         self, file: api.File, asked: Mapping[str, str], shown: Sequence[str], live: Document
     ) -> Document:
-        """What only a live page has is added to `live`."""
+        """Build the page data for the `run` route, and add the server-only data to `live`."""
         left, _, right = asked.get("set", "").partition("=")
         settings = [(left.strip(), right.strip())] if left.strip() else []
         name = asked.get("check") or next(iter(file), "")
@@ -159,7 +159,7 @@ class Site:
 
 
 def _by_hand(stepper: ManualStepper, asked: Mapping[str, str], live: Document) -> Trace:
-    """The run of the steps that are asked for; what went wrong on the way is a warning."""
+    """Build the trace of the steps in the query; problems are added to the warnings in `live`."""
     steps = [each for each in asked.get("then", "").split("|") if each]
     trace = stepper.follow(_start(stepper.semantics, asked.get("start", ""), live), steps)
     taken = len(trace.steps)
@@ -184,7 +184,7 @@ def _start(semantics: Semantics, written: str, live: Document) -> State:
 
 
 def _initial_choices(stepper: ManualStepper, state: State) -> list[Document]:
-    """For each value that is chosen at first: its name, what it can be, and which it is."""
+    """List each nondeterministic initial value: its name, its options, and the chosen index."""
     heads = {(s.variable, s.member): lane.head for lane in stepper.lanes for s in lane.slots}
     pairs = zip(stepper.semantics.choices(), stepper.semantics.choices_in(state), strict=True)
     return [

@@ -1,4 +1,4 @@
-"""Taking steps by hand, with the referee: which are possible, and what stops the others."""
+"""Manual stepping in the reference engine: which steps are enabled, and why others are not."""
 
 from __future__ import annotations
 
@@ -25,35 +25,37 @@ from modelcheck.results.outcome import KINDS, PropertyResult, Verdict
 from modelcheck.results.trace import Step, Trace
 
 _MOST_ATTEMPTS = 300
-"""Choices of one action that are asked what stops them."""
+"""The maximum number of argument choices that are tried to explain a disabled action."""
 
 
 def step_of(instance: Instance) -> Step:
+    """Convert an action instance of the reference engine into a step of a trace."""
     return Step(instance.action, instance.arguments, instance.process, instance.result)
 
 
 def extended(trace: Trace, instance: Instance) -> Trace:
-    """The run with one step more."""
+    """Return the trace with the step of an action instance appended."""
     states = trace.states if instance.after is None else (*trace.states, instance.after)
     return Trace(states, (*trace.steps, step_of(instance)))
 
 
 class ManualStepper:
-    """The steps of one model."""
+    """Lets a user step through a model: lists enabled steps, takes them, and checks properties."""
 
     def __init__(self, model: Model) -> None:
         self.model, self.semantics, self.lanes = model, Semantics(model), lanes(model)
 
     def enabled(self, state: State) -> Iterator[Instance]:
+        """Yield the action instances that are enabled in a state; none outside the constraint."""
         return (each for each in self._successors(state) if each.enabled)
 
     def _successors(self, state: State) -> Iterator[Instance]:
-        """As in the search, a state that violates the constraint has no steps."""
+        """Yield a state's steps; as in the search, a state outside the constraint has none."""
         if self.semantics.is_within_constraint(state):
             yield from self.semantics.successors(state)
 
     def follow(self, start: State, names: Sequence[str]) -> Trace:
-        """The run of the steps so called on the page, as far as they can be taken."""
+        """Build the trace of the named steps from `start`, up to the first that cannot be taken."""
         trace = Trace((start,), ())
         for name in names:
             steps = self.enabled(trace.states[-1])
@@ -67,7 +69,11 @@ class ManualStepper:
     def possible(
         self, state: State, most: int
     ) -> tuple[list[dict[str, Any]], list[dict[str, Any]], bool]:
-        """At most so many steps; what stops the other actions; and whether steps are left out."""
+        """List the enabled steps and the disabled actions of a state, as data for the page.
+
+        Returns at most `most` steps, the disabled actions with their reasons, and whether steps
+        were left out.
+        """
         steps = list(islice(self.enabled(state), most + 1))
         more, moving = len(steps) > most, {each.action.name for each in steps}
         idle = [self._stopped(a, state) for a in self.model.actions if a.name not in moving]
@@ -95,13 +101,16 @@ class ManualStepper:
         return {"text": text, "fault": action.fault, "says": obstacle(best.answer, state)}
 
     def attempt(self, state: State, step: Step) -> Attempt | None:
-        """What comes of a step of this name and arguments; None if they are not on offer."""
+        """Try a step's action and arguments in a state; None if they cannot be chosen there."""
         actions = (each for each in self.model.actions if each.name == step.action.name)
         tried = (one for each in actions for one in attempts(self.semantics, each, state))
         return next((t for t in tried if step.arguments[: len(t.arguments)] == t.arguments), None)
 
     def broken(self, trace: Trace) -> Iterator[PropertyResult]:
-        """The error, invariants and step properties that the end of a run violates; no lemmas."""
+        """Yield the runtime errors, invariants and step properties violated at a trace's end.
+
+        Lemmas are not checked.
+        """
         steps, last = len(trace.steps), trace.states[-1]
         if steps == len(trace.states):
             for each in self.enabled(last):
@@ -124,12 +133,12 @@ class ManualStepper:
                 yield _error(trace, failed.failure)
 
     def finding(self, trace: Trace) -> PropertyResult | None:
-        """The first of these, or else a guard that has no value at the end."""
+        """Return the first violation at the end of a trace, including runtime errors in guards."""
         unclear = (e.failure for e in self._successors(trace.states[-1]) if not e.enabled)
         return next(chain(self.broken(trace), (_error(trace, e) for e in unclear if e)), None)
 
     def guards(self, state: State, step: Step) -> dict[int, str]:
-        """By line of the file the values that the guards and `if`s of a step compared."""
+        """Map source lines to the values that a step's guards and `if` conditions compared."""
         of, frame = self.semantics.evaluators.of, Frame(state, {})
         said: dict[int, dict[str, None]] = {}
         with contextlib.suppress(Failed):
@@ -148,7 +157,7 @@ class ManualStepper:
         return {line: ", ".join(clauses).replace("`", "") for line, clauses in said.items()}
 
     def _conditions(self, body: Sequence[Statement], frame: Frame) -> Iterator[Term]:
-        """Those that are evaluated outside loops and effects, each when its names are bound."""
+        """Yield the conditions evaluated outside loops and effects, binding names in `frame`."""
         of = self.semantics.evaluators.of
         for each in body:
             if isinstance(each, Bind):

@@ -1,1 +1,1 @@
-"""Works out reasons: why a predicate is false, an action disabled, a property vacuous."""
+"""Explains results: why a predicate is false, an action is disabled, or a property is vacuous."""

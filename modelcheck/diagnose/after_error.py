@@ -1,4 +1,4 @@
-"""Findings that may be mere consequences of a runtime error.
+"""Detects violations that may only be consequences of a runtime error.
 
 A step that raises a runtime error is not taken, so the states behind it are never reached. A goal
 may then be out of reach, and an action never enabled, although the error is the only mistake.
@@ -30,7 +30,7 @@ def unexpected_errors(outcome: Outcome) -> list[str]:
 
 
 def possible_cause(outcome: Outcome, found: PropertyResult) -> str | None:
-    """A note that the finding may only follow from a runtime error; None if it cannot."""
+    """Return a note if the violation may only be caused by a runtime error, otherwise None."""
     errors = unexpected_errors(outcome)
     if not errors or not found.misses_a_goal:
         return None
@@ -41,7 +41,7 @@ def possible_cause(outcome: Outcome, found: PropertyResult) -> str | None:
 
 
 def with_possible_causes(outcome: Outcome) -> Outcome:
-    """The outcome with a warning for each finding that may only follow from a runtime error."""
+    """Add a warning to the outcome for each violation that a runtime error may have caused."""
     counting = (each for each in outcome.found if matters(outcome.check, each.name))
     causes = filter(None, (possible_cause(outcome, each) for each in counting))
     notes = (note("after-error", each) for each in causes)

@@ -1,10 +1,10 @@
-"""Why a predicate is false: its smallest false part, and the values that part was given.
+"""Explains why a predicate is false, by its smallest false subexpression and the values in it.
 
-From the predicate down: the first false conjunct, the first choice for which a
-`forall` fails (kept as a witness), the right side of an implication, the
-branch an `if` took, the body of a `let`. Where no single part is to blame, as
-in a disjunction, the values of all of them are given. Of an `exists` that
-fails the first choices are gone through, each with what is false for it.
+The search descends from the predicate into the first false conjunct, the first choice for which a
+`forall` fails (kept as a witness), the right side of an implication, the branch that an `if` took,
+and the body of a `let`. Where no single operand is to blame, as in a disjunction, the values of all
+operands are given. For a false `exists`, the first few choices are listed, each with what is false
+for it.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ _MOST_CHOICES = 3  # of an `exists` that fails
 
 @frozen
 class Part:
-    """A piece of the user's text, and the value it had."""
+    """A subexpression's location in the source, and its value as text."""
 
     span: Span
     value: str
@@ -66,13 +66,14 @@ class Part:
 
 @frozen
 class Blame:
-    """
-    span       the smallest part that decides, None if no place is known
-    value      of that part: below a `not` it is true of what is false
-    parts      what it compares, with the values
-    witnesses  names chosen on the way there, with their values: ("n", "n2")
-    calls      the calls of `let`s that lead there; the value says with which arguments: "k = 2"
-    choices    of a quantifier that is a part what decides it: "for n = n1: `n.up` is false"
+    """The explanation of a predicate's truth value: the deciding subexpression and its operands.
+
+    span       the smallest subexpression that decides; None if its location is unknown
+    value      the value of that subexpression; below a `not` it is the opposite of the predicate's
+    parts      its operands, with their values
+    witnesses  the quantified names bound on the path to it, with their values: ("n", "n2")
+    calls      the calls of `let`s on that path; each value lists the arguments: "k = 2"
+    choices    explanations of operands that are quantifiers: "for n = n1: `n.up` is false"
     """
 
     span: Span | None
@@ -84,16 +85,18 @@ class Blame:
 
 
 def blame(term: Term, frame: Frame) -> Blame:
-    """Why the predicate is false in the frame (or true, if it is true)."""
+    """Find the subexpression and the values that make a predicate false, or true, in the frame."""
     search = _Search()
     value = bool(search.evaluators.of(term)(frame))
     return search.explain(term, frame, value)
 
 
 def blame_message(why: Blame, known: Iterable[str] = ()) -> str:
-    """The blame in one clause: `service.granted < MAX` is false (`service.granted` is 2)
+    """Format the explanation of a predicate's truth value as a one-line message.
 
-    known  names whose values have been said
+    Example: `service.granted < MAX` is false (`service.granted` is 2)
+
+    known  names whose values were already shown, and are not repeated
     """
     text = "it" if why.span is None else quoted(why.span)
     values = [f"{name} = {shown}" for name, shown in why.witnesses]
@@ -108,7 +111,7 @@ def blame_message(why: Blame, known: Iterable[str] = ()) -> str:
 
 
 def quoted(span: Span) -> str:
-    """The user's text in backticks, on one line."""
+    """Return the source text of a span in backticks, on one line."""
     return f"`{' '.join(span.text.split())}`"
 
 
@@ -124,7 +127,7 @@ class _Search:
     choices: list[str] = Factory(list)
 
     def explain(self, term: Term, frame: Frame, value: bool) -> Blame:
-        """Why `term` has the value that it has."""
+        """Descend into `term` to find the subexpression that gives it the truth value `value`."""
         of = self.evaluators.of
         match term:
             case Not(operand):
@@ -175,7 +178,7 @@ class _Search:
         return Blame(term.span, value, parts, witnesses, calls, tuple(self.choices))
 
     def _go_through(self, term: Forall | Exists, frame: Frame, value: bool) -> Iterator[str]:
-        """What decides a quantifier: a choice that settles it, or the first of all there are."""
+        """Explain a quantifier's value by the choice that decides it, or by the first choices."""
         settled = value is isinstance(term, Exists)
         of = self.evaluators.of
         frame = evolve(frame, names=dict(frame.names))
@@ -196,7 +199,7 @@ class _Search:
             yield f"there is no {' and '.join(f'`{b.name}`' for b in term.binders)} to choose"
 
     def _parts(self, term: Term, frame: Frame) -> Iterator[Part]:
-        """The operands of what is compared, with their values; constants speak for themselves."""
+        """Yield the operands of the comparisons in `term` with their values, except constants."""
         match term:
             case Equal(left, right) | Subset(left, right):
                 yield from self._values((left, right), frame)
@@ -242,13 +245,16 @@ class _Search:
                 continue
             try:
                 value = self.evaluators.of(term)(frame)
-            except Failed:  # beyond where evaluation stopped
+            except Failed:  # short-circuit evaluation never reached this operand
                 continue
             yield Part(term.span, visible(show(term.type, value)))
 
 
 def _whole(term: Term) -> Term:
-    """The term that the text at its place stands for: a pattern tests parts of its subject."""
+    """Return the expression that the source text at `term`'s span denotes.
+
+    A pattern is translated into tests on fields of its subject, which all have the subject's span.
+    """
     while True:
         match term:
             case Get(inner) | Item(inner) if inner.span == term.span:

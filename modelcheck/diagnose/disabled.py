@@ -1,7 +1,7 @@
-"""Why an action is disabled in a state: one reason for each choice of arguments.
+"""Finds out why an action is disabled in a state, with one reason for each choice of arguments.
 
-The questions are those of `semantics`, in its order; here each is answered even
-where the answer is no.
+Conditions are evaluated in the same order as in the reference engine's `Semantics`, but here the
+choices that fail are reported too.
 """
 
 from __future__ import annotations
@@ -25,17 +25,16 @@ from modelcheck.reference.semantics import Semantics
 
 @frozen
 class BudgetSpent:
-    """The fault has taken as many steps as it may."""
+    """Reason why a fault is disabled: it has already happened the maximum of `most` times."""
 
     most: int
 
 
 @frozen
 class NothingToChoose:
-    """The binder has nothing to choose; all that its domain offers is ruled out by `where`, or
-    it offers nothing.
+    """Reason why an action is disabled: one of its parameters has no possible value.
 
-    ruled_out  whether its `where` has ruled something out
+    ruled_out  true if `where` excluded all values, false if the domain is empty
     """
 
     binder: Binder
@@ -44,7 +43,7 @@ class NothingToChoose:
 
 @frozen
 class GuardFalse:
-    """A guard is false, for the values of these names."""
+    """Reason why an action is disabled: `guard` is false, given the local values in `names`."""
 
     guard: Guard
     names: dict[str, Value] = field(hash=False)
@@ -52,31 +51,31 @@ class GuardFalse:
 
 @frozen
 class NoValue:
-    """Evaluation failed before the last guard had decided."""
+    """Reason why an action is disabled: a runtime error in its parameters or guards."""
 
     failure: Failure
 
 
 @frozen
 class NotTaken:
-    """It is enabled, and its updates fail."""
+    """Result of trying an action: it is enabled, but its updates raise a runtime error."""
 
     failure: Failure
 
 
 @frozen
 class ChangesNothing:
-    """It is enabled, and its step leads to the state itself."""
+    """Result of trying an action: it is enabled, but its step leaves the state unchanged."""
 
 
 @frozen
 class ChangesOnlyGhosts:
-    """It is enabled, and its step changes only ghost variables: a stuttering step."""
+    """Result of trying an action: it is enabled, but changes only ghost variables (stutters)."""
 
 
 @frozen
 class Changes:
-    """It is enabled, and its step leads elsewhere: there is no obstacle."""
+    """Result of trying an action: it is enabled, and its step changes the state."""
 
 
 Answer: TypeAlias = (
@@ -93,10 +92,10 @@ Answer: TypeAlias = (
 
 @frozen
 class Attempt:
-    """A choice of arguments, and what comes of it.
+    """The result of trying to take an action with one choice of arguments.
 
-    arguments  those chosen before it came to an end
-    passed     how far it came: binders chosen, and conjuncts of guards that hold
+    arguments  the arguments that were chosen before the attempt ended
+    passed     how far it got: the number of parameters chosen plus guard conjuncts that hold
     """
 
     arguments: tuple[Value, ...]
@@ -105,11 +104,12 @@ class Attempt:
 
     @property
     def enabled(self) -> bool:
+        """True if all guards of the action hold for these arguments."""
         return isinstance(self.answer, NotTaken | ChangesNothing | ChangesOnlyGhosts | Changes)
 
 
 def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Attempt]:
-    """An attempt for each choice of the action's arguments, in their order; at least one."""
+    """Try an action in a state, yielding one attempt per choice of arguments, and at least one."""
     if action.at_most is not None:
         assert action.counter is not None
         used = state[action.counter]
@@ -122,7 +122,7 @@ def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Att
         if not isinstance(attempt.answer, Changes):
             yield attempt
             continue
-        if not results:  # asked only where something is enabled: it takes all steps
+        if not results:  # computed lazily, because it takes every step from the state
             results = {
                 each.arguments: (each.after, each.failure)
                 for each in semantics.successors(state)
@@ -190,7 +190,7 @@ def _guards(
 
 
 def conjuncts(term: Term) -> Iterator[Term]:
-    """What is asked one after the other: the operands of `and`, and of those within."""
+    """Yield the operands of nested `and` expressions, in evaluation order."""
     if isinstance(term, And):
         for operand in term.operands:
             yield from conjuncts(operand)
@@ -199,5 +199,5 @@ def conjuncts(term: Term) -> Iterator[Term]:
 
 
 def furthest(tried: list[Attempt]) -> Attempt:
-    """The first attempt of those that came furthest: it speaks for the action."""
+    """Return the first of the attempts that passed the most parameters and guard conjuncts."""
     return max(tried, key=lambda attempt: attempt.passed)

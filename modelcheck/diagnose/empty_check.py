@@ -1,4 +1,4 @@
-"""Refuses a check that has no initial state, or no step."""
+"""Rejects a check whose model has no initial state, or can never take a step."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from modelcheck.source import one_line
 
 
 def nothing_to_check(outcome: Outcome) -> Diagnostic | None:
-    """Why the outcome says nothing although nothing was violated; None if it says something."""
+    """Return an error if the check had no initial state or no enabled step, otherwise None."""
     return no_initial_state(outcome) or no_step(outcome)
 
 
 def no_initial_state(outcome: Outcome) -> Diagnostic | None:
-    """That every property would hold of no states at all."""
+    """Return an error if the model has no initial state, so that all properties hold vacuously."""
     # Where `init` has no value, that is the error to report.
     failed = any(found.failure is not None for found in outcome.found)
     if outcome.stats.generated or failed or not outcome.complete:
@@ -29,9 +29,9 @@ def no_initial_state(outcome: Outcome) -> Diagnostic | None:
 
 
 def no_step(outcome: Outcome) -> Diagnostic | None:
-    """That there are actions, and no state in which one is enabled: nothing ever happens.
+    """Return an error if the model has actions, but none is enabled in any initial state.
 
-    A deadlock that is found says so already, as does any other violation.
+    Returns None if a deadlock or another violation was found, since that is reported already.
     """
     model, stats = outcome.check.model, outcome.stats
     moves = any(count for _, count in stats.enabled)
@@ -54,5 +54,5 @@ def no_step(outcome: Outcome) -> Diagnostic | None:
 
 
 def _may_move(model: Model) -> bool:
-    """Whether the file declares steps that this check has not ruled out by a budget of none."""
+    """Return true if the model has an action that is not a fault."""
     return any(not action.fault for action in model.actions)

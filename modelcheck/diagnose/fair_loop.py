@@ -1,8 +1,8 @@
-"""How the loop of a livelock is fair, worked out from the trace alone.
+"""Verifies and explains the fairness of a livelock's loop, using only its trace.
 
-Each state of the loop is asked anew which instances of fair actions it enables,
-so that nothing depends on who has found the loop. A loop that starves one is no
-counterexample: then something of ours is wrong, and says so.
+The enabled instances of fair actions are recomputed in each state of the loop, so that nothing
+depends on the engine that found it. A loop that starves an instance is not a counterexample: it
+reveals a bug in that engine, and raises UnfairLoop.
 """
 
 from __future__ import annotations
@@ -19,15 +19,15 @@ from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.trace import Disabled, How, LoopFairness, Taken, Trace
 
 _Key: TypeAlias = tuple[int, tuple[Value, ...]]
-"""A fairness instance: its action's position, and the arguments that the fairness is asked for."""
+"""A fairness instance: the action's index, and values for the parameters it is fair for."""
 
 
 class UnfairLoop(AssertionError):
-    """A loop starves an instance of a fair action: a bug of whoever has found it."""
+    """Raised when a livelock's loop starves a fair action, which is a bug in the engine."""
 
 
 def with_loop_fairness(outcome: Outcome) -> Outcome:
-    """The outcome in which every livelock says how its loop is fair. Raises UnfairLoop."""
+    """Fill in `loop_fairness` for every livelock of the outcome. Raises UnfairLoop."""
     if all(found.verdict is not Verdict.LIVELOCKS for found in outcome.found):
         return outcome
     semantics = Semantics(outcome.check.model)
@@ -42,9 +42,9 @@ def _treated(semantics: Semantics, found: PropertyResult) -> PropertyResult:
 
 
 def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
-    """How the loop is fair to each instance enabled on it, in the order of the file.
+    """Return the evidence that a trace's loop is fair to each action instance enabled on it.
 
-    Cost: all steps from every state of the loop, by the referee. Raises UnfairLoop.
+    Cost: all steps from every state of the loop, in the reference engine. Raises UnfairLoop.
     """
     assert trace.loop is not None, "the trace of a livelock has a loop"
     actions = semantics.model.actions
@@ -64,7 +64,7 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
 
 
 def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
-    """The actions, faults aside, that the loop could take and never does, and that are not fair.
+    """Return the actions without fairness that are enabled on a loop but never taken; no faults.
 
     Cost: as `loop_fairness`.
     """
@@ -83,7 +83,7 @@ def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
 
 
 def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
-    """The actions that the loop never takes, and that could change ghosts there but nothing else.
+    """Return the actions that a loop never takes, and that would change only ghost variables.
 
     Fairness does not force these. Faults are left out. Cost: as `loop_fairness`.
     """
@@ -111,7 +111,7 @@ def _how(action: Action, taken: int | None, idle: list[int]) -> How | None:
 
 
 def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
-    """The instances that could take a step other than a stuttering step."""
+    """Return the fairness instances that can take a non-stuttering step in the state."""
     numbers = {action.name: number for number, action in enumerate(semantics.model.actions)}
     return frozenset(
         (numbers[each.action.fair_with[0]], _asked(each.action, each.arguments))
@@ -121,7 +121,7 @@ def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
 
 
 def _taken(model: Model, trace: Trace) -> dict[_Key, int]:
-    """For each instance that the loop takes, the first step that does."""
+    """Map each fairness instance that the loop takes to the first step that takes it."""
     numbers = {action.name: number for number, action in enumerate(model.actions)}
     taken: dict[_Key, int] = {}
     assert trace.loop is not None

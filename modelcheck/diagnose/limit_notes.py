@@ -1,4 +1,4 @@
-"""The edge of a model: the states in which a `limit` holds a step back, and what rests on them."""
+"""Adds notes on the states where a `limit` blocks a step, and on verdicts that may depend on it."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from modelcheck.results.notes import note
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 
 _MOST_STATES = 300
-"""That are looked at behind the end of a trace."""
+"""The maximum number of states that are explored beyond the end of a trace."""
 
 
 def with_edge(outcome: Outcome) -> Outcome:
-    """The outcome with notes on the states at the edge, and on the verdicts that depend on it."""
+    """Add notes to an outcome on the states that reached a `limit`, and on affected verdicts."""
     model, counts = outcome.check.model, outcome.stats.at_limits
     if not any(counts):
         return outcome
@@ -42,7 +42,7 @@ def with_edge(outcome: Outcome) -> Outcome:
 
 
 def _behind(found: PropertyResult, model: Model, reached: Collection[str]) -> list[str]:
-    """The limits that may be why a goal is not reached. In doubt, all that the search has met."""
+    """Return the limits that may be why a goal is missed; in doubt, all that the search reached."""
     if not found.misses_a_goal:
         return []
     if found.trace is None:
@@ -52,7 +52,7 @@ def _behind(found: PropertyResult, model: Model, reached: Collection[str]) -> li
     loops = found.verdict is Verdict.LIVELOCKS
     states = list(found.trace.states[found.trace.loop if loops else -1 :])
     seen = set(states)
-    for state in states:  # which grows
+    for state in states:  # breadth-first search: the list grows during the loop
         if limits := semantics.limits_at(state):
             return sorted(limits)
         for step in () if loops else semantics.successors(state):

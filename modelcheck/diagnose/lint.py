@@ -20,10 +20,11 @@ _GO_ON = "a search ends when what its check lists is decided; `--keep-going` vis
 def always_disabled(
     outcomes: Sequence[Outcome], without: Collection[str] = ()
 ) -> list[tuple[Diagnostic, bool]]:
-    """A warning for each action that no check has ever enabled, `without` some.
+    """Return a warning for each action that no check ever enabled, except those in `without`.
 
-    With it whether no longer search could refute it. Nothing is said of an action that only a
-    check whose search ended early could enable: the states that it did not go on from may do so.
+    Each warning is paired with true if it is certain, so that no longer search could refute it.
+    There is no warning if all checks that could enable the action ended early: the states that they
+    did not expand may enable it.
     """
     enabled: dict[str, int] = {}
     for outcome in outcomes:
@@ -32,7 +33,7 @@ def always_disabled(
     found = []
     for name, count in enabled.items():
         able = [outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))]
-        if "." in name and not able:  # a part offers more than a protocol needs
+        if "." in name and not able:  # a protocol need not use all actions of a module
             continue
         certain = all(outcome.complete for outcome in able)
         if count or name in without or not (certain or any(each.complete for each in able)):
@@ -51,7 +52,7 @@ def always_disabled(
 
 
 def _is_ruled_out(action: Action | None) -> bool:
-    """Whether the settings of a check alone keep the action from being enabled."""
+    """Return true if the settings of a check alone disable the action."""
     if action is None or action.at_most == 0:
         return True
     return any(isinstance(each, Guard) and _is_false(each) for each in action.body)
@@ -67,7 +68,7 @@ def _header(declared: Action | None) -> Label | None:
 
 
 def _false_guards(name: str, outcomes: Sequence[Outcome]) -> list[str]:
-    """Guards that are false whatever the state is, and the checks in which they are."""
+    """Return a note for each constantly false guard of an action, naming the checks concerned."""
     checks_of: dict[str, list[str]] = {}
     for outcome in outcomes:
         action = _action(outcome, name)
@@ -80,7 +81,7 @@ def _false_guards(name: str, outcomes: Sequence[Outcome]) -> list[str]:
 
 
 def _is_false(guard: Guard) -> bool:
-    """Whether the guard is false without a look at a state or an argument."""
+    """Return true if the guard is false regardless of the state and the arguments."""
     if guard.condition.span is None:
         return False
     try:
@@ -90,9 +91,9 @@ def _is_false(guard: Guard) -> bool:
 
 
 def no_fairness(check: Check) -> Diagnostic | None:
-    """That liveness is about to be judged without any fairness: known before the search.
+    """Return a warning if a check has liveness properties but no fair action, otherwise None.
 
-    Not where the check expects that the properties fail.
+    This needs no search. Properties that the check expects to fail are ignored.
     """
     expected_to_fail = {
         each.name

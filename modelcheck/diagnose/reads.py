@@ -1,9 +1,9 @@
-"""What a step of a run reads: variables, and messages in channels.
+"""Determines which variables, and which messages in channels, a step of a trace reads.
 
-The step is evaluated again, by meanings that take notes. A message is *heard* if the step chooses
-it, or a condition is true because it is there. What stands under a `not`, in a condition that comes
-out false, or on the smaller side of a comparison (`size(network) < ROOM`) hears nothing;
-but `not empty(nacks)` hears them.
+The step is evaluated again, by evaluators that record their reads. A message is *heard* if the step
+chooses it, or if a condition is true because it is there. An expression hears nothing if it is
+under a `not`, in a false condition, or on the smaller side of a comparison (`size(network) < MAX`);
+but `not empty(nacks)` hears the messages in `nacks`.
 """
 
 from __future__ import annotations
@@ -28,21 +28,21 @@ from modelcheck.results.trace import Step
 
 
 class Mailbox(NamedTuple):
-    """Where messages lie: a channel's variable by its position, and the keys into its maps."""
+    """The location of messages: the index of a channel variable, and the keys into its maps."""
 
     variable: int
     keys: tuple[Value, ...] = ()
 
 
 Heard: TypeAlias = "tuple[Mailbox, Value | None]"
-"""One message, or with None all that are there."""
+"""A message that a step reads, with its mailbox; None stands for all messages in the mailbox."""
 
 
 @define
 class Notes:
-    """What an evaluation has looked at.
+    """The variables and messages that an evaluation has read.
 
-    reads  positions of variables, each with that of the member, or None
+    reads  pairs of a variable's index and the member's index, which is None outside `each` groups
     """
 
     reads: set[tuple[int, int | None]] = Factory(set)
@@ -51,7 +51,10 @@ class Notes:
 
 @define
 class Observed:
-    """Notes on the guards of a step and on its updates; `chosen` are the messages in its head."""
+    """The reads and writes of one step, with the reads of guards and updates kept apart.
+
+    chosen  the messages that the action's parameters choose
+    """
 
     guards: Notes = Factory(Notes)
     updates: Notes = Factory(Notes)
@@ -60,7 +63,7 @@ class Observed:
 
 
 class Observer(Evaluators):
-    """Observes the steps of one model."""
+    """Evaluators that record which variables and messages the steps of one model read."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -68,7 +71,7 @@ class Observer(Evaluators):
         self._statements = Statements(self)
 
     def observe(self, state: State, step: Step) -> Observed:
-        """What the step reads in the state; of one that fails, as far as it comes."""
+        """Evaluate a step in a state and return its reads and writes, up to any runtime error."""
         seen, frame, body = Observed(), Frame(state, {}), step.action.body
         asks = [isinstance(each, stmt.Guard | stmt.Bind) for each in body]
         first_update = [*asks, False].index(False)
@@ -104,7 +107,7 @@ class Observer(Evaluators):
         return noting
 
     def _heard(self, term: core.Term, frame: Frame, value: Any, inside: list[Heard]) -> list[Heard]:
-        """What a term of this value hears, given what its parts have."""
+        """Return the messages that an expression hears, given those its operands heard."""
         match term:
             case core.Not(core.IsEmpty(whole)) if value and not isinstance(whole.type, Seq):
                 box = self._mailbox(whole, frame)
@@ -127,7 +130,7 @@ class Observer(Evaluators):
                 return inside
 
     def _quantified(self, term: Quantified) -> Evaluator:
-        """It hears the messages that it collects, or that make its body true."""
+        """Build a quantifier's evaluator, which hears the messages it collects or finds."""
         binders = (term.binder,) if isinstance(term, core.The) else term.binders
         body = term.head if isinstance(term, core.Collect) else term.body
         domains = [each.domain.term for each in binders if isinstance(each.domain, core.Values)]
@@ -179,7 +182,7 @@ def _is_in_channel(term: core.Term) -> bool:
 
 
 def _counts(side: object) -> bool:
-    """Whether a side of a comparison counts messages."""
+    """Return true if a side of a comparison counts messages in a channel."""
     nodes = list(walk(side))
     return any(
         isinstance(each, core.Size | core.Count | core.Multiplicity) for each in nodes

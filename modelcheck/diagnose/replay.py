@@ -25,11 +25,11 @@ from modelcheck.results.recorded import Entry, Run, shown
 from modelcheck.results.trace import Step, Trace
 
 _MOST_TOLD = 3
-"""Variables of which it is said how they differ."""
+"""The maximum number of differing variables that a message lists."""
 
 
 _MOST_INITIAL = 100_000
-"""Initial states that are compared with a recorded one."""
+"""The maximum number of initial states that are compared with the recorded one."""
 
 
 @frozen
@@ -42,7 +42,7 @@ class DisabledStep:
 
 
 class Departure(Exception):
-    """The recorded run is none of the model's.
+    """Raised when a recorded run is no longer possible in the model, or no longer has its verdict.
 
     step      the step that leaves the model, 0 for the initial state
     reason    the message
@@ -57,7 +57,7 @@ class Departure(Exception):
 
 
 def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
-    """Take a recorded run again, and judge its end. Raises Departure."""
+    """Replay a recorded run, and check that it still shows its verdict. Raises Departure."""
     semantics = Semantics(check.model)
     if run.trace:
         states = [_begin(semantics, run.trace[0])]
@@ -84,7 +84,7 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
 
 
 def _require_lasso(semantics: Semantics, trace: Trace, found: PropertyResult) -> None:
-    """The search may have found another run; this one must still be a counterexample too.
+    """Check that the recorded lasso itself, not just some other run, still violates the property.
 
     Raises Departure.
     """
@@ -100,7 +100,7 @@ def _require_lasso(semantics: Semantics, trace: Trace, found: PropertyResult) ->
 
 
 def _begin(semantics: Semantics, entry: Entry) -> State:
-    """The initial state that was recorded."""
+    """Return the model's initial state that equals the recorded one. Raises Departure."""
     model = semantics.model
     first: State | None = None
     for state, failure in islice(semantics.initial_states(), _MOST_INITIAL):
@@ -114,7 +114,7 @@ def _begin(semantics: Semantics, entry: Entry) -> State:
 
 
 def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Instance:
-    """The step that was recorded, taken from a state."""
+    """Take a recorded step from a state, and compare the result. Raises Departure."""
     model = semantics.model
     action = next((each for each in model.actions if each.name == entry.action), None)
     if action is None:
@@ -147,7 +147,7 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Inst
 def _hindered(
     semantics: Semantics, action: Action, state: State, entry: Entry
 ) -> DisabledStep | None:
-    """What keeps the recorded choice from being taken."""
+    """Return the failed attempts to take an action with the recorded arguments, if any."""
 
     def fits(attempt: Attempt) -> bool:
         chosen = _arguments(action, attempt.arguments)
@@ -163,7 +163,7 @@ def _arguments(action: Action, values: Sequence[Any]) -> dict[str, Any]:
 
 
 def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> str:
-    """How a state differs from the recorded one, variable by variable."""
+    """Describe how a state differs from the recorded one, variable by variable."""
     before, now = recorded or {}, encode_state(model, state)
     parts = [f"`{name}` is new" for name in now if name not in before]
     parts += [f"there is no `{name}` any more" for name in before if name not in now]
@@ -179,7 +179,10 @@ def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> 
 def _shows(
     semantics: Semantics, states: list[State], last: Instance | None, run: Run
 ) -> bool | None:
-    """Whether the end of a run decides what is judged state by state; None of anything else."""
+    """Return true if the end of a run still shows the recorded safety violation or witness.
+
+    Returns None for properties that cannot be decided from one state or step.
+    """
     safety, name = Safety(semantics), run.name
     if run.is_witness:
         if name not in safety.witnessed:

@@ -1,4 +1,4 @@
-"""The operations of a run: when each was called and returned, and the one that has no place."""
+"""Extracts the history of a trace: calls, returns, and the operation that violates consistency."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from modelcheck.results.trace import Trace
 
 @frozen
 class Interval:
-    """An operation from its call on.
+    """One operation in a history, from its call to its return.
 
-    called       the number of the step, from 1
-    ended        that of the step in which it returned or was abandoned; None: it is open
-    begin, end   the same as positions among all events of the run, from 0
-    answer       what it returned, and answer_type its type, None for nothing
+    called      the number of the step that calls it, from 1
+    ended       the step in which it returned or was abandoned; None if it is still pending
+    begin, end  the indices of these two events among all events of the run, from 0
+    answer      the returned value; `answer_type` is its type, or None if nothing was returned
     """
 
     caller: Caller
@@ -38,11 +38,11 @@ class Interval:
 
 @frozen
 class Unplaced:
-    """The operation whose return leaves no order.
+    """The operation whose return makes a history inconsistent: no sequential order explains it.
 
-    interval  its position among the intervals
-    possible  what it answers in the orders left before, ascending
-    states    in which the object may be then, ascending
+    interval  its index in `Timeline.intervals`
+    possible  its results in the orders that were possible before it returned, ascending
+    states    the states of the object in these orders, ascending
     """
 
     interval: int
@@ -52,10 +52,11 @@ class Unplaced:
 
 @frozen
 class Timeline:
-    """The operations of one claim's object in a run, by their calls.
+    """The history of operations on one object in a trace, ordered by their calls.
 
-    callers   the types of callers, by the numbers that Caller has
-    unplaced  None if they can be put in an order
+    claim     the linearizability or sequential consistency property
+    callers   the types of the callers, indexed by `Caller.kind`
+    unplaced  the operation that violates the property; None if the history is consistent
     """
 
     claim: Claim
@@ -65,7 +66,7 @@ class Timeline:
 
 
 def timeline(model: Model, claim: Claim, trace: Trace) -> Timeline:
-    """What happened to the claim's object in a run of the model."""
+    """Extract from a trace the history of operations on the object of a consistency property."""
     assert model.history is not None, "a model with a claim has a history"
     semantics, tracker = Semantics(model), tracker_of(model.history)
     position = [each.name for each in tracker.claims].index(claim.name)

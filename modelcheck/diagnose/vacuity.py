@@ -1,7 +1,6 @@
 """Warns of vacuous properties, after the checks of a file have run.
 
-All checks of a file are looked at together: a line that one of them gives
-something to say is not vacuous.
+All checks of a file are considered together: a line is not vacuous if any check triggers it.
 """
 
 from __future__ import annotations
@@ -31,16 +30,16 @@ from modelcheck.results.outcome import VIOLATED, Coverage, Outcome, PropertyResu
 from modelcheck.source import Span, one_line
 
 _SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
-"""Why a line says nothing at all."""
+"""The kinds of vacuity in which a line is never tested at all."""
 
 
 def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[Diagnostic]:
-    """What never came up in any of the checks; nothing is said if a limit has stopped one.
+    """Return warnings about properties, actions, faults and constraints that no check exercised.
 
-    After an unexpected runtime error nothing is said about what never came up either: it may lie
-    behind the step that was not taken.
+    Returns [] if a limit stopped any check. After an unexpected runtime error, only unused faults
+    are reported: anything else may lie behind the step that was not taken.
 
-    error  what no longer search could refute is not let pass
+    error  report as errors the warnings that no longer search could refute
     """
     if not outcomes or any(outcome.limits for outcome in outcomes):
         return []
@@ -93,12 +92,12 @@ def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
 
 
 def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
-    """The warning where a search has ended before the property was decided."""
+    """Qualify a warning's notes for a search that ended before the property was decided."""
     return evolve(warning, notes=tuple(f"{note}, as far as they went" for note in warning.notes))
 
 
 def _said(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
-    """What came up of each line in any check; None if it holds in none, or that is not known."""
+    """Merge each line's coverage over all checks; None if unknown or the property never holds."""
     known = [each.coverage for each in results if each.coverage]
     unknown = any(each.verdict in VIOLATED and not each.coverage for each in results)
     holds = any(each.verdict is Verdict.HOLDS for each in results)
@@ -199,7 +198,7 @@ def _what(silent: _Silent) -> str:
 
 
 def _first(spans: Sequence[Span | None], prop: Property) -> Label | None:
-    """The first place that is known, or else the head of the property."""
+    """Return a label at the first known span, or else at the property's declaration."""
     known = [span for span in spans if span is not None]
     if known:
         return Label(one_line(known[0]))
@@ -210,11 +209,11 @@ def _rest(spans: Sequence[Span | None]) -> tuple[Label, ...]:
     return tuple(Label(one_line(span)) for span in spans[1:] if span is not None)
 
 
-# --- for want of faults --------------------------------------------------------------
+# --- unused faults -------------------------------------------------------------------
 
 
 def _withheld(outcomes: Sequence[Outcome]) -> list[Action]:
-    """The faults of the file, if every check sets the budgets of all of them to none."""
+    """Return the file's faults if every check sets all fault budgets to zero, otherwise []."""
     budgets = [
         action.at_most for outcome in outcomes for action in outcome.check.model.actions
         if action.fault
@@ -229,7 +228,7 @@ def _withheld(outcomes: Sequence[Outcome]) -> list[Action]:
 
 
 def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
-    """That what holds may hold only for want of faults: once for a file, and not per property."""
+    """Return one warning for the whole file that no check allows these faults; [] if none."""
     if not faults:
         return []
     spans = [action.span for action in faults]
@@ -254,7 +253,7 @@ def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
 
 
 def _cuts_nothing(outcomes: Sequence[Outcome]) -> list[Diagnostic]:
-    """That a constraint is true in every state of every check: perhaps it is misspelt."""
+    """Return a warning if the constraint is true in every state of every check."""
     constraint = outcomes[0].check.model.constraint
     complete = all(outcome.complete for outcome in outcomes)
     if constraint is None or not complete or any(outcome.outside for outcome in outcomes):

@@ -1,4 +1,4 @@
-"""Resolves the question of `why-not`: the action, its arguments, and the trace that is meant."""
+"""Resolves the arguments of `modelcheck why-not`: the action, its arguments, and the trace."""
 
 from __future__ import annotations
 
@@ -15,20 +15,20 @@ from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdic
 from modelcheck.text import plural
 
 _MOST_NAMED = 8
-"""Values that are listed where another was written."""
+"""The maximum number of valid values that an error message lists."""
 
 
 _MOST_VALUES = 100_000
-"""Values of an argument's type that are compared with what was written."""
+"""The maximum number of values of a type that are compared with an argument's text."""
 
 
 @frozen
 class WhyNotQuery:
-    """What is asked: the action with values for its arguments, and where.
+    """The arguments of `modelcheck why-not`: an action, its arguments, and the state to examine.
 
-    arguments  as written, `_` for any; none for all choices
-    at         the step of a trace after which the state is asked about; None: its last state
-    trace      of which property, None for the first violation
+    arguments  as the user wrote them, `_` for any value; empty for all choices
+    at         the step of the trace after which the state is examined; None for its last state
+    trace      the property whose trace is used; None for the first violation
     """
 
     action: str
@@ -38,6 +38,7 @@ class WhyNotQuery:
 
 
 def no_state_to_ask_about(check: Check) -> Diagnostic:
+    """Build the error for `why-not` on a check that has no initial state."""
     return Diagnostic(
         "no-initial-state",
         f"`{check.name}` has no initial state",
@@ -47,7 +48,10 @@ def no_state_to_ask_about(check: Check) -> Diagnostic:
 
 
 def attempts_with(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
-    """Those that speak of the wanted arguments. What a `where` says of other values does not."""
+    """Select the attempts to take an action that match the arguments the user asked about.
+
+    An attempt is dropped if it only reports that `where` excluded other values of a given argument.
+    """
 
     def is_of_others(each: Attempt) -> bool:
         at, answer = len(each.arguments), each.answer
@@ -58,7 +62,7 @@ def attempts_with(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
 
 
 def action_named(check: Check, name: str) -> Action:
-    """The action called so. Raises SpecError."""
+    """Return the action of the check's model with this name. Raises SpecError."""
     for action in check.model.actions:
         if action.name == name:
             return action
@@ -66,7 +70,7 @@ def action_named(check: Check, name: str) -> Action:
 
 
 def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | None, ...]:
-    """The values that were written for the arguments. Raises SpecError."""
+    """Parse an action's arguments from the command line; None means any. Raises SpecError."""
     if not written:
         return tuple(None for _ in action.binders)
     if len(written) != len(action.binders):
@@ -89,7 +93,7 @@ def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | No
 
 
 def _value(name: str, type_: Type, text: str) -> Value:
-    """The value that is shown as the text. Raises SpecError."""
+    """Return the value of the type that prints as `text`. Raises SpecError."""
     count = min(cardinality(type_), MOST)
     plain = "".join(text.split())
     shown: list[str] = []
@@ -110,14 +114,17 @@ def _value(name: str, type_: Type, text: str) -> Value:
 
 
 def has_trace(outcome: Outcome, name: str | None) -> bool:
-    """Whether `traced_result` has a trace to give, or an unknown name to reject."""
+    """Return true if `traced_result` would return a trace, or reject `name` as unknown."""
     if name is None:
         return any(each.trace for each in outcome.found if each.verdict in VIOLATED)
     return all(each.trace for each in outcome.found if each.name == name)
 
 
 def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
-    """The finding whose trace is meant. Raises SpecError."""
+    """Return the result of property `name`, or else the first violation that has a trace.
+
+    Raises SpecError if the property is unknown or there is no trace.
+    """
     check = outcome.check.name
     if name is not None:
         found = next((each for each in outcome.found if each.name == name), None)
@@ -146,6 +153,7 @@ def _no_trace(headline: str) -> Diagnostic:
 
 
 def no_such_step(found: PropertyResult, at: int, last: int) -> Diagnostic:
+    """Build the error for a step number `at` that lies outside the trace."""
     return Diagnostic(
         "no-trace",
         f"there is no state after step {at} of the trace of `{found.name}`",
@@ -154,7 +162,7 @@ def no_such_step(found: PropertyResult, at: int, last: int) -> Diagnostic:
 
 
 def unknown_action(name: str, actions: Sequence[Action]) -> Diagnostic:
-    """That a file has no action of this name."""
+    """Build the error for an unknown action name, with suggestions."""
     names = [action.name for action in actions]
     close = near(name, names)
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()
@@ -163,7 +171,7 @@ def unknown_action(name: str, actions: Sequence[Action]) -> Diagnostic:
 
 
 def unknown_property(outcome: Outcome, name: str) -> Diagnostic:
-    """That there is no such property."""
+    """Build the error for an unknown property name, with suggestions."""
     close = near(name, [each.name for each in outcome.found])
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()
     return Diagnostic("unknown-property", f"no property `{name}`", help=help)

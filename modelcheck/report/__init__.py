@@ -1,1 +1,1 @@
-"""From outcomes to text, JSON and pictures."""
+"""Formats the results of checks and proofs as text, JSON and pictures."""

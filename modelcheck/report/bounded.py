@@ -1,4 +1,4 @@
-"""A search up to a number of steps as a line, and as plain data.
+"""Formats the result of a bounded search as a summary line and as JSON.
 
 bounded 6      fenced             nothing violated in 6 steps   Node = 2, MAX = 2
 violated       read_before_fence  NoLostUpdate fails after 9 steps, as expected   Node = 2, ...
@@ -21,7 +21,7 @@ _HANG = " " * 4
 
 
 def verdict(outcome: Outcome, bound: int) -> str:
-    """`violated`; `bounded 6` if all runs of six steps were looked at; else `unfinished`."""
+    """Return the verdict label of a bounded search: `violated`, `bounded 6` or `unfinished`."""
     word = _verdict_word(outcome, bound)
     return f"bounded {bound}" if word == "bounded" else word
 
@@ -33,16 +33,16 @@ def _verdict_word(outcome: Outcome, bound: int) -> str:
 
 
 def _short_of(outcome: Outcome, bound: int) -> Reason | None:
-    """Why some runs within the bound were not looked at, or how far all were."""
+    """Return the reason why some runs within the bound were not covered; None if all were."""
     reasons = (each.reason for each in outcome.found if each.verdict is Verdict.UNDECIDED)
     inherent = (NotWithinSteps(bound), Undecided.BEYOND_BOUNDED)
     return next((each for each in reasons if each not in inherent), None)
 
 
 def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
-    """What became of the check, and what weakens or qualifies it; no line end.
+    """Format the summary line of a bounded search, with its warnings; no trailing newline.
 
-    width  where a line is broken; None: nowhere
+    width  the column at which to wrap; None for no wrapping
     """
     head = f"{verdict(outcome, bound)}  {outcome.check.name}  {result_text(outcome, bound)}"
     whole = f"{visible(head)}  {visible(settings(outcome.check.model.settings))}".rstrip()
@@ -51,7 +51,7 @@ def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
 
 
 def result_text(outcome: Outcome, bound: int) -> str:
-    """What was found, what was left open, and how far was looked."""
+    """Describe the violations, undecided expectations and depth of a bounded search."""
     surprise = unexpected(outcome)
     parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
@@ -64,9 +64,9 @@ def result_text(outcome: Outcome, bound: int) -> str:
 
 
 def record(outcome: Outcome, bound: int) -> dict[str, Any]:
-    """The check in the JSON document; docs/json.md says what is not as in others."""
+    """Return the result of a bounded search as JSON data; see docs/json.md."""
     entry = json_output.check(outcome)
-    # Nobody counted these.
+    # A bounded search does not count states.
     entry |= {"verdict": _verdict_word(outcome, bound), "distinct": None, "depth": None}
     entry |= {"generated": None, "bound": bound}
     entry.pop("stats", None)

@@ -1,6 +1,7 @@
-"""Colour, put on last: the text is the same with and without it.
+"""Adds terminal colours to finished reports.
 
-Patterns find what deserves an eye. No report knows that it may be coloured.
+Regular expressions find the text to highlight, so reports need not know about colour, and their
+text is the same with and without it.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ _STYLES = {
 _PATTERNS = (
     r"(?m)^(?P<error>(error|violated|unproved)\[[a-z-]+\]):",
     r"(?m)^(?P<warning>warning\[[a-z-]+\]):",
-    # A violation that the file expects is what it should be.
+    # An expected violation is a success, so it is green.
     r"(?m)^(?P<bad>holds|violated|unfinished)  (?=.*NOT AS EXPECTED)",
     r"(?m)^(?P<good>holds|violated)  (?!.*NOT AS EXPECTED)",
     r"(?m)^(?P<open>unfinished|bounded \d+)  (?!.*NOT AS EXPECTED)",
@@ -49,10 +50,10 @@ _MARKS = re.compile(r"(?m)^ +\| ([ ^-]*[-^](?=[ ^-]|$)[ ^-]*)")
 
 
 def wants_color(stream: TextIO, choice: Color, environment: Mapping[str, str] = os.environ) -> bool:
-    """Whether to colour what goes to `stream`.
+    """Return true if output to `stream` should be coloured.
 
-    A written choice wins, then NO_COLOR, then FORCE_COLOR, each if not empty;
-    then whether the stream is a terminal.
+    An explicit choice wins, then NO_COLOR, then FORCE_COLOR, each if not empty; otherwise colour is
+    used if the stream is a terminal.
     """
     if choice != "auto":
         return choice == "always"
@@ -64,7 +65,7 @@ def wants_color(stream: TextIO, choice: Color, environment: Mapping[str, str] = 
 
 
 def paint(text: str) -> str:
-    """The text with ANSI colours."""
+    """Add ANSI colour codes to the text of a report."""
     from rich.console import Console
     from rich.text import Text
     from rich.theme import Theme

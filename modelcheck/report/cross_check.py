@@ -1,4 +1,4 @@
-"""The line that says what a search was cross-checked with."""
+"""Formats the line that reports how a search was cross-checked."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from modelcheck.text import plural
 
 
 def remark(agreement: Agreement) -> str:
-    """`cross-checked by bounded search up to 6 steps and by the proof AnySize`."""
+    """Describe the bounded search and the proofs that a search was cross-checked against.
+
+    Example: `cross-checked by bounded search up to 6 steps and by the proof AnySize`.
+    """
     parts = [f"by the proof {name}" for name in agreement.proofs]
     if agreement.steps >= 0:
         parts.insert(0, f"by bounded search up to {plural(agreement.steps, 'step')}")
@@ -22,7 +25,7 @@ def remark(agreement: Agreement) -> str:
 
 
 def why_no_further(agreement: Agreement) -> str:
-    """Why the bounded search ended before its bound; "" if it did not."""
+    """Explain why a cross-check's bounded search ended before its bound; "" if it did not."""
     if isinstance(agreement.reason, Stopped):
         return stopped_by(agreement.reason.stops)
     return reason_text(agreement.reason)

@@ -1,7 +1,6 @@
-"""Why an action cannot be taken in a state: the first guard that is false.
+"""Formats the reason why an action is disabled in a state, such as its first false guard.
 
-Of all choices of the action's arguments the one that comes furthest speaks
-for the action.
+Of all choices of the action's arguments, the one that passes the most guards is reported.
 """
 
 from __future__ import annotations
@@ -34,7 +33,10 @@ OUTSIDE_CONSTRAINT = "the state violates the constraint, so the run ends here"
 
 
 def why_disabled(semantics: Semantics, action: Action, state: State) -> str:
-    """`acquire(n1)`: `service.granted < MAX` is false (`service.granted` is 2)"""
+    """Explain in one line why an action is disabled in a state.
+
+    Example: `acquire(n1)`: `service.granted < MAX` is false (`service.granted` is 2)
+    """
     attempt = furthest(list(attempts(semantics, action, state)))
     if isinstance(attempt.answer, NothingToChoose):
         return f"`{action.name}`: {obstacle(attempt.answer, state)}"
@@ -43,9 +45,9 @@ def why_disabled(semantics: Semantics, action: Action, state: State) -> str:
 
 
 def only_faults(model: Model, trace: Trace | None) -> tuple[str, ...]:
-    """A sentence on the faults that can still happen at the end, if nothing else can; or none.
+    """Return a note if only faults are enabled at the end of the trace, otherwise ().
 
-    Cost: all steps from the last state, by the referee.
+    Cost: all steps from the last state, in the reference engine.
     """
     if trace is None:
         return ()
@@ -60,7 +62,7 @@ def only_faults(model: Model, trace: Trace | None) -> tuple[str, ...]:
 
 
 def obstacle(answer: Answer, state: State) -> str:
-    """What comes of an attempt, as a clause."""
+    """Describe in a phrase why an attempt to take an action failed, or that it succeeded."""
     match answer:
         case BudgetSpent(0):
             return "its budget is none"

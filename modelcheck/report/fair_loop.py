@@ -1,9 +1,9 @@
-"""How the loop of a livelock is fair, in a few lines below its table.
+"""Formats the lines below a livelock's trace that explain why its loop is fair.
 
     fair to accept(w1): taken in step 5
     fair to refuse(w1), refuse(w2) and 4 more: disabled after step 7
 
-Instances of one action that are treated alike share a line.
+Instances of one action that have the same explanation share a line.
 """
 
 from __future__ import annotations
@@ -22,7 +22,10 @@ _MOST_LINES = 8
 
 
 def fair_loop(found: PropertyResult, most: int = _MOST_LINES) -> list[str]:
-    """The lines; none if the finding is no livelock, or nothing fair is enabled on its loop."""
+    """Return at most `most` lines that explain why the loop of a livelock is fair.
+
+    Returns [] if the result is not a livelock, or if no fair action is enabled on its loop.
+    """
     if found.verdict is not Verdict.LIVELOCKS:
         return []
     groups: dict[tuple[str, How], list[LoopFairness]] = {}
@@ -36,14 +39,17 @@ def fair_loop(found: PropertyResult, most: int = _MOST_LINES) -> list[str]:
 
 
 def _names(group: Sequence[LoopFairness]) -> str:
-    """`accept(w1), accept(w2) and 4 more`"""
+    """List the first action instances of a group, and count the others.
+
+    Example: `accept(w1), accept(w2) and 4 more`
+    """
     shown = [_name(each) for each in group[:_MOST_INSTANCES]]
     left = len(group) - len(shown)
     return ", ".join(shown) + (f" and {left:,} more" if left else "")
 
 
 def _name(loop_fairness: LoopFairness) -> str:
-    """The action with the arguments that its fairness is asked for, and their names if not all."""
+    """Format a fairness instance; arguments are named unless they are all those of one action."""
     action = loop_fairness.action
     assert action.fairness is not None
     asked = [action.binders[position] for position in action.fairness.per]

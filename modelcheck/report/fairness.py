@@ -1,4 +1,4 @@
-"""What liveness rests on: the `fair` marks that a property needs, in lines below its check."""
+"""Formats the report of which `fair` marks each liveness property needs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ _MARGIN = " " * 12
 
 
 def needs(outcome: Outcome) -> list[str]:
-    """The lines; none if it was not asked, or if no liveness property holds."""
+    """Return the lines that list the fairness each liveness property needs; [] if not computed."""
     lines = []
     for each in outcome.needs or ():
         lines.append(f"{_MARGIN}{visible(each.name)} {_sum(each)}")
@@ -49,7 +49,10 @@ def _said(mark: Mark) -> str:
 
 
 def _became(found: PropertyResult) -> str:
-    """`livelocks, its loop 3 steps away`, `blocks after 1 step`"""
+    """Describe a liveness property's result after fairness was weakened or removed.
+
+    Example: `livelocks, its loop 3 steps away`, `blocks after 1 step`
+    """
     match found.verdict:
         case Verdict.LIVELOCKS:
             assert found.trace is not None and found.trace.loop is not None

@@ -1,4 +1,4 @@
-"""The picture of a finding: its run, and the part of the file that the run breaks."""
+"""Builds the picture of a property's result: its trace, and the source lines that it violates."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ from modelcheck.source import Source
 from modelcheck.text import prose, visible
 
 _AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
-"""A comment, and the end of a `use`."""
+"""Matches what may follow an expression on its line: the end of a `use`, and a comment."""
 
 
 def picture_of_finding(
     model: Model, found: PropertyResult, *, full: bool = False, only: Collection[str] = ()
 ) -> Picture:
-    """Of a finding that has a trace. The options are those of `picture_of`."""
+    """Build the picture of a property result that has a trace; options are as for `picture_of`."""
     assert found.trace is not None
     abstract = abstract_of(model, found.name)
     picture = picture_of(model, found.trace, abstract=abstract, full=full, only=only)

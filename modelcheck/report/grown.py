@@ -1,4 +1,4 @@
-"""What `--grow` has found, in lines below the check's and as JSON."""
+"""Formats the results of `--grow`, which repeats a check with larger sizes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ _MOST_SHOWN = 3
 
 
 def grown_lines(grown: LargerInstances) -> list[str]:
-    """`also holds for Node <= 5, TERM <= 4, crash <= 3`"""
+    """Return the lines that report which larger instances of a check hold or fail.
+
+    Example: `also holds for Node <= 5, TERM <= 4, crash <= 3`
+    """
 
     def shown(sizes: Sizes, sign: str) -> str:
         return ", ".join(f"{name} {sign} {n}" for name, n in zip(grown.names, sizes, strict=True))

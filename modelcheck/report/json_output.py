@@ -47,7 +47,7 @@ SCHEMA = 1
 def document(
     diagnostics: Iterable[Diagnostic], files: Iterable[tuple[str, Iterable[Outcome]]]
 ) -> dict[str, Any]:
-    """Everything that one call of the tool found."""
+    """Build the top-level JSON document, with all diagnostics and check results of one command."""
     return {
         "schema": SCHEMA,
         "diagnostics": [diagnostic(item) for item in diagnostics],
@@ -59,7 +59,7 @@ def document(
 
 
 def diagnostic(item: Diagnostic) -> dict[str, Any]:
-    """A diagnostic; lines and columns count from 1, `end` is exclusive."""
+    """Convert a diagnostic to JSON data; lines and columns count from 1, `end` is exclusive."""
     return {
         "id": item.id,
         "severity": item.severity.value,
@@ -76,6 +76,7 @@ def _label(label: Label) -> dict[str, Any]:
 
 
 def place(span: Span) -> dict[str, Any]:
+    """Convert a source span to JSON data: the file, and line and column of its start and end."""
     line, column = span.source.position(span.start)
     end_line, end_column = span.source.position(span.end)
     return {
@@ -90,7 +91,7 @@ def place(span: Span) -> dict[str, Any]:
 
 
 def check(outcome: Outcome) -> dict[str, Any]:
-    """The result of a check."""
+    """Convert the outcome of a check to JSON data."""
     model, stats = outcome.check.model, outcome.stats
     return {
         "name": outcome.check.name,
@@ -126,14 +127,14 @@ def check(outcome: Outcome) -> dict[str, Any]:
 
 
 def _surprise(model: Model, found: PropertyResult) -> dict[str, Any]:
-    """A violation that was not expected, as the text report heads and places it."""
+    """Convert an unexpected violation to JSON data: its headline, location and notes."""
     told = explained(model, found)
     at = told.at or next((each.span for each in told.marks if each.primary), None)
     return {"headline": told.headline, "place": at and place(at), "notes": list(told.all_notes)}
 
 
 def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:
-    """What a cross-check came to."""
+    """Convert the result of a cross-check to JSON data."""
     if isinstance(compared, Disagreement):
         return {
             "agrees": False, "steps": None, "proofs": [], "open": [], "reason": str(compared),
@@ -148,7 +149,7 @@ def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:
 
 
 def _needs(needs: FairnessNeeded) -> dict[str, Any]:
-    """The marks that a liveness property needs; verdicts where something was decided anew."""
+    """Convert the fairness that a liveness property needs to JSON data."""
     return {
         "property": needs.name,
         "marks": [
@@ -166,7 +167,7 @@ def _needs(needs: FairnessNeeded) -> dict[str, Any]:
 
 
 def _stats(outcome: Outcome) -> dict[str, Any]:
-    """What the search cost; null where the engine does not measure it."""
+    """Convert the cost of a search to JSON data; null for what the engine does not measure."""
     stats, cost = outcome.stats, outcome.stats.measured
     seconds = stats.seconds
     return {
@@ -190,7 +191,7 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
 
 
 def _promises(model: Model) -> int | None:
-    """How many choices fairness is asked for; null where no liveness is judged."""
+    """Return the number of fairness instances; None if no liveness property is checked."""
     if not checks_liveness(model):
         return None
     return sum(each.count for each in promises(model))
@@ -234,7 +235,7 @@ def _listed(_: object, __: object, value: Any) -> Any:
 
 
 def _vacuous(model: Model, found: PropertyResult) -> list[dict[str, Any]]:
-    """The lines that say nothing in this check, or less than it seems, counted from 1."""
+    """List the vacuous lines of a property in this check as JSON data, numbered from 1."""
     prop = next((each for each in model.properties if each.name == found.name), None)
     lines = () if prop is None else lines_of(prop)
     return [
@@ -249,7 +250,7 @@ def _vacuous(model: Model, found: PropertyResult) -> list[dict[str, Any]]:
 
 
 def _treatment(loop_fairness: LoopFairness) -> dict[str, Any]:
-    """How a loop is fair to an instance: exactly one of `taken` and `disabled` is a number."""
+    """Convert a `LoopFairness` to JSON data; exactly one of `taken` and `disabled` is a number."""
     action, how = loop_fairness.action, loop_fairness.how
     assert action.fairness is not None
     binders = [action.binders[position] for position in action.fairness.per]
@@ -264,13 +265,16 @@ def _treatment(loop_fairness: LoopFairness) -> dict[str, Any]:
 
 
 def _operations(model: Model, found: PropertyResult) -> dict[str, Any]:
-    """The history of a violated claim; other findings have none."""
+    """Return the `operations` key for a violated consistency property; {} for other results."""
     line = timeline_of(model, found)
     return {} if line is None else {"operations": timeline.record(line)}
 
 
 def run_of(model: Model, trace: Trace, abstract: Model | None = None) -> list[dict[str, Any]]:
-    """The initial state, then an entry for each step; a step not taken has no state."""
+    """Convert a trace to JSON data: an entry for the initial state, then one for each step.
+
+    The `state` of a step that was not taken is None.
+    """
     entries: list[dict[str, Any]] = [
         {"action": None, "arguments": {}, "process": None, "fault": False}
     ]
@@ -294,7 +298,7 @@ def _step(model: Model, step: Step) -> dict[str, Any]:
 
 
 def _process(model: Model, step: Step) -> str:
-    """`store`, or the member's name: `n1`; of a number with its group, `Slot 1`."""
+    """Name the process of a step: `store`, a member `n1`, or a numbered member `Slot 1`."""
     process = step.process
     if process.member is None:
         return process.owner
@@ -305,7 +309,7 @@ def _process(model: Model, step: Step) -> str:
 
 
 def _grown(grown: LargerInstances) -> dict[str, Any]:
-    """The whole frontier, and the check that fails."""
+    """Convert the results of `--grow` to JSON data: maximal instances, and the failing check."""
     return {
         "holds": [dict(zip(grown.names, each, strict=True)) for each in grown.frontier],
         "fails": grown.failed and check(grown.failed[1]),

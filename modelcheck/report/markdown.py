@@ -24,7 +24,7 @@ TITLE = "# Counterexamples"
 def pages(
     file: str, about: str, outcome: Outcome, findings: Sequence[PropertyResult]
 ) -> dict[str, str]:
-    """By file name: a page on what happened, and the picture of each trace on it."""
+    """Render a check's counterexamples as a Markdown page and SVG pictures, keyed by file name."""
     check, made = outcome.check, dict[str, str]()
     parts = [f"# {plain(file)}: {check.name}"]
     if check.doc:
@@ -68,7 +68,10 @@ def _code(text: str) -> str:
 
 
 def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
-    """The records by folder and file. Each links to its page if it has one, else to its JSON."""
+    """Render the Markdown index of recorded counterexamples, grouped by folder and file.
+
+    Each record is paired with true if it has a page. It links to that page, or else to its JSON.
+    """
     lines = [
         TITLE,
         "",

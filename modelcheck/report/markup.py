@@ -8,23 +8,23 @@ from modelcheck.text import prose, visible, visible_lines
 
 _MARKUP = re.compile(r"[\\`*\[\]<>|&~$#]|(?<![a-z0-9])_|_(?![a-z0-9])")
 _ACTIVE = re.compile(r"[\\`\[<&]|^~")
-"""What can begin HTML, a link, an image, a code fence, or an escape of one of our backticks."""
+"""Matches what can begin HTML, a link, an image or a code fence, or escape one of our backticks."""
 
 
 def plain(text: str) -> str:
-    """One line in which nothing is markup."""
+    """Escape text as one line of Markdown in which no character acts as markup."""
     return _MARKUP.sub(_entity, visible(text))
 
 
 def paragraph(doc: str | None) -> str:
-    """A doc comment as one line. It keeps emphasis and code spans, but no HTML, link or image."""
+    """Convert a doc comment to one Markdown line with emphasis and code, but no HTML or links."""
     pieces = re.split(r"(`[^`]+`)", prose(doc))
     pieces[::2] = [_ACTIVE.sub(_entity, each) for each in pieces[::2]]
     return "".join(pieces)
 
 
 def code_block(text: str, language: str = "") -> str:
-    """A fenced block that nothing in the text can end."""
+    """Wrap text in a Markdown code fence that nothing in the text can close."""
     text = "\n".join(visible_lines(text))
     fence = max(["``", *re.findall("`+", text)], key=len) + "`"
     return f"{fence}{language}\n{text}\n{fence}"

@@ -1,4 +1,4 @@
-"""The matrix of a file: verdicts as a table, the last axis across.
+"""Formats the verdicts of a matrix as a table, with a column for each value of the last axis.
 
     MECHANISM  DETERMINISTIC  SINK = Idempotent   SINK = Transactional  SINK = Plain
     Spark      false          OneEffect fails, 7  Agree fails, 8        OneEffect fails, 7
@@ -22,7 +22,7 @@ _GAP = "  "
 
 
 def table(matrix: Matrix, width: int) -> str:
-    """The verdicts, without a line end."""
+    """Format the verdicts of a matrix as a text table, without a trailing newline."""
     rows, axes = _across(matrix), len(matrix.axes) - 1
     if _natural(rows) > width:
         rows, axes = [[axis.name for axis in matrix.axes] + ["verdict"]], len(matrix.axes)
@@ -31,14 +31,17 @@ def table(matrix: Matrix, width: int) -> str:
 
 
 def markdown(matrix: Matrix) -> str:
-    """The same table as Markdown."""
+    """Format the verdicts of a matrix as a Markdown table."""
     head, *rows = _across(matrix)
     lines = [head, ["---"] * len(head), *rows]
     return "\n".join(f"| {' | '.join(visible(each) for each in line)} |" for line in lines)
 
 
 def result_text(cell: Cell, outcome: Outcome) -> str:
-    """`holds`, `OneEffect fails, 5`, or `unfinished`; marked where the file expects another."""
+    """Return the text of a matrix cell: `holds`, `OneEffect fails, 5`, or `unfinished`.
+
+    `(NOT AS EXPECTED)` is appended if the file expects another result.
+    """
     found = nearest(outcome)
     said = outcome.verdict if found is None else _clause(found)
     surprise = cell.named and outcome.as_expected is False
@@ -46,7 +49,10 @@ def result_text(cell: Cell, outcome: Outcome) -> str:
 
 
 def closing(path: str, matrix: Matrix) -> str:
-    """`streams/exactly_once_matrix: 13 of 30 cells hold`, and how many the file knows."""
+    """Format the last line of a matrix report: how many cells hold and checks are as expected.
+
+    Example: `streams/exactly_once_matrix: 13 of 30 cells hold`
+    """
     total = len(matrix.cells)
     hold = sum(outcome.verdict == "holds" for _, outcome in matrix.cells)
     named = [outcome.as_expected for outcome in matrix.checked]
@@ -74,12 +80,12 @@ def record(matrix: Matrix) -> dict[str, Any]:
 
 
 def at(matrix: Matrix, cell: Cell) -> list[tuple[str, str]]:
-    """The axes with the cell's values."""
+    """Return the (axis name, value) pairs of a matrix cell."""
     return [(axis.name, value) for axis, value in zip(matrix.axes, cell.place, strict=True)]
 
 
 def nearest(outcome: Outcome) -> PropertyResult | None:
-    """The violation with the shortest trace, of those that count if there are any."""
+    """Return the violation with the shortest trace, preferring those that matter to the check."""
     found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
         outcome
     )
@@ -110,7 +116,7 @@ def _across(matrix: Matrix) -> list[list[str]]:
 
 
 def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:
-    """Without what the first columns, at most so many, say again below themselves."""
+    """Blank out values that repeat the row above, in at most the first `most` columns."""
     thin = []
     for above, row in zip([[], [], *rows[1:]], rows, strict=False):
         same = 0

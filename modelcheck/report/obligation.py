@@ -1,4 +1,4 @@
-"""A violated liveness property: since when its goal is pending, and why."""
+"""Explains a violated liveness property: since when its goal is pending, and why it is missed."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from modelcheck.text import visible
 def broken_promise(
     model: Model, prop: Liveness, found: PropertyResult
 ) -> tuple[tuple[Mark, ...], tuple[str, ...]]:
-    """Marks on the obligation and notes about the run."""
+    """Return the source marks and the notes that explain a violated liveness property."""
     owed = _obligation(prop, found)
     notes = []
     bound = ", ".join(f"{name} = {visible(show(t, value))}" for name, t, value in found.binding)
@@ -44,9 +44,9 @@ def _obligation(prop: Liveness, found: PropertyResult) -> Obligation | None:
 
 
 def manner(model: Model, owed: Obligation | None, found: PropertyResult) -> tuple[str, ...]:
-    """How it fails, in sentences: what keeps a run from the goal, or from staying there.
+    """Return notes that explain how a liveness property blocks or livelocks.
 
-    owed  what is broken, if that is known
+    owed  the violated obligation, if it is known
     """
     trace = found.trace
     if found.verdict is Verdict.BLOCKS:
@@ -103,7 +103,7 @@ def _marks(owed: Obligation, found: PropertyResult) -> tuple[Mark, ...]:
 
 
 def _since(owed: Obligation, found: PropertyResult) -> str:
-    """From which state on the goal of a `~>` is owed."""
+    """Describe from which state on the goal of a `~>` is pending."""
     trace = found.trace
     assert owed.premise is not None
     if trace is None:
@@ -124,7 +124,7 @@ def _first_after(premise: Term, trace: Trace, index: int, names: dict[str, Value
 
 
 def _names(owed: Obligation, found: PropertyResult) -> dict[str, Value]:
-    """Those that were chosen, and those that patterns after `where` bind."""
+    """Return the values of an obligation's quantified names, and of names that `where` binds."""
     frame = Frame((), {name: value for name, _, value in found.binding})
     for name, term in (each for binder in owed.binders for each in binder.lets):
         frame.names[name] = Evaluators().of(term)(frame)

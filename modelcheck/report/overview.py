@@ -1,4 +1,4 @@
-"""What a file offers: its protocol, its checks and proofs, what they expect and set."""
+"""Formats the listing of a file's protocol, checks and proofs, with expectations and settings."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ def overview(
     checks: Sequence[tuple[str, Sequence[Expectation], Sequence[tuple[str, str]]]],
     proofs: Sequence[tuple[str, Sequence[str], Sequence[tuple[str, str]]]] = (),
 ) -> str:
-    """A line for the file, and one for each check and each proof.
+    """Format the listing of a specification file, with one line for each check and each proof.
 
-    checks  name, expectations, settings
-    proofs  name, what they hold for any of, settings
+    checks  tuples of name, expectations and settings
+    proofs  tuples of name, the names after `for any`, and settings
     """
     lines = [f"{visible(path)}  {protocol or '(library)'}"]
     rows = [

@@ -1,11 +1,11 @@
-"""What came of a proof, as lines and excerpts.
+"""Formats the result of a proof as text: a summary, counterexamples, and advice on lemmas.
 
     not inductive  Fencing for any Node, MAX  (0.4 s)
                    FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
                    NoLostUpdate by induction: not inductive, 4 queries
 
-A counterexample to induction is two states, of which the first need not be one that
-can be reached: it is shown whole, under `assumed`, and said to be what it is.
+The first state of a counterexample to induction need not be reachable. It is shown in full and
+labelled `assumed`, and a note says whether it can be reached.
 """
 
 from __future__ import annotations
@@ -52,15 +52,15 @@ _NOT_ALIVE = (
 
 
 def report(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
-    """Everything about a proof, verdict first; no line end.
+    """Format the full report of a proof, verdict first, without a trailing newline.
 
-    command  what carries it out again, "" if nothing does
+    command  the command line that repeats the proof; "" if there is none
     """
     return "\n\n".join([findings(proved, command, width), *_advice(proved, width)])
 
 
 def sequel(early: ProofResult, proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
-    """What remains to be said after the `findings` of an early result; "" if nothing."""
+    """Format the rest of a proof's report, after the `findings` of an early result were printed."""
     if any(a.status is not b.status for a, b in zip(early.lines, proved.lines, strict=True)):
         said = "a larger instance has a violation, which no lemma would mend:"
         return f"{said}\n\n{report(proved, command, width)}"
@@ -69,7 +69,7 @@ def sequel(early: ProofResult, proved: ProofResult, command: str = "", width: in
 
 
 def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
-    """The report up to where it turns to missing lemmas."""
+    """Format the first part of a proof's report: summary and counterexamples, without advice."""
     parts = [summary(proved, width)]
     known: list[str] = []
     for each in proved.lines:
@@ -89,7 +89,7 @@ def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
 
 
 def verdict(proved: ProofResult) -> str:
-    """`proved`, `violated`, `not inductive` or `unknown`."""
+    """Return a proof's verdict as text: `proved`, `violated`, `not inductive` or `unknown`."""
     return proved.status.value
 
 
@@ -97,7 +97,7 @@ def verdict(proved: ProofResult) -> str:
 
 
 def summary(proved: ProofResult, width: int = WIDTH) -> str:
-    """The verdict, and a line for each argument."""
+    """Format a proof's verdict and title, followed by the status of each of its lines."""
     head = f"{verdict(proved).ljust(_STANDING_WIDTH)}  {title(proved.proof)}"
     lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
     for each in proved.lines:
@@ -120,7 +120,7 @@ def _hanging(text: str, width: int) -> list[str]:
 
 
 def assumptions(proof: Proof) -> list[str]:
-    """All that a proof takes for granted: ["axiom Large", "limit n < MAX", "crash at most 2"]."""
+    """List the assumptions of a proof: ["axiom Large", "limit n < MAX", "crash at most 2"]."""
     model = proof.model
     found = [f"axiom {each.name}" for each in proof.axioms]
     found += [f"limit {each}" for each in model.limits]
@@ -131,12 +131,12 @@ def assumptions(proof: Proof) -> list[str]:
 
 
 def title(proof: Proof) -> str:
-    """`Fencing for any Node, MAX, with LIMIT = 3`"""
+    """Format a proof's name and scope: `Fencing for any Node, MAX, with LIMIT = 3`."""
     return f"{proof.name} {claim(proof.general, proof.settings)}".rstrip()
 
 
 def claim(general: Sequence[str], settings: Sequence[tuple[str, str]]) -> str:
-    """What a proof is claimed for: `for any Node, MAX, with LIMIT = 3`."""
+    """Format the instances that a proof covers: `for any Node, MAX, with LIMIT = 3`."""
     parts = [f"for any {', '.join(general)}"] if general else []
     values = [each for each in settings if not is_rule(each[0])]
     parts += [f"with {instance(values)}"] if values else []
@@ -144,12 +144,12 @@ def claim(general: Sequence[str], settings: Sequence[tuple[str, str]]) -> str:
 
 
 def instance(sizes: Iterable[tuple[str, str]]) -> str:
-    """`Node = 2, MAX = 3`"""
+    """Format the sizes and parameter values of an instance: `Node = 2, MAX = 3`."""
     return ", ".join(f"{name} = {value}" for name, value in sizes)
 
 
 def argument(of: Argument) -> str:
-    """As the file writes it: `A, B by k-induction 2 using L`."""
+    """Format a line of a proof in source syntax: `A, B by k-induction 2 using L`."""
     if is_about_errors(of):
         return NO_RUNTIME_ERRORS.name
     goals = ", ".join(of.names)
@@ -160,7 +160,7 @@ def argument(of: Argument) -> str:
 
 
 def is_about_errors(of: Argument) -> bool:
-    """Whether it is the implicit line of a proof, which excludes runtime errors."""
+    """Return true for the implicit last line of a proof, which excludes runtime errors."""
     return NO_RUNTIME_ERRORS in of.goals
 
 
@@ -179,9 +179,9 @@ def counterexample(
     width: int = WIDTH,
     known: Sequence[str] = (),
 ) -> str:
-    """The run or the two states, what is false in the last of them, and where that leads.
+    """Format a proof's counterexample: its trace, then the source excerpt of what fails.
 
-    known  invariants that arguments before have proved
+    known  the invariants that earlier lines of the proof have proved
     """
     run = run_of(met)
     trace = met.trace if run is None else run
@@ -191,7 +191,7 @@ def counterexample(
 
 
 def run_of(met: Counterexample) -> Trace | None:
-    """A run from an initial state that shows it; None if only states that were assumed do."""
+    """Return a counterexample's trace from an initial state; None if no such trace is known."""
     if met.witness is not None:
         return met.witness
     return met.trace if met.initial else None
@@ -226,12 +226,12 @@ def _excerpt(
 
 
 def rejected_headline(of: RejectedInstance) -> str:
-    """The problem of an instance in which a variable has no valid initial value."""
+    """Return the headline for a proof instance in which a variable has no valid initial value."""
     return f"the initial value of `{of.variable.full_name}` is undefined or outside its type"
 
 
 def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
-    """The excerpt for such an instance; no line end."""
+    """Format the error for a proof instance in which a variable has no valid initial value."""
     footers = [
         ("note", f"the instance is {instance(of.instance)}"),
         ("help", "widen the type, or exclude such values of the parameters by an `axiom`"),
@@ -243,7 +243,10 @@ def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
 
 
 def as_found(met: Counterexample) -> PropertyResult:
-    """The counterexample as a search would have found it; not of a rank that fails."""
+    """Convert a proof's counterexample to the `PropertyResult` that a search would have given.
+
+    Not applicable to a failed condition of a ranking function.
+    """
     run = run_of(met)
     trace = met.trace if run is None else run
     if met.found is not None:
@@ -257,7 +260,7 @@ def as_found(met: Counterexample) -> PropertyResult:
 
 
 def _assumed(of: GoalResult, met: Counterexample, known: Sequence[str]) -> str:
-    """What is true in the states before the last."""
+    """Return a note on the invariants that are assumed in the states before the last."""
     own = _invariants(of.argument)
     names = [*own, *(name for name in known if name not in own)]
     # No state follows a runtime error.
@@ -287,7 +290,7 @@ def _reached(met: Counterexample) -> str:
 
 
 def _advice(proved: ProofResult, width: int) -> Iterator[str]:
-    """For each counterexample to induction: where no run was found, and a lemma or two states."""
+    """Yield advice on each counterexample to induction: searched instances, a lemma or a hint."""
     for each in proved.lines:
         met = each.counterexample
         if met is None or each.status is not ProofStatus.NOT_INDUCTIVE:
@@ -320,7 +323,10 @@ def _noted(head: str, notes: Iterable[str], width: int) -> str:
 
 
 def _searched(of: GoalResult) -> Iterator[str]:
-    """`note: searched (Node, MAX) = (1, 1), (2, 1)`"""
+    """Yield notes that list the instances that were searched for a violation.
+
+    Example: `note: searched (Node, MAX) = (1, 1), (2, 1)`
+    """
 
     def together(words: Sequence[str]) -> str:
         return words[0] if len(words) == 1 else f"({', '.join(words)})"
@@ -367,7 +373,7 @@ def _beside(model: Model, assumed: State, reachable: State, width: int) -> list[
 
 
 def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
-    """Which queries had no answer, and why."""
+    """Format the report of an undecided proof line: the unanswered solver queries, and why."""
     notes = [] if of.reason is None else [f"note: {of.reason}"]
     asked = [each for each in of.queries if each.answer == "unknown"]
     notes += [f"note: {query(each)}" for each in asked[:_MOST_OPEN]]
@@ -380,7 +386,10 @@ def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
 
 
 def query(of: QueryResult) -> str:
-    """`NoLostUpdate, line 2, after accept: timeout`"""
+    """Describe a solver query that was not answered, with the reason.
+
+    Example: `NoLostUpdate`, line 2, after accept was not answered: timeout
+    """
     match of.about:
         case RankCondition():
             where = str(of.about)

@@ -1,4 +1,4 @@
-"""A proof and what came of it as plain data; docs/json.md describes it."""
+"""Converts the result of a proof to JSON data; docs/json.md describes it."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from modelcheck.source import Span
 
 
 def record(proved: ProofResult) -> dict[str, Any]:
-    """The proof in the JSON document."""
+    """Convert the result of a proof to its entry in the JSON document."""
     proof = proved.proof
     return {
         "name": proof.name,
@@ -73,7 +73,7 @@ def _query(of: QueryResult) -> dict[str, Any]:
 
 
 def _place(met: Counterexample) -> Span | None:
-    """The place of what fails."""
+    """Return the source location of what fails in a counterexample."""
     if met.failure is not None:
         return met.failure.span
     if met.failed_condition is not None:
@@ -89,7 +89,7 @@ def _rejected(of: RejectedInstance) -> dict[str, Any]:
 
 
 def _counterexample(met: Counterexample) -> dict[str, Any]:
-    """`trace` begins anywhere, `run` in an initial state."""
+    """Convert a counterexample to JSON data; `trace` begins anywhere, `run` in an initial state."""
     at, failure = _place(met), met.failure
     run, suggestion = run_of(met), met.suggestion
     return {

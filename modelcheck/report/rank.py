@@ -1,4 +1,4 @@
-"""A condition of a rank that fails, in words.
+"""Formats a failed condition of a liveness proof by ranking function.
 
 unproved[rank]: draw(c2) raises the rank of Served
   --> ticket_lock.model:52:18
@@ -32,19 +32,19 @@ _MOST_ACTIONS = 6
 
 
 def method(ranking: Ranking) -> str:
-    """As the file writes it: `rank (a, b) while p`."""
+    """Format a proof method with a ranking function in source syntax: `rank (a, b) while p`."""
     spans = (ranking.span, ranking.lasting and ranking.lasting.span)
     texts = (" ".join(span.text.split()) for span in spans if span)
     return "rank " + " while ".join(texts).replace("( ", "(").replace(" )", ")")
 
 
 def place(unmet: FailedCondition) -> Span | None:
-    """Of what is to blame."""
+    """Return the location of the expression that makes a ranking-function condition fail."""
     return (unmet.about and unmet.about.span) or unmet.ranking.span
 
 
 def headline(met: Counterexample, unmet: FailedCondition) -> str:
-    """What goes wrong, a clause."""
+    """Describe a failed condition of a ranking function in one phrase."""
     step = step_name(met.trace.steps[-1]) if met.trace.steps else ""
     rank = f"the rank of {met.name}"
     return {
@@ -61,7 +61,7 @@ def headline(met: Counterexample, unmet: FailedCondition) -> str:
 def explained(
     met: Counterexample, unmet: FailedCondition, notes: Sequence[str], command: str, width: int
 ) -> str:
-    """The excerpt, with `notes` below its own; no line end."""
+    """Format the source excerpt for a failed ranking-function condition, with `notes` added."""
     kind, ranking = unmet.condition.kind, unmet.ranking
     ranks = [_shown(ranking, each) for each in unmet.ranks]
     values = ranks[0] if len(ranks) == 1 else f"{ranks[0]} before the step, {ranks[1]} after it"
@@ -86,7 +86,7 @@ def explained(
 
 
 def fairness(met: Counterexample) -> list[str]:
-    """How the loop of a livelock is fair; nothing of other counterexamples."""
+    """Return lines on why the loop of a proof's livelock is fair; [] for other counterexamples."""
     if met.found is None or met.found.verdict is not Verdict.LIVELOCKS:
         return []
     return fair_loop(
@@ -95,7 +95,7 @@ def fairness(met: Counterexample) -> list[str]:
 
 
 def record(unmet: FailedCondition) -> dict[str, Any]:
-    """As plain data; docs/json.md describes it."""
+    """Convert a failed ranking-function condition to JSON data; see docs/json.md."""
     return {
         "condition": unmet.condition.kind,
         "binding": {name: show(type_, value) for name, type_, value in unmet.binding},
@@ -122,7 +122,7 @@ def _helper(unmet: FailedCondition) -> str:
 
 
 def _fair_steps(met: Counterexample) -> list[str]:
-    """For each fair action why it does not help."""
+    """Return a note for each fair action on why it does not lower the rank."""
     semantics, state = Semantics(met.model), met.trace.states[-1]
     steps = [each for each in semantics.successors(state) if each.enabled]
     notes = []

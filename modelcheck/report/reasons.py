@@ -37,7 +37,7 @@ _WHERE = {
 
 
 def reason_text(reason: Reason | None) -> str:
-    """A lower-case phrase without a full stop; "" for None."""
+    """Describe the reason for a result as a lower-case phrase without a full stop; "" for None."""
     match reason:
         case None:
             return ""
@@ -79,12 +79,12 @@ def reason_text(reason: Reason | None) -> str:
 
 
 def stopped_by(stops: Iterable[Stop]) -> str:
-    """The phrase for a result line: `stopped by states: 1000, depth: 5`."""
+    """Describe the limits that stopped a search: `stopped by states: 1000, depth: 5`."""
     return f"stopped by {', '.join(stop_texts(stops))}"
 
 
 def stop_texts(stops: Iterable[Stop]) -> tuple[str, ...]:
-    """A phrase for each stop: `states: 1000`, `memory: 50M`, `an interruption`."""
+    """Return a phrase for each limit or event that stopped a search, such as `states: 1000`."""
     return tuple(_stop_text(each) for each in stops)
 
 

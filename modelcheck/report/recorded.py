@@ -1,4 +1,4 @@
-"""A recorded counterexample or witness: what a check showed once, as data that can be replayed.
+"""Reads and writes the JSON files of recorded counterexamples and witnesses, for later replay.
 
     {
      "schema": 1, "file": "fencing/tas_epoch", "check": "no_test", ...
@@ -27,14 +27,14 @@ _WIDTH = 100
 
 
 class Unreadable(ValueError):
-    """A text that is no recorded counterexample; the message is a clause that says why."""
+    """Raised for a text that is not a valid recorded counterexample; the message says why."""
 
 
 # --- writing -------------------------------------------------------------------------
 
 
 def write(file: str, about: str, outcome: Outcome, findings: Sequence[PropertyResult]) -> str:
-    """The text of the record of these findings, with a line end."""
+    """Serialize a check's results and traces as the JSON text of a record, with a final newline."""
     check = outcome.check
     document = {
         "schema": SCHEMA,
@@ -80,7 +80,7 @@ def _finding(outcome: Outcome, found: PropertyResult) -> dict[str, Any]:
 
 
 def _laid_out(data: Any, depth: int) -> str:
-    """JSON in which what fits into a line is one, so that a changed step is a changed line."""
+    """Format JSON with each short value on one line, so that a changed step is a changed line."""
     line = json.dumps(data, ensure_ascii=False)
     if len(line) + depth <= _WIDTH or not isinstance(data, dict | list) or not data:
         return line
@@ -95,7 +95,7 @@ def _laid_out(data: Any, depth: int) -> str:
 
 
 def read(text: str) -> Recorded:
-    """The record in a text. Raises Unreadable."""
+    """Parse the JSON text of a recorded counterexample. Raises Unreadable."""
     try:
         data = json.loads(text)
     except (ValueError, RecursionError):

@@ -1,4 +1,4 @@
-"""Diagnostics for wrong calls on valid files."""
+"""Diagnostics for commands that cannot be carried out although the file is valid."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from modelcheck.results.outcome import Outcome
 
 
 def long_chain() -> Diagnostic:
-    """That Python's recursion has reached its limit."""
+    """Build the error for a chain of definitions that exceeds Python's recursion limit."""
     return Diagnostic(
         "too-deep",
         "names stand for other names in a chain that is too long to follow",
@@ -20,9 +20,9 @@ def long_chain() -> Diagnostic:
 
 
 def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = None) -> Diagnostic:
-    """That there is nothing to check in a file.
+    """Build the error for a file that has no checks.
 
-    unset  what a check must set, and whether it is a sort
+    unset  the names that a check must set, each with true if it is a sort
     """
     if library:
         return Diagnostic(
@@ -41,7 +41,7 @@ def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = No
 
 
 def ambiguous_argument(word: str, path: str, *, proof: bool) -> Diagnostic:
-    """That an argument is both a path on disk and the name of a check or proof."""
+    """Build the error for an argument that is both a path and the name of a check or proof."""
     kind = "proof" if proof else "check"
     return Diagnostic(
         "ambiguous-argument",
@@ -51,7 +51,7 @@ def ambiguous_argument(word: str, path: str, *, proof: bool) -> Diagnostic:
 
 
 def no_proofs(path: str) -> Diagnostic:
-    """That there is nothing to prove in a file."""
+    """Build the error for a file that has no proofs."""
     return Diagnostic(
         "no-proofs",
         f"`{path}` has no proofs",
@@ -60,7 +60,7 @@ def no_proofs(path: str) -> Diagnostic:
 
 
 def no_axes(path: str, has_checks: bool) -> Diagnostic:
-    """That a file spans no matrix."""
+    """Build the error for a file that has no axis, or no check, to make a matrix from."""
     if not has_checks:
         return no_checks(path, library=False)
     return Diagnostic(
@@ -71,7 +71,7 @@ def no_axes(path: str, has_checks: bool) -> Diagnostic:
 
 
 def too_many_cells(total: int) -> Diagnostic:
-    """That a matrix is larger than anybody reads."""
+    """Build the error for a matrix that has too many cells."""
     return Diagnostic(
         "axis-values",
         f"the matrix has {total:,} cells",
@@ -80,7 +80,7 @@ def too_many_cells(total: int) -> Diagnostic:
 
 
 def unknown_lanes(outcome: Outcome, only: Sequence[str]) -> list[Diagnostic]:
-    """For each name that is no lane, owner or variable of the check's model, that it is none."""
+    """Return an error for each name in `only` that is not a trace column, group or variable."""
     model = outcome.check.model
     known = lane_names(model)
     for each in model.properties:
@@ -97,6 +97,6 @@ def unknown_lanes(outcome: Outcome, only: Sequence[str]) -> list[Diagnostic]:
 
 
 def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
-    """That no file has a proof of this name."""
+    """Build the error for an unknown proof name, with a hint from the known `names`."""
     help = hint(name, names)
     return Diagnostic("unknown-proof", f"no proof `{name}`", help=(help,) if names else ())

@@ -1,4 +1,4 @@
-"""A simulation as a line, and as plain data.
+"""Formats the result of a simulation as a summary line and as JSON.
 
 sampled 1,000  fenced             nothing violated; 998,204 steps, ...   Node = 2, MAX = 2
 violated       read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
@@ -29,15 +29,15 @@ _NOT_JUDGED = ("liveness", "always possible", "refines")
 
 
 def verdict(sampled: SimulationResult) -> str:
-    """`violated`, or `sampled 1,000`: never that something holds."""
+    """Return the verdict label of a simulation: `violated` or `sampled 1,000`, never `holds`."""
     violated = sampled.outcome.verdict == "violated"
     return "violated" if violated else f"sampled {sampled.runs:,}"
 
 
 def line(sampled: SimulationResult, width: int | None = None) -> str:
-    """What became of the check, and what weakens or qualifies it; no line end.
+    """Format the summary line of a simulation, with its warnings; no trailing newline.
 
-    width  where a line is broken; None: nowhere
+    width  the column at which to wrap; None for no wrapping
     """
     outcome = sampled.outcome
     head = f"{verdict(sampled)}  {outcome.check.name}  {result_text(sampled)}"
@@ -47,7 +47,7 @@ def line(sampled: SimulationResult, width: int | None = None) -> str:
 
 
 def result_text(sampled: SimulationResult) -> str:
-    """What was found, what was left open, and how much was walked."""
+    """Describe the violations, undecided expectations and number of runs of a simulation."""
     outcome = sampled.outcome
     surprise = unexpected(outcome)
     parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]
@@ -59,13 +59,13 @@ def result_text(sampled: SimulationResult) -> str:
 
 
 def walked(sampled: SimulationResult) -> str:
-    """`50 runs, 49,011 steps, at most 1,000 in a run`"""
+    """Describe the extent of a simulation: `50 runs, 49,011 steps, at most 1,000 in a run`."""
     runs, steps = plural(sampled.runs, "run"), plural(sampled.steps, "step")
     return f"{runs}, {steps}, at most {sampled.longest:,} in a run"
 
 
 def met(outcome: Outcome) -> list[str]:
-    """The findings that are settled, and as the check expects them."""
+    """Describe the decided results of a simulation or bounded search, in at most one phrase."""
     about = relevant_results(outcome)
     settled = [f for f in about if f.verdict in VIOLATED]
     settled += [f for f in about if f.verdict is Verdict.HOLDS and is_listed(outcome.check, f.name)]
@@ -76,7 +76,7 @@ def met(outcome: Outcome) -> list[str]:
 
 
 def left_open(outcome: Outcome) -> list[str]:
-    """What the check lists, or `holds` stands for, and was not decided."""
+    """Return a phrase for each expectation that a simulation or bounded search left undecided."""
     told: list[str] = []
     named = {each.name: each for each in outcome.found}
     for expected in wanted(outcome.check.expectations):
@@ -113,7 +113,7 @@ def _undecided(found: PropertyResult) -> str:
 
 
 def origin(sampled: SimulationResult, found: PropertyResult) -> list[str]:
-    """Where a violation was met, and what became of the walk: sentences for a report."""
+    """Return a note on which random run found a violation, and if its trace was shortened."""
     came = sampled.origin(found.name)
     if came is None or found.steps is None:
         return []
@@ -124,11 +124,11 @@ def origin(sampled: SimulationResult, found: PropertyResult) -> list[str]:
 
 
 def record(sampled: SimulationResult) -> dict[str, Any]:
-    """The check in the JSON document; docs/simulate.md describes what is not as in others."""
+    """Return the result of a simulation as JSON data; see docs/simulate.md."""
     outcome = sampled.outcome
     entry = json_output.check(outcome)
     violated = verdict(sampled) == "violated"
-    # Nobody counted these.
+    # A simulation does not count distinct states.
     entry |= {"verdict": "violated" if violated else "sampled", "distinct": None, "depth": None}
     entry.pop("stats", None)
     entry["sample"] = {

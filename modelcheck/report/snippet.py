@@ -1,4 +1,4 @@
-"""A diagnostic as text: headline, place, the user's own lines with marks, notes.
+"""Formats a diagnostic as text: headline, location, underlined source lines, and notes.
 
     error[two-writes]: `store.fence` is written twice in one step
       --> fenced_leader.model:59:3
@@ -31,7 +31,7 @@ _MOST_LINES = 4  # of a span; of a longer one the first and the last line are sh
 
 @frozen
 class Mark:
-    """A label to draw: carets if it is primary, else dashes."""
+    """A source span to underline, with its label: by carets if it is primary, else by dashes."""
 
     span: Span
     text: str = ""
@@ -70,7 +70,7 @@ def excerpt(
     hanging: bool = False,
     width: int = WIDTH,
 ) -> str:
-    """A headline, the marked lines and the footers (`= note: ...`).
+    """Format a message with underlined source lines and footers such as `= note: ...`.
 
     `at`, or else the first mark, names the place. With `hanging` every mark's text stands
     below it, as for values; else the last one of a line stands beside it.
@@ -173,7 +173,7 @@ def _marked(
 
 
 def _cut(line: ShownLine, segments: list[_Segment]) -> tuple[str, list[_Segment]]:
-    """The line, of a very long one what is around the first mark, and the marks moved along."""
+    """Cut a very long line down to the text around its first mark, and shift the marks to match."""
     if line.width <= LONGEST_LINE:
         return "".join(line.pieces), segments
     low = max(0, min((s.start for s in segments), default=0) - _CONTEXT)
@@ -186,14 +186,14 @@ def _cut(line: ShownLine, segments: list[_Segment]) -> tuple[str, list[_Segment]
     moved = []
     for s in segments:
         from_, to = max(s.start, start), min(s.end, high)
-        if from_ >= high:  # a mark beyond the cut: its text is said at the cut
+        if from_ >= high:  # a mark beyond the cut: its text is shown at the cut
             from_, to = high, high + 1
         moved.append(_Segment(from_ + shift, max(to, from_ + 1) + shift, s.sign, s.text))
     return before + text + after, moved
 
 
 def _rows(segments: list[_Segment], hanging: bool) -> list[str]:
-    """The marks, and below them the texts that do not fit beside them."""
+    """Draw the underlines of one source line, and below them the labels that do not fit beside."""
     canvas = _Canvas()
     # Carets are drawn last: where marks overlap, the primary one is seen.
     for segment in sorted(segments, key=lambda s: (s.sign == "^", s.start - s.end)):
@@ -227,14 +227,18 @@ class _Canvas:
         return cells
 
     def put(self, row: int, column: int, text: str) -> None:
+        """Write text at a row and column, overwriting what is there."""
         self._row(row, column + len(text))[column : column + len(text)] = text
 
     def put_if_free(self, row: int, column: int, text: str) -> None:
+        """Write text at a row and column, unless it would overwrite something."""
         if self.free(row, column, len(text)):
             self.put(row, column, text)
 
     def free(self, row: int, column: int, width: int) -> bool:
+        """Return true if `width` cells are blank, starting at a row and column."""
         return all(c == " " for c in self._row(row, column + width)[column : column + width])
 
     def rows(self) -> list[str]:
+        """Return the rows of the canvas as strings, without trailing blanks."""
         return ["".join(cells).rstrip() for cells in self._rows]

@@ -1,10 +1,10 @@
-"""One line for each check: the verdict, the check, what was found, the instance.
+"""Formats the summary line of each check: verdict, name, result and settings.
 
     holds       fenced             1,080 states, depth 15               Node = 2, MAX = 2
     violated    read_before_fence  NoLostUpdate fails after 9 steps, as expected  Node = 2, ...
 
 Lines are printed as checks end. The columns are therefore laid out before the
-first one, from what the file expects; a surprise may stand out of line.
+first one, from what the file expects; an unexpected result may be misaligned.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ _VERDICT_WIDTH = len("unfinished")
 _WIDEST_FINDING = 100
 _AS_EXPECTED = ", as expected"
 _HANG = " " * (_VERDICT_WIDTH + 2)
-_MOST_TOLD = 4  # of what came instead of `holds`, or was left open
+_MOST_TOLD = 4  # violated or undecided properties that a line names
 
 
 @frozen
 class Columns:
-    """Widths of the columns of one file."""
+    """The widths of the name and result columns in the summary lines of one file."""
 
     name: int
     finding: int
@@ -47,7 +47,7 @@ class Columns:
         checks: Iterable[tuple[str, Sequence[Expectation]]],
         reachable: Collection[str] = (),
     ) -> Columns:
-        """Wide enough for checks that come out as expected.
+        """Compute column widths that fit the summary lines if all checks turn out as expected.
 
         reachable  the names of `reachable` properties
         """
@@ -60,7 +60,7 @@ class Columns:
 
 
 def _foreseen(expectations: Sequence[Expectation], reachable: Collection[str]) -> int:
-    """How long the finding of a check will be if it comes out as expected."""
+    """Predict the length of a check's result text if it turns out as expected."""
     expectations = wanted(expectations)
     clauses = [clause for each in expectations if (clause := _clause(each, reachable))]
     counts = len("at least 100 states")
@@ -72,7 +72,7 @@ def _foreseen(expectations: Sequence[Expectation], reachable: Collection[str]) -
 
 
 def _ends_early(expected: Expectation, reachable: Collection[str]) -> bool:
-    """Whether one trace is enough to decide the expectation."""
+    """Return true if one trace is enough to decide the expectation."""
     match expected:
         case ExpectProperty(name, verdict):
             return verdict == "fails" or name in reachable
@@ -81,7 +81,7 @@ def _ends_early(expected: Expectation, reachable: Collection[str]) -> bool:
 
 
 def _clause(expected: Expectation, reachable: Collection[str]) -> str:
-    """What will be said of the expectation, the number of steps being a guess."""
+    """Predict the result text for an expectation that is met, guessing the number of steps."""
     match expected:
         case ExpectProperty(name, "holds") if name in reachable:
             return f"{name} is reached after 4 steps"
@@ -96,9 +96,10 @@ def _clause(expected: Expectation, reachable: Collection[str]) -> str:
 
 
 def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
-    """The line of a check, without a line end.
+    """Format the summary line of a check, without a trailing newline.
 
-    width  where what does not fit goes to lines of its own, below the finding; None: nowhere
+    width  the column at which to wrap, with the settings on lines of their own; None for no
+           wrapping
     """
     head = f"{outcome.verdict.ljust(_VERDICT_WIDTH)}  {outcome.check.name.ljust(columns.name)}"
     finding, instance = (
@@ -114,7 +115,7 @@ def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
 
 
 def result_text(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) -> str:
-    """The finding: counts for a check that holds, else what was violated or left open.
+    """Describe a check's result for its summary line: violations, undecided properties, counts.
 
     flagged      whether an unexpected result begins with `NOT AS EXPECTED`
     with_others  whether violations that do not count for the check are named too
@@ -139,7 +140,7 @@ def result_text(outcome: Outcome, *, flagged: bool = True, with_others: bool = T
 
 
 def result(outcome: Outcome) -> str:
-    """What came out, whatever was expected, in a few words: `holds in 1,080 states`."""
+    """Describe a check's result briefly, ignoring its expectations: `holds in 1,080 states`."""
     found = relevant_results(outcome)
     violated = [each for each in found if each.verdict in VIOLATED]
     if not violated and outcome.verdict == "holds":
@@ -150,7 +151,7 @@ def result(outcome: Outcome) -> str:
 
 
 def unexpected(outcome: Outcome) -> str:
-    """What did not come out, and what came instead; "" if nothing."""
+    """Describe each unmet expectation of a check with the actual result; "" if there is none."""
     unlisted = [
         each for each in unexpected_violations(outcome) if not is_listed(outcome.check, each.name)
     ]
@@ -162,13 +163,13 @@ def unexpected(outcome: Outcome) -> str:
 
 
 def also(outcome: Outcome) -> list[str]:
-    """The clause that names what was violated and does not count, if there is anything."""
+    """Return the phrase `also ...` for violations that do not matter to the check; [] if none."""
     broken = few([finding(each) for each in beside(outcome)])
     return [f"also {', '.join(broken)}"] if broken else []
 
 
 def few(clauses: Sequence[str]) -> list[str]:
-    """The clauses, of many the first ones and how many more there are."""
+    """Shorten a long list of phrases to the first few, followed by `and N more`."""
     if len(clauses) <= _MOST_TOLD:
         return list(clauses)
     kept = _MOST_TOLD - 1
@@ -181,7 +182,7 @@ def _is_told(found: PropertyResult, outcome: Outcome) -> bool:
 
 
 def counts(outcome: Outcome) -> str:
-    """`1,080 states, depth 15`; a search that ended early has seen at least that many."""
+    """Format a search's size: `1,080 states, depth 15`, with `at least` if it ended early."""
     stats = outcome.stats
     states = plural(stats.distinct, "state")
     if outcome.complete:
@@ -194,7 +195,7 @@ def counts(outcome: Outcome) -> str:
 
 
 def remarks(outcome: Outcome, known: Collection[str] = ()) -> list[str]:
-    """What weakens or qualifies the verdict: a line each, to stand below the check's.
+    """Format the warnings of an outcome as `note:` lines, to print below its summary line.
 
     known  the ids of warnings that have been shown already
     """
@@ -206,7 +207,7 @@ def remarks(outcome: Outcome, known: Collection[str] = ()) -> list[str]:
 
 
 def measured(outcome: Outcome) -> list[str]:
-    """What the search cost: a line each, to stand below the check's."""
+    """Format the time and memory statistics of a search, to print below its summary line."""
     stats, cost = outcome.stats, outcome.stats.measured
     lines = [
         f"            {stats.generated:,} generated in {stats.seconds:.2f} s: "
@@ -242,8 +243,9 @@ def measured(outcome: Outcome) -> list[str]:
 
 
 def spent(outcomes: Sequence[Outcome]) -> str:
-    """What all the checks of a file took: `compiled in 1.05 s, searched in 0.42 s`, and what was
-    judged when a search had ended.
+    """Format the total time for a file's checks: `compiled in 1.05 s, searched in 0.42 s`.
+
+    The time to check properties after the searches is added, if there was any.
     """
     costs = [o.stats.measured for o in outcomes if o.stats.measured is not None]
     compiled, checking = (sum(c.compile for c in costs), sum(c.checking for c in costs))
@@ -259,11 +261,11 @@ def closing(
     vacuous: int = 0,
     interrupted: bool = False,
 ) -> str:
-    """The last line of a file: how many of its checks came out as expected.
+    """Format the last line of a file's report: how many of its checks were as expected.
 
-    results      of each check that ran `as_expected`
-    vacuous      how many matters were found that `--vacuity error` does not let pass
-    interrupted  the others were not begun
+    results      `Outcome.as_expected` of each check that ran
+    vacuous      the number of warnings that `--vacuity error` turned into errors
+    interrupted  true if the remaining checks were not started because of an interruption
     """
     met, unmet = results.count(True), results.count(False)
     undecided, missing = results.count(None), total - len(results)

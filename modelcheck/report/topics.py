@@ -1,4 +1,4 @@
-"""The topics of `modelcheck explain`: sections of the pages in docs/, set for a terminal."""
+"""The topics of `modelcheck explain`: sections of the pages in docs/, formatted for a terminal."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from modelcheck.lazy_attrs import frozen
 
 @frozen
 class Topic:
-    """The section `heading` of `page`; `words` are other names for it, between commas."""
+    """A topic of `modelcheck explain`: the section `heading` of the documentation file `page`.
+
+    words  synonyms of the name, separated by commas
+    """
 
     name: str
     heading: str
@@ -77,7 +80,10 @@ _LINK: Final = re.compile(r"\[([^\]]+)\]\(([^)#\s]*)#?([^)\s]*)\)")
 
 
 def find(phrase: str) -> Topic | None:
-    """The topic that the phrase names, or else the longest and first run of its words."""
+    """Look up the help topic for a phrase by its name or a synonym; None if there is none.
+
+    Runs of up to three words of the phrase are tried, the longest and leftmost first.
+    """
     named = {_key(word): each for each in TOPICS for word in (each.name, *each.words.split(","))}
     words = phrase.split()
     runs = (
@@ -89,18 +95,18 @@ def find(phrase: str) -> Topic | None:
 
 
 def _key(words: str) -> str:
-    """The same for `timeout`, `Time-outs` and `time out`."""
+    """Normalize a phrase for lookup, so that `timeout`, `Time-outs` and `time out` are equal."""
     return re.sub(r"[\W_]", "", words.lower()).removesuffix("s")
 
 
 def overview() -> str:
-    """Every topic with its heading."""
+    """Format a list of all help topics, each with its heading."""
     width = max(len(each.name) for each in TOPICS)
     return "\n".join(f"{each.name.ljust(width)}  {each.heading}" for each in TOPICS)
 
 
 def section(topic: Topic, page: str, width: int) -> str:
-    """The topic's part of the Markdown `page`, with prose in lines of `width` columns.
+    """Extract a topic's section from the Markdown `page`, with prose wrapped at `width` columns.
 
     Code is not broken, so that it can be copied. It ends at a heading of the second level.
     """
@@ -124,7 +130,7 @@ def section(topic: Topic, page: str, width: int) -> str:
 
 
 def _link(link: re.Match[str]) -> str:
-    """A link as what to type or to open. That to a shipped protocol has its name as its text."""
+    """Rewrite a Markdown link as text, with the command to type or the file to open."""
     text, file, anchor = link.groups()
     for each in TOPICS:
         if anchor == re.sub(r"[^\w\- ]", "", each.heading).lower().replace(" ", "-"):
@@ -135,7 +141,7 @@ def _link(link: re.Match[str]) -> str:
 
 
 def _prose(text: str, width: int) -> str:
-    """A paragraph or a list. No line ends inside backticks."""
+    """Wrap a paragraph or a list, without breaking lines inside backticks."""
     lines = []
     for item in re.split(r"\n(?=\d+\. |- )", text):
         mark = re.match(r"\d+\. |- |", item)
@@ -149,7 +155,7 @@ def _prose(text: str, width: int) -> str:
 
 
 def _table(text: str, width: int) -> str:
-    """Columns side by side; the last takes the room that is left."""
+    """Format a Markdown table as aligned columns; the last one wraps in the remaining width."""
     head, _, *body = (
         [cell.strip().replace("\\|", "|") for cell in re.split(r"(?<!\\)\|", line)[1:-1]]
         for line in text.splitlines()

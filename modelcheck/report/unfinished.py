@@ -1,4 +1,4 @@
-"""What stands below a check that a limit has stopped: its likely size, and a smaller instance."""
+"""Formats advice for a check that a limit stopped: its estimated size, and a smaller instance."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _LEAST_STATES = 10_000
 
 
 def estimate_of(outcome: Outcome) -> Estimate | None:
-    """Of the whole search, if a limit left the check undecided, and enough was seen."""
+    """Return the size estimate of a search that a limit left undecided; None if too few states."""
     stats = outcome.stats
     if outcome.as_expected is not None or not outcome.limits or stats.distinct < _LEAST_STATES:
         return None
@@ -24,7 +24,10 @@ def estimate_of(outcome: Outcome) -> Estimate | None:
 
 
 def estimate_lines(outcome: Outcome) -> list[str]:
-    """`estimate: about 1,800,000 states in all`"""
+    """Return the line with the estimated size of an unfinished search; [] if there is none.
+
+    Example: `estimate: about 1,800,000 states in all`
+    """
     if (guess := estimate_of(outcome)) is None:
         return []
     states = f"{guess.states(outcome.stats.distinct):,} states in all"
@@ -33,7 +36,7 @@ def estimate_lines(outcome: Outcome) -> list[str]:
 
 
 def smaller_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:
-    """The smaller instances that are worth a look, each with its command."""
+    """Return lines that propose smaller instances of an unfinished check, with their commands."""
     said = []
     if fits := smaller.fits:
         does = "holds" if fits.outcome.verdict == "holds" else "fails as expected"

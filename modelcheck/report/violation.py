@@ -1,4 +1,4 @@
-"""A violation: the property as the user wrote it, with the values its parts had.
+"""Formats a violation: the property's source text, annotated with the values of its operands.
 
 violated[step]: NoLostUpdate, in step 9 of 9
    --> protocols/fencing/fenced_leader.model:101:3
@@ -54,13 +54,13 @@ from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Span
 from modelcheck.text import WIDTH, plural
 
-_LONGEST_VALUE = 40  # a longer one is said in a note
+_LONGEST_VALUE = 40  # a longer value goes into a note
 _MOST_DISABLED = 6
 
 
 @frozen
 class Explanation:
-    """What a violation's excerpt says."""
+    """The content of a violation's source excerpt: headline, location, marks and notes."""
 
     headline: str
     at: Span | None = None
@@ -68,11 +68,11 @@ class Explanation:
     notes: tuple[str, ...] = ()
     hanging: bool = False
     step: Step | None = None
-    """The step in which it happens, if the report is to name it."""
+    """The step in which the violation happens, if the report should name it."""
 
     @property
     def all_notes(self) -> tuple[str, ...]:
-        """The notes, after one that names the step."""
+        """The notes on the violation, preceded by one that names the step, if there is one."""
         if self.step is None:
             return self.notes
         return (f"the step is {step_name(self.step)}", *self.notes)
@@ -89,12 +89,12 @@ def report(
     notes: Sequence[str] = (),
     only: Collection[str] = (),
 ) -> str:
-    """The trace of a finding, if it has one, then what it violates or shows; no line end.
+    """Format a property's result: its trace, if any, then the violation or the witness line.
 
-    command     what shows it again, "" if nothing does
-    with_trace  false if the trace stands above already, since another finding has the same
-    notes       what else is to be said of a violation
-    only        the lanes and variables of the trace to be shown; all if there are none
+    command     the command line that shows it again; "" if there is none
+    with_trace  false if the same trace was already printed for another property
+    notes       further notes on a violation
+    only        the lanes and variables of the trace to show; all if empty
     """
     model = outcome.check.model
     parts = []
@@ -125,7 +125,7 @@ def report(
 
 
 def timeline_of(model: Model, found: PropertyResult) -> Timeline | None:
-    """The history that a violated claim has; None for other findings."""
+    """Return the history of operations for a violated consistency property, otherwise None."""
     if found.trace is None or found.kind not in ("linearizable", "sequentially consistent"):
         return None
     claim = model.property(found.name)
@@ -134,7 +134,7 @@ def timeline_of(model: Model, found: PropertyResult) -> Timeline | None:
 
 
 def by_trace(findings: Sequence[PropertyResult]) -> list[list[PropertyResult]]:
-    """The findings in their order, those that have one trace together."""
+    """Group property results that have the same trace, keeping their order."""
     groups: dict[object, list[PropertyResult]] = {}
     for number, found in enumerate(findings):
         trace = found.trace
@@ -154,7 +154,7 @@ def violation(
     notes: Sequence[str] = (),
     headline: str | None = None,
 ) -> str:
-    """The excerpt of a violation, without its trace; `headline` replaces the usual one."""
+    """Format the source excerpt of a violation, without its trace; `headline` overrides its own."""
     told = explained(model, found)
     footers = [("note", note) for note in told.all_notes]
     if found.reason:
@@ -175,7 +175,7 @@ def violation(
 
 
 def _witness(found: PropertyResult) -> str:
-    """Of a trace that shows no violation: what it is an example of."""
+    """Format the line for a result that is not a violation, such as a `reachable` witness."""
     if found.kind == "reachable" and found.steps is not None:
         return f"reachable: {found.name}, after {plural(found.steps, 'step')}"
     return f"{found.verdict.value}: {found.name}" + (
@@ -184,7 +184,7 @@ def _witness(found: PropertyResult) -> str:
 
 
 def abstract_of(model: Model, name: str) -> Model | None:
-    """The protocol that the property claims to refine; None if it claims something else."""
+    """Return the abstract model of the refinement property `name`; None for other properties."""
     for each in model.properties:
         if isinstance(each, Refinement) and each.name == name:
             return each.abstract
@@ -279,7 +279,7 @@ def _span_of(parts: tuple[Term, ...], otherwise: Span | None) -> Span | None:
 
 
 def event_names(prop: StepProperty, trace: Trace) -> dict[str, Value]:
-    """What the property calls the arguments of the last step."""
+    """Map a step property's parameter names to the arguments of the trace's last step."""
     step = trace.steps[-1]
     for event in prop.events or ():
         if event.action == step.action.name:
@@ -304,7 +304,7 @@ def _with_values(
 
 
 def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation:
-    """The marks and notes that say why a predicate has the value that it has."""
+    """Convert the `Blame` of a predicate into the marks and notes of a source excerpt."""
     marks, notes = [], []
     if why.witnesses:
         notes.append("with " + ", ".join(f"{name} = {value}" for name, value in why.witnesses))
@@ -327,7 +327,7 @@ def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation
     return Explanation(headline, at, tuple(marks), tuple(notes), hanging=True)
 
 
-# --- deadlock and the four errors ----------------------------------------------------
+# --- deadlock and runtime errors -----------------------------------------------------
 
 
 def _deadlock(model: Model, found: PropertyResult) -> Explanation:
@@ -368,7 +368,10 @@ def _failure(found: PropertyResult) -> Explanation:
 
 
 def _after(found: PropertyResult) -> str:
-    """A finding may lack its trace: that was too long, or the search was broken off."""
+    """Say where in the trace a violation is: `after step 3` or `in the initial state`.
+
+    The trace may be missing, if it was too long or the search was aborted.
+    """
     trace = found.trace
     if not (found.steps if trace is None else trace.steps):
         return "in the initial state"

@@ -1,4 +1,4 @@
-"""Why an action cannot be taken in a state, choice by choice, and where it can.
+"""Formats the output of `modelcheck why-not`: why each choice of an action is disabled.
 
 disabled: acquire(n1), acquire(n2)
   --> protocols/fencing/fenced_leader.model:43:8
@@ -42,7 +42,10 @@ _MOST_CHOICES = 3  # that are named in a headline
 
 
 def reasons(action: Action, state: State, tried: Sequence[Attempt], width: int) -> str:
-    """An excerpt for each reason, those that came furthest first, with the choices it stops."""
+    """Format a source excerpt for each reason why an action is disabled, with the choices it stops.
+
+    The attempts that passed the most guards come first.
+    """
     groups: dict[Hashable, list[Attempt]] = {}
     for attempt in tried:
         groups.setdefault(_key(attempt, state), []).append(attempt)
@@ -56,7 +59,7 @@ def reasons(action: Action, state: State, tried: Sequence[Attempt], width: int) 
 
 
 def _key(attempt: Attempt, state: State) -> Hashable:
-    """What attempts have in common that share an excerpt."""
+    """Return the key by which attempts with the same reason are grouped into one excerpt."""
     match attempt.answer:
         case GuardFalse(guard, names):
             span = blame(guard.condition, Frame(state, dict(names))).span
@@ -98,7 +101,7 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
 
 
 def _values(attempt: Attempt, state: State) -> Hashable:
-    """What the parts of a false guard were, to tell choices apart for which they differ."""
+    """Return the operand values of a false guard, to detect choices for which they differ."""
     answer = attempt.answer
     assert isinstance(answer, GuardFalse)
     why = blame(answer.guard.condition, Frame(state, dict(answer.names)))
@@ -112,7 +115,7 @@ def _plain(headline: str, text: str, span: Span | None, width: int) -> str:
 
 
 def _names(action: Action, group: Sequence[Attempt]) -> str:
-    """`acquire(n1), acquire(n2) and 4 more`; arguments that were never chosen are left out."""
+    """List the choices of a group of attempts: `acquire(n1), acquire(n2) and 4 more`."""
     names = [
         call(action.name, action.binders, each.arguments) if each.arguments else action.name
         for each in group
@@ -125,7 +128,7 @@ def _names(action: Action, group: Sequence[Attempt]) -> str:
 
 
 def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, Any]:
-    """An attempt as data, with the arguments that were chosen before it ended."""
+    """Convert an attempt to take an action to JSON data: its arguments, result and location."""
     pairs = zip(action.binders, attempt.arguments, strict=False)
     span = hindrance(attempt, state)[1]
     return {
@@ -140,7 +143,7 @@ def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, 
 
 
 def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
-    """What stops an attempt, in words that do not depend on the state."""
+    """Return what stops an attempt to take an action, without state values, and its location."""
     match attempt.answer:
         case GuardFalse(guard, names):
             why = blame(guard.condition, Frame(state, dict(names)))
@@ -162,7 +165,7 @@ def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
 
 
 def shares(counted: Sequence[tuple[str, int]], total: int, *, everything: bool) -> list[str]:
-    """In how many states each thing stops the action, the commonest first.
+    """Format how many states each reason disables an action in; `counted` has the commonest first.
 
     everything  whether these are all reachable states
     """
@@ -175,6 +178,3 @@ def shares(counted: Sequence[tuple[str, int]], total: int, *, everything: bool) 
     if left:
         lines.append(f"  in {sum(count for _, count in left):,}: something else")
     return lines
-
-
-# --- what is refused -------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""Short clauses: what is expected, and what was found."""
+"""Short phrases for expectations and results, and the selection of the results worth reporting."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from modelcheck.text import plural
 
 
 def expectation(expected: Expectation) -> str:
-    """As the file writes it: `NoLostUpdate fails in 9 steps`."""
+    """Format an expectation in source syntax: `NoLostUpdate fails in 9 steps`."""
     match expected:
         case ExpectHolds():
             return "holds"
@@ -39,12 +39,12 @@ def expectation(expected: Expectation) -> str:
 
 
 def settings(pairs: Iterable[tuple[str, str]]) -> str:
-    """`Node = 2, without fenced, faults crash = 1`"""
+    """Format the settings of a check: `Node = 2, without fenced, faults crash = 1`."""
     return ", ".join(setting_text(*each) for each in pairs)
 
 
 def finding(found: PropertyResult) -> str:
-    """What became of a property: `NoLostUpdate fails after 9 steps`, `deadlock after 3 steps`."""
+    """Describe a property's result in a phrase, such as `NoLostUpdate fails after 9 steps`."""
     if found.verdict is Verdict.UNDECIDED:
         return f"{found.name} is undecided" + (
             f": {reason_text(found.reason)}" if found.reason else ""
@@ -69,25 +69,26 @@ def finding(found: PropertyResult) -> str:
 
 
 def mismatch(expected: Expectation, came: str) -> str:
-    """What was expected beside what came."""
+    """Format an unmet expectation with the actual result: `expected ..., got ...`."""
     return f"expected {expectation(expected)}, got {came}"
 
 
 def relevant_results(outcome: Outcome) -> list[PropertyResult]:
-    """The findings that count, causes first."""
+    """Return the property results that matter to the check's expectations, root causes first."""
     return by_cause(each for each in outcome.found if matters(outcome.check, each.name))
 
 
 def beside(outcome: Outcome) -> list[PropertyResult]:
-    """The violations that were met and do not count, causes first."""
+    """Return the violations that do not matter to the check's expectations, root causes first."""
     found = by_cause(each for each in outcome.found if each.verdict in VIOLATED)
     return [each for each in found if not matters(outcome.check, each.name)]
 
 
 def unexpected_violations(outcome: Outcome) -> list[PropertyResult]:
-    """The violations that explain why a check does not come out; causes first.
+    """Return the violations that explain why a check is not as expected, root causes first.
 
-    If none that counts does, an error may: it cuts off what would come after it.
+    If none of the relevant results explains it, runtime errors are returned: a step with an error
+    is not taken, which hides the states behind it.
     """
     counting = [
         found
@@ -100,9 +101,10 @@ def unexpected_violations(outcome: Outcome) -> list[PropertyResult]:
 
 
 def most_relevant(outcome: Outcome) -> list[PropertyResult]:
-    """The first violation, or else the first example of something reachable.
+    """Return the one result most worth showing, as a list: a violation, or else a witness.
 
-    What the check did not expect comes before what it did, and that before what does not count.
+    Unexpected violations come first, then expected ones, then those that do not matter to the
+    check. Those with a trace are preferred. The list is empty if there is nothing to show.
     """
     found = [*unexpected_violations(outcome), *relevant_results(outcome), *beside(outcome)]
     violated = [each for each in found if each.verdict in VIOLATED]
@@ -112,7 +114,7 @@ def most_relevant(outcome: Outcome) -> list[PropertyResult]:
 
 
 def _is_expected(found: PropertyResult, outcome: Outcome) -> bool:
-    """Whether a violation is one that the check asks for, in the number of steps it asks for."""
+    """Return true if the check expects this violation, with this number of steps."""
     unmet = [expected for expected, _ in outcome.unmet]
     for expected in outcome.check.expectations:
         match expected:

@@ -8,12 +8,12 @@ from modelcheck.results.reasons import NoFormula, Stopped
 
 @frozen
 class Agreement:
-    """Nothing contradicts anything.
+    """The result of a cross-check in which search, bounded search and proofs did not conflict.
 
-    steps   up to which a bounded search went along; -1 if not at all
-    reason  why it did not go further
-    open    what the solver did not know, by name
-    proofs  names of the proofs of which the check is an instance
+    steps   the depth that the bounded search reached; -1 if it checked nothing
+    reason  why the bounded search went no deeper
+    open    the names of the properties that the solver left undecided
+    proofs  the names of the proofs of which the check is an instance
     """
 
     steps: int
@@ -24,7 +24,12 @@ class Agreement:
 
 @frozen
 class Disagreement:
-    """Two say different things of one property, deadlock or error, each in a clause: our bug."""
+    """Two engines' conflicting results for one property, which means a bug in modelcheck.
+
+    name    the property, `deadlock`, or a kind of runtime error
+    search  the result of the search, as a phrase
+    other   the result of the bounded search or the proof, as a phrase
+    """
 
     name: str
     search: str

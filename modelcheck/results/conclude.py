@@ -1,4 +1,4 @@
-"""From findings to an outcome: whatever the engine, in the same words."""
+"""Builds the `Outcome` of a check from its property results, in the same way for all engines."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from modelcheck.results.reasons import Reason, Stopped, Undecided
 
 
 def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
-    """Why what was not found is not known to be absent; None if everything was searched."""
+    """Return the reason why properties without a violation are undecided after a search.
+
+    Returns None if the search was complete.
+    """
     if complete:
         return None
     if limits:
@@ -38,9 +41,9 @@ def conclude(
     limits: tuple[Stop, ...],
     outside: int,
 ) -> Outcome:
-    """The outcome.
+    """Build the outcome of a search: compare its results with the expectations, and add warnings.
 
-    outside  how many states the constraint cut off
+    outside  the number of states that the constraint cut off
     """
     as_expected, unmet = check_expectations(check, found, stats, complete=complete)
     warnings = tuple(_warnings(check.model, found, outside))
@@ -48,10 +51,10 @@ def conclude(
 
 
 def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Outcome:
-    """The outcome of a search that was stopped where it could not end by itself.
+    """Build the outcome of a search that was aborted, from its last progress report.
 
-    so_far  what it had last told; violations have no trace
-    limit   what stopped it
+    so_far  the last progress report; its violations have no trace
+    limit   the limit or event that stopped the search
     """
     reason = why_open(False, (limit,))
     violated = {found.name: found for found in so_far.violated}
@@ -89,7 +92,7 @@ def _warnings(model: Model, found: Sequence[PropertyResult], outside: int) -> li
 
 
 def without_fairness(model: Model) -> list[str]:
-    """The names of the liveness properties if no action is fair; [] if one is."""
+    """Return the names of the model's liveness properties if no action is fair, otherwise []."""
     if any(action.fairness for action in model.actions):
         return []
     return [each.name for each in model.properties if isinstance(each, Liveness)]

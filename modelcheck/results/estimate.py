@@ -1,7 +1,7 @@
-"""How large a search will become, from the sizes of its levels so far.
+"""Estimates the final number of states of a search from the sizes of its levels so far.
 
-A regression on two signs, fitted and scored by `benchmarks/estimate.py`. Nothing is promised: a
-model may change its ways at any depth.
+The estimate is a regression on two features, fitted and scored by `benchmarks/estimate.py`. It is
+no guarantee: the growth of a state space may change at any depth.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from math import exp, log
 from modelcheck.lazy_attrs import frozen
 
 WEIGHTS = (0.19, 0.67, 0.92)
-"""Of the signs. Their sum is the root of the logarithm of the factor."""
+"""Regression weights for `signs`. The weighted sum is the square root of log(`Estimate.factor`)."""
 LEAST_LEVELS = 5
 _LATE_FACTOR, _LATE_PACE = 3, 0.9
 _MOST_EXPONENT = 30
@@ -20,17 +20,20 @@ _MOST_EXPONENT = 30
 
 @frozen
 class Estimate:
-    """Of a whole search.
+    """An estimate of the total number of states that an unfinished search would find.
 
-    factor  how many times the states that it has found so far; at least 1
-    early   its growth has not yet slowed much, so it may become far larger
+    factor  the total divided by the number of states found so far; at least 1
+    early   true if growth has not yet slowed much, so the total may be far larger
     """
 
     factor: float
     early: bool
 
     def states(self, so_far: int) -> int:
-        """To two digits. A count may be too large for a float."""
+        """Return the estimated total, given the states found so far, rounded up to two digits.
+
+        Uses integer arithmetic, because a count may be too large for a float.
+        """
         total = so_far * round(100 * self.factor) // 100
         unit: int = 10 ** max(0, len(str(total)) - 2)
         return -(-total // unit) * unit
@@ -39,11 +42,11 @@ class Estimate:
 def estimate(
     within: Callable[[int], int], levels: int, now: int, weights: Sequence[float] = WEIGHTS
 ) -> Estimate | None:
-    """None while there are too few levels.
+    """Estimate the total size of a breadth-first search; None if too few levels are finished.
 
-    within  how many states the first so many levels have together, from 0 to `levels`
-    levels  how many are finished
-    now     the states found, with those of a level that is not finished
+    within  maps n, from 0 to `levels`, to the number of states in the first n levels
+    levels  the number of finished levels
+    now     the number of states found, including those of an unfinished level
     """
     if levels < LEAST_LEVELS:
         return None
@@ -55,10 +58,10 @@ def estimate(
 
 
 def signs(within: Callable[[int], int], levels: int) -> tuple[float, float, float]:
-    """1; how fast the last levels grew; and the pace, which is below 1 if growth slows.
+    """Return the regression features: the constant 1, the recent growth rate, and the pace.
 
-    The states so far grow like some power of the depth. The pace is that power in the last
-    levels, divided by that in the last half.
+    The number of states grows like some power of the depth. The pace is that exponent in the last
+    levels, divided by the exponent in the last half of the levels. It is below 1 if growth slows.
     """
 
     def size(level: int) -> int:

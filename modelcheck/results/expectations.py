@@ -1,4 +1,4 @@
-"""Whether a check came out as it says it should."""
+"""Compares the results of a search with the expectations (`expect` lines) of its check."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from modelcheck.results.outcome import (
 
 
 def wanted(expectations: Sequence[Expectation]) -> Sequence[Expectation]:
-    """What a check asks for: what it lists, and `holds` too unless it lists a failure."""
+    """Return a check's expectations, plus the implicit `holds` unless a failure is expected."""
     if any(isinstance(each, ExpectHolds) or _is_failure(each) for each in expectations):
         return expectations
     return (*expectations, ExpectHolds())
@@ -37,7 +37,7 @@ def _is_failure(expected: Expectation) -> bool:
 
 
 def is_listed(check: Check, name: str) -> bool:
-    """Whether the check names a property, `deadlock` or an error."""
+    """Return true if an expectation of the check names this property, deadlock or runtime error."""
     return any(
         (isinstance(each, ExpectProperty) and each.name == name)
         or (isinstance(each, ExpectError) and each.kind == name)
@@ -46,15 +46,15 @@ def is_listed(check: Check, name: str) -> bool:
 
 
 def matters(check: Check, name: str) -> bool:
-    """Whether what becomes of a property, `deadlock` or an error decides about the check."""
+    """Return true if the result for a property, deadlock or runtime error can fail the check."""
     return is_listed(check, name) or ExpectHolds() in wanted(check.expectations)
 
 
 def all_decided(check: Check, is_found: Callable[[str], bool]) -> bool:
-    """Whether everything that the check asks for is known although there are more states.
+    """Return true if all expectations of the check are decided, so the search may end early.
 
-    is_found  asked for a property: whether it was seen violated or, of `reachable`, satisfied;
-              and for `deadlock` and the four errors, whether one was seen
+    is_found  given the name of a property, `deadlock` or a runtime error, returns true if a
+              violation was seen; for a `reachable` property, if a witness was seen
     """
     return all(_decided(each, is_found) for each in wanted(check.expectations))
 
@@ -72,9 +72,9 @@ def _decided(expected: Expectation, is_found: Callable[[str], bool]) -> bool:
 
 
 def foresees(check: Check, name: str, steps: int) -> bool:
-    """Whether it is no surprise that a property, `deadlock` or an error is violated in these steps.
+    """Return true if a violation of `name` after `steps` steps is expected by the check.
 
-    What does not count is none either.
+    Also true if the result for `name` does not matter to the check.
     """
     for each in check.expectations:
         match each:
@@ -93,9 +93,10 @@ ExpectationResult = tuple[bool | None, tuple[tuple[Expectation, str], ...]]
 def check_expectations(
     check: Check, found: Sequence[PropertyResult], stats: Stats, *, complete: bool
 ) -> ExpectationResult:
-    """Whether the outcome is as expected, None if that is not known.
+    """Compare property results with the check's expectations; return (as expected, unmet).
 
-    Also returns what did not come out, with what came instead; causes first.
+    The first element is None if that is undecided. The second lists each unmet expectation with a
+    description of the actual result, root causes first.
     """
     unmet: list[tuple[int, Expectation, str]] = []
     is_open = False
@@ -114,7 +115,7 @@ def check_expectations(
 def _about(
     expected: Expectation, check: Check, found: Sequence[PropertyResult]
 ) -> Sequence[PropertyResult]:
-    """The findings that an expectation speaks of: of `holds` those that the check does not list."""
+    """Return the results that an expectation refers to; for `holds`, all the unlisted ones."""
     match expected:
         case ExpectHolds():
             return [each for each in found if not is_listed(check, each.name)]
@@ -129,7 +130,7 @@ def _about(
 def _meets(
     expected: Expectation, about: Sequence[PropertyResult], stats: Stats, complete: bool
 ) -> tuple[bool | None, str]:
-    """Whether the expectation came out, None if that is not known; and what came."""
+    """Return whether an expectation is met (None if undecided), and the actual result as text."""
     match expected:
         case ExpectHolds():
             return _all_hold(about)
@@ -157,7 +158,10 @@ def _all_hold(found: Sequence[PropertyResult]) -> tuple[bool | None, str]:
 
 
 def _property(expected: ExpectProperty, found: PropertyResult) -> tuple[bool | None, str]:
-    """`fails` covers the two ways in which a liveness property fails."""
+    """Compare a property's result with its expectation, with the return value of `_meets`.
+
+    An expected `fails` also matches `blocks` and `livelocks`.
+    """
     if found.verdict is Verdict.UNDECIDED:
         return None, result_message(found)
     same = found.verdict.value == expected.verdict
@@ -179,7 +183,10 @@ def _occurs(found: PropertyResult) -> tuple[bool | None, str]:
 
 
 def result_message(found: PropertyResult) -> str:
-    """What came: `P fails in 3 steps`, `P holds`, `no deadlock`, `range after 2 steps`."""
+    """Describe a property's result in a short phrase, for comparison with an expectation.
+
+    Examples: `P fails in 3 steps`, `P holds`, `no deadlock`, `range after 2 steps`.
+    """
     if found.kind == found.name:
         if found.verdict in VIOLATED:
             return f"{found.name} after {_steps(found)}"

@@ -17,10 +17,10 @@ from modelcheck.results.trace import Process
 
 
 class Edge(NamedTuple):
-    """A step that was taken or, with a negative `target`, one that cannot be.
+    """An edge of the state graph: a step, which could not be taken if `target` is negative.
 
-    action  its position in the model
-    fault   1 for a fault, 0 for an action: to be added up
+    action      the index of the action in the model
+    fault       1 for a fault, otherwise 0, so that the faults on a path can be summed
     collective  see `is_collective`
     """
 
@@ -34,7 +34,7 @@ class Edge(NamedTuple):
 
     @property
     def actor(self) -> Process:
-        """Whose step it is, where changes of the process are counted."""
+        """The process that the step is attributed to when context switches are counted."""
         return Process("") if self.collective else self.process
 
 
@@ -43,7 +43,8 @@ NOT_TAKEN = -1
 
 @define(eq=False)
 class Graph:
-    """
+    """An explicit state graph, stored as parallel lists that are indexed by state number.
+
     states  by number; in a graph made from another, several may be equal
     depths  for each state the number of steps of a shortest path to it
     edges   for each state the steps taken from it; empty while it is not expanded
@@ -56,7 +57,7 @@ class Graph:
     inside: list[bool] = Factory(list)
 
     def add(self, state: State, depth: int, *, inside: bool = True) -> int:
-        """The number of a state that was not in the graph."""
+        """Append a state that is not yet in the graph, and return its number."""
         self.states.append(state)
         self.depths.append(depth)
         self.edges.append([])
@@ -64,7 +65,7 @@ class Graph:
         return len(self.states) - 1
 
     def levels(self, last: int) -> list[range]:
-        """The states of each depth from 0 to `last`."""
+        """Return the range of state numbers at each depth from 0 to `last`."""
         starts = [0]
         for number, depth in enumerate(self.depths):
             if depth > last:

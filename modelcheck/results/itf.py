@@ -39,7 +39,7 @@ _EXACT = 2**53
 
 
 def encode(type_: Type, value: Value) -> Any:
-    """The value as plain data for JSON."""
+    """Encode a value of the given type as JSON data in the Informal Trace Format."""
     match type_:
         case Bool():
             return bool(value)
@@ -81,10 +81,11 @@ def encode(type_: Type, value: Value) -> Any:
 
 
 def encode_state(model: Model, state: State) -> dict[str, Any]:
-    """`service.granted` and so on, in the order of the file; of an `each` group a map by member.
+    """Encode a state as a JSON object with one key per variable, such as `service.granted`.
 
-    The steps that bounded faults have taken stand under the faults' names: `faults.crash`.
-    The `proof` variables of a check are left out, unless `with_proof_variables` has computed them.
+    Keys are in file order. A variable of an `each` group is a map by member. The step count of a
+    bounded fault is stored under the fault's name: `faults.crash`. The `proof` variables of a check
+    are left out, unless `with_proof_variables` has computed them.
     """
     encoded: dict[str, Any] = {}
     for variable in model.visible_variables:

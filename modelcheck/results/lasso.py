@@ -1,8 +1,8 @@
-"""A short fair loop within a fair component.
+"""Constructs a short fair loop in a fair strongly connected component, for a livelock's trace.
 
-The loop begins as mere stuttering in the entry state. As long as it is unfair,
-what it starves becomes a demand, and the loop is drawn anew: to the nearest
-state or step that meets an open demand, until all are met, and back.
+The loop begins as stuttering in the entry state. While it is unfair, an action instance that it
+starves becomes a demand, and the loop is rebuilt: it goes to the nearest state or step that meets
+an open demand, until all are met, and then back to the entry state.
 """
 
 from __future__ import annotations
@@ -17,7 +17,11 @@ from modelcheck.results.graph import Edge
 
 @frozen
 class FairInstance:
-    """A fair action, by its position, and the arguments at the positions it is asked for."""
+    """One fairness condition: a fair action with values for the parameters it is fair for.
+
+    action  the index of the action in the model
+    strong  true for strong fairness, false for weak fairness
+    """
 
     action: int
     arguments: tuple[Value, ...]
@@ -25,48 +29,46 @@ class FairInstance:
 
     @property
     def order(self) -> tuple[int, tuple[Value, ...]]:
-        """By action, then by arguments."""
+        """The sort key of the fairness instance: by action, then by arguments."""
         return self.action, self.arguments
 
 
 Taken: TypeAlias = "tuple[Edge, int | None]"
-"""A step, and the number of the instance that takes it."""
+"""An edge, and the number of the fairness instance that it belongs to, or None."""
 
 
 class Fair(Protocol):
-    """A graph with fairness, of which perhaps only a part has been looked at.
-
-    instances  those met so far, by number
-    """
+    """The interface of a state graph with fairness conditions, which may be explored lazily."""
 
     @property
-    def instances(self) -> Sequence[FairInstance]: ...
+    def instances(self) -> Sequence[FairInstance]:
+        """The fairness instances encountered so far, indexed by their numbers."""
 
     def steps(self, state: int) -> Sequence[Taken]:
-        """The steps from a state, the earliest action with the least arguments first."""
+        """Return the steps from a state, ordered by action and then by arguments."""
 
     def enabled_in(self, state: int) -> frozenset[int]:
-        """The instances that are enabled in a state."""
+        """Return the numbers of the fairness instances that are enabled in a state."""
 
 
 Where: TypeAlias = Callable[[int], bool]
-"""Which states are meant."""
+"""A predicate on state numbers, which stands for a set of states."""
 
 
 @frozen(eq=False)
 class Demand:
-    """Met by a visit to one of the states, or by a step of the instance."""
+    """A requirement on a loop: to visit one of `states`, or to take a step of `instance`."""
 
     states: Where | None
     instance: int | None = None
 
     def met_in(self, state: int) -> bool:
-        """Whether a visit meets it."""
+        """Return true if visiting the state satisfies this requirement on the loop."""
         return self.states is not None and self.states(state)
 
 
 def fair_loop(fair: Fair, inside: Where, entry: int, must_visit: Where | None) -> list[Edge]:
-    """The edges of a loop through `entry` that starves nothing; none if it only stutters.
+    """Return the edges of a fair loop through the state `entry`; [] if stuttering there is fair.
 
     inside      the states of a fair component
     must_visit  if given, the loop visits one of these states
@@ -81,14 +83,14 @@ def fair_loop(fair: Fair, inside: Where, entry: int, must_visit: Where | None) -
 
 
 def _demand_of(fair: Fair, instance: int) -> Demand:
-    """What an instance wants: to be taken; a weak one may also be disabled."""
+    """Return the demand of a fairness instance: to be taken or, if it is weak, to be disabled."""
     if fair.instances[instance].strong:
         return Demand(None, instance)
     return Demand(lambda state: instance not in fair.enabled_in(state), instance)
 
 
 def _starved_by(fair: Fair, entry: int, loop: Sequence[Taken]) -> int | None:
-    """The first instance that running round the loop for ever would starve."""
+    """Return the first fairness instance that repeating the loop forever would starve, or None."""
     visited = {entry, *(edge.target for edge, _ in loop)}
     taken = {instance for _, instance in loop}
     enabled = [fair.enabled_in(state) for state in visited]
@@ -116,7 +118,7 @@ def _tour(fair: Fair, inside: Where, entry: int, demands: Sequence[Demand]) -> l
 
 
 def _nearest(fair: Fair, inside: Where, start: int, demands: Iterable[Demand]) -> list[Taken]:
-    """The first shortest way of at least one step that meets one of the demands."""
+    """Return the first shortest path of at least one step that meets one of the demands."""
     instances = {demand.instance for demand in demands} - {None}
     arrived: dict[int, tuple[int, Taken]] = {}
     level = [start]

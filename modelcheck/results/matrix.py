@@ -1,4 +1,4 @@
-"""The matrix of a file: an instance for each combination of what its axes can be."""
+"""The results of a file's matrix: one check for each combination of values of its axes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _WORST_FIRST = (False, None, True)
 
 @frozen
 class Axis:
-    """A parameter that spans the matrix, with its values as the file writes them."""
+    """A parameter that is one dimension of the matrix, with its values as written in the file."""
 
     name: str
     values: tuple[str, ...]
@@ -24,11 +24,11 @@ class Axis:
 
 @frozen
 class Cell:
-    """One combination.
+    """One cell of a matrix: a combination of axis values, and the check to run for it.
 
     place  a value for each axis, in their order
-    check  as the file has it for these values; where it has none, one that expects that all holds
-    named  whether the file has it
+    check  the file's check for these values; if there is none, a check that expects `holds`
+    named  true if the file declares the check
     """
 
     place: tuple[str, ...]
@@ -38,7 +38,7 @@ class Cell:
 
 @frozen
 class Matrix:
-    """What became of the cells.
+    """The outcomes of running a check for each combination of a file's `axis` parameters.
 
     cells   in the order of the axes' values, the last axis changing fastest; without those that
             could not be run
@@ -57,7 +57,10 @@ class Matrix:
         searched: Iterable[tuple[Cell, Outcome]],
         others: Iterable[Outcome] = (),
     ) -> Matrix:
-        """Of several checks for one place, the table gets the first with the worst result."""
+        """Build a matrix from the searched cells and their outcomes.
+
+        If several checks have the same axis values, the first with the worst result gets the cell.
+        """
         by_place: dict[tuple[str, ...], list[tuple[Cell, Outcome]]] = {}
         for cell, outcome in searched:
             by_place.setdefault(cell.place, []).append((cell, outcome))
@@ -75,6 +78,6 @@ class Matrix:
 
     @property
     def common(self) -> tuple[tuple[str, str], ...]:
-        """What is set alike in all cells."""
+        """The (name, value) settings that all cells of the matrix share."""
         names = {axis.name for axis in self.axes}
         return tuple(each for each in self.cells[0][0].check.model.settings if each[0] not in names)

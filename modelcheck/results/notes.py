@@ -6,5 +6,8 @@ from modelcheck.diagnostics import Diagnostic, Severity
 
 
 def note(id: str, headline: str) -> Diagnostic:
-    """A warning for `Outcome.warnings`. Like every id, `id` has a page in `report/explain/`."""
+    """Create a warning for `Outcome.warnings`.
+
+    Like every diagnostic id, `id` must have a page in `report/explain/`.
+    """
     return Diagnostic(id, headline, severity=Severity.WARNING)

@@ -15,7 +15,7 @@ from modelcheck.results.trace import Trace
 
 @frozen(eq=False)
 class Broken:
-    """A broken obligation, and the shortest trace that shows it."""
+    """A violated liveness obligation, with its shortest counterexample trace."""
 
     verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
     steps: int
@@ -24,7 +24,7 @@ class Broken:
     binding: Binding
 
     def length(self) -> tuple[int, int]:
-        """The steps before the loop, then all of them: what is shown is the shortest."""
+        """Return the key for choosing the shortest lasso: (steps before the loop, all steps)."""
         assert self.trace.loop is not None
         return self.trace.loop, self.steps
 
@@ -32,9 +32,10 @@ class Broken:
 def liveness_found(
     each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]
 ) -> PropertyResult:
-    """The finding, when all is known.
+    """Build the result of a liveness property after all its obligations have been checked.
 
-    coverage  what came up of each line, if nothing is broken
+    broken    the violated obligation to report; None if the property holds
+    coverage  the coverage of each line, used if the property holds
     """
     if broken is None:
         return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage)
@@ -47,9 +48,9 @@ def liveness_found(
 def refined_liveness_found(
     each: Refinement, broken: Sequence[tuple[str, Broken]]
 ) -> PropertyResult:
-    """The finding for a refinement whose steps are in order.
+    """Build the result of a refinement whose safety part holds, from its liveness violations.
 
-    broken  what is broken of each liveness property of the abstract model, with its name
+    broken  the name and the violation of each violated liveness property of the abstract model
     """
     if not broken:
         return PropertyResult(each.name, "refines", Verdict.HOLDS)

@@ -1,4 +1,4 @@
-"""What a run found: verdicts, counts, traces. Worded for people by `report`."""
+"""The results of a check as data: verdicts, counts and traces. `report` turns them into text."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from modelcheck.results.trace import LoopFairness, Trace
 
 
 class Verdict(Enum):
-    """Of one property. UNDECIDED is never success."""
+    """The verdict for one property. UNDECIDED never counts as success."""
 
     HOLDS = "holds"
     FAILS = "fails"
@@ -75,23 +75,30 @@ KINDS: dict[type, PropertyKind] = {
     Linearizable: "linearizable",
     SequentiallyConsistent: "sequentially consistent",
 }
-"""Of what is found of a property, by its type."""
+"""The `PropertyResult.kind` for each class of property."""
 
 
 class Vacuity(Enum):
-    """Why a line that holds says nothing, or less than it seems to."""
+    """The reasons why a line of a property can hold vacuously, or has a redundant condition."""
 
     NOTHING_TO_CHOOSE = "nothing to choose"
-    """Its quantifier never had anything to go through."""
+    """The domain of the line's quantifier was always empty."""
     NEVER_TRIGGERED = "never triggered"
-    """Its condition was never true."""
+    """The line's condition was never true."""
     CONDITION_NOT_NEEDED = "condition not needed"
-    """It was true everywhere without its condition: the property is stronger than it is written."""
+    """The line was true everywhere even without its condition, so it could be made stronger."""
 
 
 @frozen
 class Coverage:
-    """Which conditions of a line of a property ever held: see `antecedent`."""
+    """Vacuity data for one line of a property: which of its conditions were ever true.
+
+    The conditions are defined in `analysis/antecedent.py`.
+
+    chosen     the domain of the line's quantifier was non-empty somewhere
+    triggered  the line's condition was true somewhere
+    needed     the line would have been false somewhere without its condition
+    """
 
     chosen: bool
     triggered: bool
@@ -99,7 +106,7 @@ class Coverage:
 
     @property
     def vacuity(self) -> Vacuity | None:
-        """Why it says nothing, None if it says something."""
+        """The reason why the line of the property is vacuous; None if it is not."""
         if not self.chosen:
             return Vacuity.NOTHING_TO_CHOOSE
         if not self.triggered:
@@ -107,7 +114,7 @@ class Coverage:
         return None if self.needed else Vacuity.CONDITION_NOT_NEEDED
 
     def __or__(self, other: Coverage) -> Coverage:
-        """What came up here or there."""
+        """Merge two coverages: a condition is covered if it is covered in either."""
         return Coverage(
             self.chosen or other.chosen,
             self.triggered or other.triggered,
@@ -117,12 +124,12 @@ class Coverage:
 
 @frozen
 class PropertyResult:
-    """What a property's verdict rests on.
+    """The verdict for one property, with its counterexample or witness.
 
     steps    length of the shortest trace, of a lasso without the loop's return; None without one
     part     the violated line, of liveness the obligation; None if there is only one line
     binding  for a liveness obligation under `forall`, the names and values chosen
-    failure  for the four errors
+    failure  the details of a runtime error
     reason   why it is undecided, where a runtime error happened, why a refinement fails, or why
              there is no trace; `modelcheck.reason_text` puts it into words
     """
@@ -137,32 +144,35 @@ class PropertyResult:
     failure: Failure | None = None
     reason: Reason | None = None
     coverage: tuple[Coverage, ...] = ()
-    """What came up of each line, in the order of the file; () if there is nothing to be asked."""
+    """The coverage of each line, in file order; () if there are no conditions to track."""
     loop_fairness: tuple[LoopFairness, ...] = field(default=(), repr=False)
-    """Of a livelock: how its loop is fair; filled in by whoever has checked that it is."""
+    """For a livelock, why its loop is fair; filled in by `diagnose/fair_loop.py`."""
     shortest: bool = True
     """False if a trace with fewer than `steps` steps may exist, as after random runs."""
 
     @property
     def misses_a_goal(self) -> bool:
-        """Whether it is violated because a goal is not reached, which further steps could mend."""
+        """True if the property is violated by not reaching a goal, which more steps could fix."""
         if self.kind in ("reachable", "always possible"):
             return self.verdict in VIOLATED
         return self.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS)
 
     @property
     def triggered(self) -> bool:
-        """False if what the property speaks of never came up in any line: it holds vacuously."""
+        """False if no line of the property was ever triggered, so that it holds vacuously."""
         return not self.coverage or any(line.triggered for line in self.coverage)
 
 
 def by_cause(found: Iterable[PropertyResult]) -> list[PropertyResult]:
-    """The findings, causes before what may follow from them; else in their order."""
+    """Sort property results so that likely root causes come before their consequences.
+
+    The order is: runtime errors, safety properties, deadlock, missed goals. The sort is stable.
+    """
     return sorted(found, key=_cause)
 
 
 def first_cause(found: Iterable[PropertyResult]) -> int:
-    """The place of findings by their first cause: lower for what may be why others come."""
+    """Return the lowest `by_cause` rank among the violated results, as a sort key for the group."""
     return min((_cause(each) for each in found if each.verdict in VIOLATED), default=_SAFETY)
 
 
@@ -181,10 +191,10 @@ def _cause(found: PropertyResult) -> int:
 
 @frozen
 class Mark:
-    """A `fair` mark, and what becomes of a property without it.
+    """One action's `fair` mark, with a liveness property's results when it is weakened or removed.
 
-    weakened  with weak fairness in place of strong; None if the mark is weak
-    dropped   without any; None if it is not asked, since weak fairness is not enough already
+    weakened  the result with weak instead of strong fairness; None if the mark is weak
+    dropped   the result without the mark; None if not checked, because weak fairness already fails
     """
 
     action: str
@@ -194,8 +204,9 @@ class Mark:
 
     @property
     def needed(self) -> Literal["strong", "weak"] | None:
-        """The fairness without which the property fails; None if it needs none, or if a limit
-        left that undecided.
+        """The kind of fairness that the property needs for this action: "strong" or "weak".
+
+        None if it needs none, or if a limit left that undecided.
         """
         if self.weakened is not None and self.weakened.verdict in VIOLATED:
             return "strong"
@@ -205,7 +216,7 @@ class Mark:
 
     @property
     def undecided(self) -> Reason | None:
-        """Why it is not known what becomes of the property; None if it is."""
+        """The reason why the need for this `fair` mark is undecided; None if it is decided."""
         for found in (self.weakened, self.dropped):
             if found is not None and found.verdict is Verdict.UNDECIDED:
                 return found.reason
@@ -214,10 +225,10 @@ class Mark:
 
 @frozen
 class FairnessNeeded:
-    """The fairness that a liveness property, which holds, holds thanks to.
+    """The fairness assumptions that a liveness property needs in order to hold.
 
-    marks        each dropped alone, in the order of the file
-    without_any  what becomes of it without any fairness; None if some mark is needed by itself
+    marks        the effect of removing each `fair` mark alone, in file order
+    without_any  the result without any fairness; None if some mark is needed by itself
     """
 
     name: str
@@ -227,14 +238,16 @@ class FairnessNeeded:
 
 @frozen
 class Machines:
-    """What the machines of a cluster have done since they last began.
+    """Statistics of the machines in a distributed search, since the cluster last started.
 
-    threads  of all together
-    fullest  the name of the one that has least room; it has allocated `bytes` of `allowed`
-    uneven   the most states that one has, divided by its share of all
-    sent     bytes from machine to machine
-    waiting  the share of the time in which a machine has waited for the others
-    starting  seconds to connect, start the workers and compile there; also before a loss
+    threads   the total over all machines
+    fullest   the name of the machine with the least free memory; it has allocated `bytes` of
+              `allowed`
+    uneven    the largest number of states on one machine, divided by its fair share
+    sent      bytes sent between machines
+    waiting   the fraction of the time that a machine has waited for the others
+    starting  seconds to connect, start the workers and compile there, including earlier starts
+              before the loss of a machine
     """
 
     count: int
@@ -252,14 +265,14 @@ class Machines:
 class Measured:
     """Statistics of the native engine, for `--stats`.
 
-    threads   that searched
-    compile   seconds to make the model machine code
-    bits      of a state
-    words     of 64 bits that a state takes
-    bytes     allocated for states and the table of those seen
-    load      the share of the table that is in use
-    stored    states within the constraint, up to a renaming of members
-    checking  seconds to judge the properties of the whole graph, when the search had ended
+    threads   the number of search threads
+    compile   seconds to compile the model to machine code
+    bits      the size of a state in bits
+    words     the size of a state in 64-bit words
+    bytes     memory allocated for states and the table of visited states
+    load      the fraction of that table that is in use
+    stored    the number of states within the constraint, after symmetry reduction
+    checking  seconds to check the properties of the whole graph after the search
     """
 
     threads: int
@@ -271,14 +284,14 @@ class Measured:
     stored: int
     checking: float = 0.0
     estimate: Estimate | None = None
-    """Of the whole search, if it ended early."""
+    """The estimated size of the whole search, if it ended early."""
     machines: Machines | None = None
-    """Of the cluster, if one has taken part."""
+    """Statistics of the cluster, if one took part."""
 
 
 @frozen
 class Stats:
-    """Counts as the language page defines them.
+    """The state counts, depth and duration of a search, as defined in docs/language.md.
 
     depth     number of states on the longest shortest path; 0 if there is no initial state
     enabled   for each action in the order of the file, how many of its instances were enabled
@@ -292,27 +305,30 @@ class Stats:
     measured: Measured | None = field(default=None, eq=False)
     """None if the engine does not measure."""
     at_limits: tuple[int, ...] = ()
-    """In how many expanded states a `limit` holds a step back: any, then each of the model's."""
+    """The number of expanded states in which a `limit` blocks a step: in total, then per limit."""
     cached: bool = field(default=False, eq=False)
-    """Whether the search is an earlier one, from the cache of verdicts."""
+    """True if the result was read from the verdict cache instead of being searched again."""
 
     def per_second(self, count: int) -> int:
-        """In whole numbers: a count may be too large for a float."""
+        """Return `count` divided by the duration of the search in seconds.
+
+        Uses integer arithmetic, because a count may be too large for a float.
+        """
         return count * 10**9 // max(1, round(self.seconds * 1e9))
 
 
 @frozen
 class Outcome:
-    """The result of a check.
+    """The result of a check: a verdict for each property, statistics, and unmet expectations.
 
-    complete  every reachable state was visited and expanded
-    limits    the limits or other events that stopped the search, empty if none
-    found     one for each property of the model, in the order of the file, then deadlock and the
-              four errors
-    as_expected  True, False, or None where something listed is not decided
-    unmet     the expectations that did not come out, with what came instead; among them `holds`,
-              which a check that lists no failure expects too
-    warnings  what qualifies the verdict
+    complete     true if every reachable state was visited and expanded
+    limits       the limits or other events that stopped the search, empty if none
+    found        a result for each property of the model, in file order, then for deadlock and the
+                 four runtime errors
+    as_expected  True, False, or None if an expectation is undecided
+    unmet        the unmet expectations, each with the actual result as text; may include `holds`,
+                 which is implied if a check expects no failure
+    warnings     diagnostics that qualify the verdict
     """
 
     check: Check
@@ -324,19 +340,19 @@ class Outcome:
     unmet: tuple[tuple[Expectation, str], ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
     outside: int = 0
-    """How many states the constraint has cut off."""
+    """The number of states that the constraint cut off."""
     needs: tuple[FairnessNeeded, ...] | None = None
-    """For each liveness property that holds what it needs; None if that was not asked."""
+    """The fairness needed by each liveness property that holds; None if not requested."""
     compared: Agreement | Disagreement | None = None
-    """How it goes with a bounded search and the proofs; None if that was not asked."""
+    """The result of the cross-check with bounded search and proofs; None if not requested."""
     grown: LargerInstances | None = None
-    """What became of larger instances; None if that was not asked."""
+    """The results for larger instances; None if not requested."""
     smaller: SmallerInstances | None = None
-    """What became of smaller instances; None if none was looked for."""
+    """The results for smaller instances; None if none was tried."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "unfinished"]:
-        """Of the check as a whole, whatever was expected."""
+        """The overall verdict of the check, regardless of its expectations."""
         if any(f.verdict in VIOLATED for f in self.found):
             return "violated"
         if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.found):
@@ -345,7 +361,7 @@ class Outcome:
 
     @property
     def stop_reasons(self) -> frozenset[StopReason]:
-        """What stopped the search, or the check of some property after the search."""
+        """The kinds of limit or event that stopped the search or a property check after it."""
         reasons = {stop.reason for stop in self.limits}
         for each in self.found:
             if isinstance(each.reason, Stopped):
@@ -355,7 +371,7 @@ class Outcome:
         return frozenset(reasons)
 
     def __getitem__(self, name: str) -> PropertyResult:
-        """What was found of the property (or error kind) `name`."""
+        """Return the result for the property or kind of error `name`. Raises KeyError."""
         for each in self.found:
             if each.name == name:
                 return each
@@ -367,13 +383,14 @@ Sizes: TypeAlias = tuple[int, ...]
 
 @frozen
 class LargerInstances:
-    """What became of larger instances.
+    """The results of repeating a check with larger sizes (`--grow`).
 
-    names     of the sorts, parameters and faults, in the order of all sizes
-    frontier  the instances that hold and lie below no other such, those with most states first
-    failed    the smallest that fails, with its outcome
-    skipped   those without a verdict, each with an error message or its unfinished outcome
-    left_alone  the number parameters that were not raised
+    names       the sorts, parameters and faults that were raised, in the order of every `Sizes`
+    frontier    the maximal instances that hold, those with the most states first
+    failed      the smallest instance that fails, with its outcome
+    skipped     the instances without a verdict, each with an error message or its unfinished
+                outcome
+    left_alone  the numeric parameters that were not raised
     """
 
     names: tuple[str, ...]
@@ -385,10 +402,10 @@ class LargerInstances:
 
 @frozen
 class Proposal:
-    """A smaller instance that was searched.
+    """A smaller instance of a check that was too large, with the outcome of searching it.
 
-    sizes    those that differ
-    command  that searches it again
+    sizes    the sizes that differ from the original check
+    command  the command line that repeats the search
     """
 
     sizes: dict[str, int]
@@ -398,11 +415,11 @@ class Proposal:
 
 @frozen
 class SmallerInstances:
-    """What became of smaller instances of a check that was too large for its limits.
+    """The results of trying smaller instances of a check that was too large for its limits.
 
-    tried   how many were searched
-    fits    the largest of them that came out as expected
-    failed  the first with a violation that the check does not expect
+    tried   the number of instances searched
+    fits    the largest instance whose result was as expected
+    failed  the first instance with a violation that the check does not expect
     """
 
     tried: int = 0

@@ -26,18 +26,17 @@ _BETWEEN_REPORTS_SECONDS = 0.1
 
 @frozen
 class Snapshot:
-    """Counts of a moment; with several threads not exact.
+    """A progress report: the current counts of a running search, approximate with several threads.
 
-    frontier  states of the level that is being expanded
-    expanded  how many of them have been
-    bytes     for states and the table of those seen; 0 where that is not known
-    violated  what the check does not expect, and was seen in the levels that are done; without
-              traces
-    checking  the property that is judged when the search has ended, None before; `frontier` and
-              `expanded` then count the states that are gone through for it
-    stored    states up to renaming; 0 where that is not known
-    estimate  of the whole search; None if there is none yet
-    machines  of the cluster, once that has taken over
+    frontier  the number of states in the level that is being expanded
+    expanded  how many of those have been expanded
+    bytes     memory for states and the table of visited states; 0 if unknown
+    violated  the unexpected violations in the finished levels, without traces
+    checking  the property that is being checked after the search, None during the search;
+              `frontier` and `expanded` then count the states visited for it
+    stored    the number of states after symmetry reduction; 0 if unknown
+    estimate  the estimated size of the whole search; None if there is none yet
+    machines  statistics of the cluster, once it has taken over
     """
 
     distinct: int
@@ -60,11 +59,11 @@ ends as soon as it can, and what was found by then is its outcome."""
 
 
 NOTHING = Snapshot(0, 0, 0, 0, 0, 0, 0.0)
-"""Before a search begins."""
+"""The progress report before a search begins."""
 
 
 class LatestProgress:
-    """A progress that keeps what it was told last."""
+    """A wrapper around a progress callback that remembers the latest report in `last`."""
 
     def __init__(self, progress: Progress) -> None:
         self._progress, self.last = progress, NOTHING
@@ -75,9 +74,9 @@ class LatestProgress:
 
 
 class Reports:
-    """Calls a progress, and no more often than it wants to be.
+    """A rate limiter for calls to a progress callback.
 
-    ended  it has returned true; then it is not called again
+    ended  true once the callback has asked to stop; it is then not called again
     """
 
     def __init__(self, progress: Progress | None) -> None:
@@ -85,7 +84,7 @@ class Reports:
         self._last = float("-inf")
 
     def report(self, snapshot: Callable[[], Snapshot]) -> bool:
-        """Tell how far it is, if that was not just done; whether the work is to end."""
+        """Call the progress callback unless it was just called; return true if work must stop."""
         now = time.monotonic()
         if now - self._last > _BETWEEN_REPORTS_SECONDS:
             self._last = now
@@ -93,7 +92,7 @@ class Reports:
         return self.ended
 
     def ask(self, snapshot: Callable[[], Snapshot]) -> bool:
-        """The same, however short ago it was done."""
+        """Call the progress callback without rate limiting; return true if work must stop."""
         if self._progress is not None and not self.ended:
             self.ended = bool(self._progress(snapshot()))
         return self.ended
@@ -104,11 +103,11 @@ ANY_VIOLATION = "*"
 
 
 class Watch:
-    """What a search of a check is asked and told between its levels.
+    """Decides between levels whether a search can end early, and adds violations to its progress.
 
-    keep_going  it goes on, even when all that the check lists is decided
-    until       if given, it ends when something was seen that decides each of these, and not when
-                the check's list is decided
+    keep_going  continue even when all expectations of the check are decided
+    until       if given, end when each of these properties is decided, instead of when the
+                expectations are
     """
 
     def __init__(
@@ -134,7 +133,7 @@ class Watch:
 
     @property
     def progress(self) -> Progress | None:
-        """The check's progress, which is also told what is violated."""
+        """The progress callback, wrapped so that its reports list the unexpected violations."""
         return None if self._progress is None else self._tell
 
     def _tell(self, so_far: Snapshot) -> bool:
@@ -143,9 +142,10 @@ class Watch:
         return self._ended
 
     def is_over(self, steps: Callable[[str], int | None]) -> bool:
-        """Whether all that was asked for is known, when a level is done.
+        """Return true if the search can end after the level that it has just finished.
 
-        steps  how far away something was seen that decides a property, `deadlock` or an error
+        steps  given the name of a property, `deadlock` or a runtime error, returns the number of
+               steps to its violation or witness; None if none was seen
         """
         if any(steps(each.kind) is not None for each in self._check.model.inferred):
             return True

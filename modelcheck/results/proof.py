@@ -23,7 +23,7 @@ from modelcheck.results.trace import Trace
 
 
 class ProofStatus(Enum):
-    """Of an argument. Only PROVED is success."""
+    """The verdict for a proof or for one of its lines. Only PROVED is success."""
 
     PROVED = "proved"
     VIOLATED = "violated"
@@ -32,18 +32,18 @@ class ProofStatus(Enum):
     """A state that the goals and lemmas allow, and a step from it that breaks one of them."""
     UNKNOWN = "unknown"
     CONDITIONAL = "conditional"
-    """Of a line only: it went through, but the absence of runtime errors was not proved."""
+    """For a line only: it is proved on the unproved assumption that there are no runtime errors."""
 
 
 @frozen
 class QueryResult:
-    """One question to the solver.
+    """The result of one solver query in a proof.
 
-    about     the states or steps that are asked about
-    name      the goal or lemma that must hold afterwards
-    line      which of its lines, from 0
-    answer    "proved" (no counterexample exists), "counterexample", "unknown"
-    reason    of "unknown": why
+    about   the states or steps that the query covers
+    name    the goal or lemma that must hold afterwards
+    line    the index of its line, from 0
+    answer  "proved" (no counterexample exists), "counterexample" or "unknown"
+    reason  why the answer is "unknown"
     """
 
     about: Subject
@@ -55,7 +55,7 @@ class QueryResult:
 
 
 class Reach(Enum):
-    """Whether the search reaches the first state of a counterexample to induction."""
+    """The reachability of the first state of a counterexample to induction, found by search."""
 
     REACHABLE = "reachable"
     NOT_IN_SCOPE = "not in this scope"
@@ -64,10 +64,10 @@ class Reach(Enum):
 
 @frozen
 class Suggestion:
-    """A lemma that is proved for any size, and helps after a counterexample to induction.
+    """A proved lemma that is suggested to the user to exclude a counterexample to induction.
 
-    text    a `lemma` declaration, as the file would have it
-    proves  whether the argument goes through with it; else it only rules the first state out
+    text    a `lemma` declaration that can be pasted into the file
+    proves  true if the proof line succeeds with it; otherwise it only excludes the first state
     """
 
     text: str
@@ -76,7 +76,7 @@ class Suggestion:
 
 @frozen
 class Counterexample:
-    """To induction, in a finite instance; or a run from an initial state.
+    """A counterexample to a proof in a finite instance: a failed induction step, or a real run.
 
     instance          the sizes and values of what the proof generalises: ("Node", "2")
     model             the closed model that the trace's states belong to
@@ -86,7 +86,7 @@ class Counterexample:
     line              which of its lines, from 0
     reach             whether the first state is reachable in this instance
     witness           then a run to the first state, followed by the trace
-    failed_condition  of a rank: the condition that the trace fails
+    failed_condition  for a ranking function: the condition that the trace fails
     found             of a liveness property that is false, and of a runtime error: the details
     action            of a runtime error in a counterexample to induction: the action that has it
     nearest           where no lemma is suggested: a reachable state that differs least from the
@@ -138,14 +138,14 @@ class Searched:
 
 @frozen
 class GoalResult:
-    """What came of one argument.
+    """The result of one line of a proof, such as `A, B by induction using L`.
 
-    queries          in the order in which they were answered
-    found            of `pdr`: the lemma that it is proved with, as a declaration
-    reason           of UNKNOWN, and of a proof that an axiom has emptied: why, a clause
-    searched         the instances in which no run was found that breaks a goal or a lemma
-    searched_larger  whether that search went on to the largest instances that are tried
-    rejected         of the absence of runtime errors: an initial value that does not fit its type
+    queries          the solver queries, in the order in which they were answered
+    found            for `pdr`: the lemma that it found, as a declaration
+    reason           a message that explains UNKNOWN, or that an axiom makes the proof vacuous
+    searched         the instances in which no run was found that violates a goal or a lemma
+    searched_larger  true if that search went on to the largest instances that are tried
+    rejected         for the absence of runtime errors: an initial value that does not fit its type
     """
 
     argument: Argument
@@ -161,13 +161,13 @@ class GoalResult:
 
 @frozen
 class ProofResult:
-    """What came of a proof.
+    """The result of a whole proof, successful or not, with the result of each of its lines.
 
     goal_results    the results of the written lines
     runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
     alive           the smallest instance in which the axioms hold and a step can be taken; None if
                     none was found, and then the proof is not `proved`
-    stopped         what ended the work early, as a clause: the time was up, or an interruption
+    stopped         what ended the work early, as a message: a timeout, or an interruption
     """
 
     proof: Proof
@@ -198,7 +198,7 @@ class ProofResult:
 
 
 class Interrupted(KeyboardInterrupt):
-    """Ctrl-C during a proof. `proved` is what had come of it by then."""
+    """Raised on Ctrl-C during a proof; `proved` holds the partial result."""
 
     def __init__(self, proved: ProofResult) -> None:
         super().__init__()

@@ -14,7 +14,7 @@ from modelcheck.model.variables import Variable
 
 @frozen
 class BaseCase:
-    """The states that are reached from an initial state in exactly `steps` steps."""
+    """Query subject: the states reached from an initial state in exactly `steps` steps."""
 
     steps: int = 0
 
@@ -26,7 +26,7 @@ class BaseCase:
 
 @frozen
 class BaseStep:
-    """The steps that are taken after exactly `steps` steps from an initial state."""
+    """Query subject: the steps taken after exactly `steps` steps from an initial state."""
 
     steps: int
 
@@ -36,7 +36,7 @@ class BaseStep:
 
 @frozen
 class InductiveStep:
-    """The steps of one action, from the states that the induction hypothesis allows."""
+    """Query subject: the steps of one action from states that satisfy the induction hypothesis."""
 
     action: str
 
@@ -46,7 +46,7 @@ class InductiveStep:
 
 @frozen
 class Consequence:
-    """The states that satisfy the invariants which earlier lines of the proof have proved."""
+    """Query subject: the states that satisfy the invariants proved earlier in the proof."""
 
     def __str__(self) -> str:
         return "what was proved before"
@@ -54,7 +54,7 @@ class Consequence:
 
 @frozen
 class InitialValue:
-    """The constant that a variable starts with, for all values of the open parameters."""
+    """Query subject: a variable's initial value, for all values of the open parameters."""
 
     variable: Variable
 
@@ -64,7 +64,7 @@ class InitialValue:
 
 @frozen
 class RankCondition:
-    """One condition of the proof rule for ranking functions."""
+    """Query subject: one condition of the proof rule for ranking functions."""
 
     condition: Condition
 
@@ -86,7 +86,7 @@ class RankCondition:
 
 @frozen
 class NonVacuity:
-    """An instance in which the axioms hold and a step can be taken from an initial state."""
+    """Query subject: an instance in which the axioms hold and an initial state has a step."""
 
     def __str__(self) -> str:
         return "the axioms hold and a step can be taken"

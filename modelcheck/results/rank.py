@@ -14,13 +14,14 @@ from modelcheck.model.values import Binding, Value
 
 @frozen
 class FailedCondition:
-    """A condition that fails in the last state of a trace, or in its last step.
+    """A condition of a ranking-function proof that fails in a trace's last state or step.
 
-    ranking  as the finite instance has it
-    about    the term that is to blame; None for the rank as a whole
-    ranks    the values of its parts in that state, or before and after that step; None for a part
-             that has no value
-    helper   of "disabled": the fair action that helped before the step, and its arguments
+    ranking  the ranking function in the finite instance
+    about    the expression that is to blame; None for the ranking function as a whole
+    ranks    the values of its components in that state, or before and after that step; None for an
+             undefined component
+    helper   for "disabled": the fair action that lowered the rank before the step, and its
+             arguments
     """
 
     condition: Condition

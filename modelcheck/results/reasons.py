@@ -1,4 +1,4 @@
-"""Why a result is undecided, has no trace, or is what it is, as values.
+"""Typed reasons for a result: why it is undecided, lacks a trace, or where it failed.
 
 Code decides by these values. Only `report/reasons.py` turns them into sentences.
 """
@@ -39,21 +39,21 @@ class Undecided(Enum):
 
 @frozen
 class Stopped:
-    """Limits or an interruption stopped the search, or the check of this property after it."""
+    """Reason for an undecided verdict: limits or an interruption stopped the search or check."""
 
     stops: tuple[Stop, ...]
 
 
 @frozen
 class NeedsOneMachine:
-    """The states of a cluster do not fit into `memory` bytes on this machine."""
+    """Reason for an undecided verdict: a cluster's states do not fit into `memory` bytes here."""
 
     memory: int
 
 
 @frozen
 class NotWithinSteps:
-    """A bounded search found nothing in all runs of up to `steps` steps."""
+    """Reason for an undecided verdict: bounded search found nothing in up to `steps` steps."""
 
     steps: int
 
@@ -75,7 +75,10 @@ class NoFormula:
 
 @frozen
 class NotInRuns:
-    """None of `runs` random runs met it; `is_goal` if it is a `reachable` property."""
+    """Reason for an undecided verdict: `runs` random runs found no violation or witness.
+
+    is_goal  true for a `reachable` property
+    """
 
     runs: int
     is_goal: bool = False
@@ -143,14 +146,14 @@ def in_property(name: str) -> Where:
 
 @frozen
 class NotInitial:
-    """The mapped state is not an initial state of the protocol `abstract`."""
+    """Reason why a refinement fails: the mapped state is not initial in the protocol `abstract`."""
 
     abstract: str
 
 
 @frozen
 class NotAStep:
-    """The mapped step is not a step of the protocol `abstract`."""
+    """Reason why a refinement fails: the mapped step is not a step of the protocol `abstract`."""
 
     abstract: str
 
@@ -164,7 +167,10 @@ class MappedOutside:
 
 @frozen
 class AbstractLiveness:
-    """The liveness property `name` of the abstract protocol blocks, or else livelocks."""
+    """Reason why a refinement fails: the abstract protocol's liveness property is violated.
+
+    blocks  true if the property `name` blocks, false if it livelocks
+    """
 
     name: str
     blocks: bool

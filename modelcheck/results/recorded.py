@@ -9,7 +9,7 @@ from modelcheck.lazy_attrs import frozen
 
 @frozen
 class Entry:
-    """A step, or the initial state.
+    """One entry of a recorded trace: a step with the state after it, or the initial state.
 
     step       as a trace shows it
     action     None for the initial state
@@ -25,7 +25,7 @@ class Entry:
 
 @frozen
 class Run:
-    """What one property's verdict rests on.
+    """The recorded verdict for one property, with its counterexample or witness trace.
 
     trace  empty if it has no trace
     loop   the position in `trace` to which the run returns; None if it is no lasso
@@ -39,21 +39,22 @@ class Run:
 
     @property
     def is_witness(self) -> bool:
-        """Whether it leads to what is `reachable`: nothing else that holds has a trace."""
+        """True if the run is a witness of a `reachable` property, rather than a counterexample."""
         return self.verdict == "holds"
 
     @property
     def text(self) -> str:
-        """`NoLoss fails`, `TwoHolders is reached`"""
+        """A short description of the verdict: `NoLoss fails`, `TwoHolders is reached`."""
         return f"{self.name} {'is reached' if self.is_witness else self.verdict}"
 
 
 @frozen
 class Recorded:
-    """
-    file   as `modelcheck check` finds it
-    about  the first paragraph of the file's own description, "" without one
-    story  what the file says of the check, "" for nothing
+    """The contents of a file written by `modelcheck record`: the saved traces of one check.
+
+    file   the specification's name, as `modelcheck check` accepts it
+    about  the first paragraph of the specification's description, or ""
+    story  the doc comment of the check, or ""
     """
 
     file: str
@@ -64,7 +65,7 @@ class Recorded:
 
 
 def shown(data: Any) -> str:
-    """An encoded value as the language writes it, as far as that can be told without its type."""
+    """Format an ITF-encoded value in the language's syntax, as far as possible without its type."""
     match data:
         case bool():
             return "true" if data else "false"

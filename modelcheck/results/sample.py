@@ -1,4 +1,4 @@
-"""What random runs of a model have shown. Data only."""
+"""The results of a simulation (random runs of a model), as data."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from modelcheck.results.outcome import Outcome
 
 @frozen
 class Origin:
-    """Where a finding was met.
+    """The random run, and the step in it, at which a simulation found a violation.
 
     run    the number of the run, from 0
     steps  how many steps of it led there, before the trace was shortened
@@ -20,20 +20,21 @@ class Origin:
 
 @frozen
 class SimulationResult:
-    """The result of a simulation.
+    """The result of a simulation: the violations found by random runs, and their statistics.
 
-    outcome      its findings never say that something holds, but for `reachable`; it is never
-                 complete, its `distinct` and `depth` are 0: nobody counted
-    seed         of the random numbers
-    wanted       how many runs were asked for; None for as many as the time allows
-    most_steps   where a run ends at the latest
-    runs         that were walked to their end, or to the finding that ended the simulation
-    steps        of all runs together
-    longest      steps of the longest run
-    lost         runs that found no initial state
-    empty        there is no initial state
-    origins      for each violation that has a trace: its name, and where it was met
-    interrupted  somebody had enough
+    outcome      never complete, and only `reachable` properties can hold in it; `distinct` and
+                 `depth` are 0, because they are not counted
+    seed         the seed of the random numbers
+    wanted       the number of runs requested; None for as many as the time allows
+    most_steps   the maximum length of a run
+    runs         the number of runs that reached their end, or the violation that ended the
+                 simulation
+    steps        the total number of steps of all runs
+    longest      the number of steps of the longest run
+    lost         the number of runs that found no initial state
+    empty        true if the model has no initial state
+    origins      for each violation that has a trace: its name, and where it was found
+    interrupted  true if the simulation was interrupted
     """
 
     outcome: Outcome
@@ -49,5 +50,5 @@ class SimulationResult:
     interrupted: bool = False
 
     def origin(self, name: str) -> Origin | None:
-        """Where the violation of `name` was met."""
+        """Return the run and step at which `name` was violated; None if there is no trace."""
         return dict(self.origins).get(name)

@@ -13,7 +13,7 @@ from modelcheck.model.values import State, Value
 
 @frozen
 class Process:
-    """Who acts: an owner, and for an `each` group its member."""
+    """The process that takes a step: a group and, for an `each` group, one of its members."""
 
     owner: str
     member: Value | None = None
@@ -21,7 +21,7 @@ class Process:
 
 @frozen
 class Step:
-    """A transition at a position of a trace.
+    """One step of a trace: an action, its arguments, and the process that takes it.
 
     result  (value,) if the step returned a value from an operation, else ()
     """
@@ -34,7 +34,9 @@ class Step:
 
 @frozen
 class Trace:
-    """`states[0]` is initial; `steps[i]` leads from `states[i]` to `states[i + 1]`.
+    """A run of a model, as a finite sequence of states and steps or as a lasso.
+
+    `states[0]` is initial; `steps[i]` leads from `states[i]` to `states[i + 1]`.
 
     loop    index of the state to which the run returns after the last one (a lasso: the last
             state equals `states[loop]`, or only stutters if `loop` is the last index); None for
@@ -56,25 +58,25 @@ class Trace:
 
 @frozen
 class Taken:
-    """The loop takes the instance: first in step `step` of the trace, counted from 1."""
+    """Evidence that a loop is fair to an action instance: it is taken in step `step`, from 1."""
 
     step: int
 
 
 @frozen
 class Disabled:
-    """The instance is not always enabled: first in the loop not in `states[state]`."""
+    """Evidence that a loop is weakly fair to an action instance: disabled in `states[state]`."""
 
     state: int
 
 
 @frozen
 class LoopFairness:
-    """How a loop is fair to an instance of a fair action that is enabled somewhere on it.
+    """The evidence that a livelock's loop is fair to one action instance that is enabled on it.
 
-    arguments  of those that the fairness is asked for, in the order of the header
-    how        a strongly fair instance is always Taken: to be disabled now and then excuses only
-               that a weakly fair one is not
+    arguments  the values of the parameters that the action is fair for, in declaration order
+    how        always Taken for strong fairness; being disabled at times only satisfies weak
+               fairness
     """
 
     action: Action

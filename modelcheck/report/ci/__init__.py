@@ -1,1 +1,1 @@
-"""Reports for CI services. `cases` says what came out; the other modules each write a format."""
+"""Reports for CI services. `cases` collects the results; each other module writes one format."""

@@ -1,4 +1,4 @@
-"""What came of each check, proof and diagnostic, as plain data that a worker can hand over."""
+"""The results of checks, proofs and diagnostics as plain data, shared by all CI report formats."""
 
 from __future__ import annotations
 
@@ -32,15 +32,15 @@ MOST_IN_A_FLOW = 1000
 
 @frozen
 class Problem:
-    """One thing to point at in a file.
+    """One problem in a CI report, with its source location, for an annotation or a SARIF result.
 
     rule     `violated/NoLostUpdate`, `not-decided`, or the id of a diagnostic
     title    the rule in words
-    at       None if it has no place
-    related  further places: the values of terms, declarations
+    at       the location; None if there is none
+    related  further locations: the values of expressions, declarations
     flow     the steps of the trace, each at its action, then the violation
     diagram  the trace as Mermaid; "" without a trace
-    excerpt  what stands below the diagram: the violated lines with their values
+    excerpt  the text below the diagram: the violated lines with their values
     """
 
     rule: str
@@ -55,7 +55,7 @@ class Problem:
 
 @frozen
 class Case:
-    """A check, a proof, a diagnostic, or the reason why the whole call ended.
+    """One test case of a CI report: a check, a proof, a diagnostic, or a fatal error.
 
     path         of its file; "" if it has none
     description  the result in one line
@@ -74,7 +74,7 @@ class Case:
 
 
 def plain(path: str, name: str, at: Span | None, status: Status, description: str) -> Case:
-    """A case without a trace: its problem, if it has not passed, is what is said of it."""
+    """Build a CI case without a trace; unless it passed, its description is its only problem."""
     if status == "passed":
         return Case(path, name, at, status, description)
     title = "not as expected" if status == "failed" else status
@@ -83,7 +83,7 @@ def plain(path: str, name: str, at: Span | None, status: Status, description: st
 
 
 def of_diagnostic(diagnostic: Diagnostic, status: Status) -> Case:
-    """In the file that it points at. One that points at an option, such as `-D`, has no place."""
+    """Build the CI case for a diagnostic; one about an option such as `-D` has no location."""
     primary, id_ = diagnostic.primary, diagnostic.id
     at = primary.span if primary and os.path.isfile(primary.span.source.path) else None
     lines = [diagnostic.headline, *diagnostic.notes, *(f"help: {h}" for h in diagnostic.help)]
@@ -93,7 +93,10 @@ def of_diagnostic(diagnostic: Diagnostic, status: Status) -> Case:
 
 
 def with_violations(case: Case, outcome: Outcome, command: Callable[[str], str]) -> Case:
-    """With what the outcome violates against expectation. `command` shows a property's trace."""
+    """Add the outcome's unexpected violations, with their traces, to a CI case.
+
+    command  maps a property's name to the command line that shows its trace
+    """
     texts, problems = [], []
     for group in violation.by_trace(words.unexpected_violations(outcome)):
         for found in group:
@@ -106,7 +109,10 @@ def with_violations(case: Case, outcome: Outcome, command: Callable[[str], str])
 
 
 def of_check(path: str, outcome: Outcome, status: Status, told: str) -> Case:
-    """Without its violations. `told` is what the check's line in the log says."""
+    """Build the CI case for a check, without its violations, which `with_violations` adds.
+
+    result_text  the result as the check's line in the log states it
+    """
     check = outcome.check
     clauses = [told, words.settings(check.model.settings), *summary.remarks(outcome)]
     description = "; ".join(each.strip() for each in clauses if each)
@@ -116,7 +122,10 @@ def of_check(path: str, outcome: Outcome, status: Status, told: str) -> Case:
 
 
 def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: str) -> Case:
-    """A counterexample to induction is no run, so it has neither a flow nor a diagram."""
+    """Build the CI case for a proof, with a problem for each counterexample.
+
+    A counterexample to induction is not a run, so it has neither a flow nor a diagram.
+    """
     description = f"{proof.verdict(proved)}: {proof.title(proved.proof)}"
     case = plain(path, proved.proof.name, at, status, description)
     problems = []
@@ -167,18 +176,21 @@ def _violated(case: Case, model: Model, found: PropertyResult, command: str) -> 
 
 
 def _in_file(case: Case, span: Span | None) -> Span | None:
-    """The place, or else that of the check: what a file imports may be in no repository."""
+    """Return `span` if it is in the case's file, or else the case's own location.
+
+    An imported file may lie outside the repository.
+    """
     return span if span is not None and span.source.path == case.path else case.at
 
 
 def _head(action: Action) -> Span | None:
-    """From the name of the action to its last guard."""
+    """Return the span from the action's name to its last guard."""
     head, last = action.span, action.guards[-1].span if action.guards else None
     return head.to(last) if head and last and last.source is head.source else head
 
 
 def _flow(picture: Picture, places: list[Span]) -> Iterator[Label]:
-    """Each step and what it changes; of a long trace the middle is only counted."""
+    """Yield a label for each step and its changes; the middle of a long trace is only counted."""
     kept, before = MOST_IN_A_FLOW // 2 - 1, 0
     for row in picture.rows[1:]:
         if kept < row.number <= picture.last - kept:
@@ -194,6 +206,6 @@ def _flow(picture: Picture, places: list[Span]) -> Iterator[Label]:
 
 
 def path_from(root: Path, path: str) -> Path:
-    """The path from the root of the repository; absolute if the file lies elsewhere."""
+    """Return `path` relative to the repository `root`, or absolute if it lies outside."""
     whole = Path(path).resolve()
     return whole.relative_to(root) if whole.is_relative_to(root) else whole

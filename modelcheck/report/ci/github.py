@@ -1,4 +1,4 @@
-"""For GitHub: annotations as workflow commands, and a summary in Markdown."""
+"""Writes GitHub Actions reports: annotations as workflow commands, and a summary in Markdown."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from modelcheck.report.ci.cases import Case, Problem, Status, path_from
 from modelcheck.text import clipped, plural, visible, visible_lines
 
 MOST_ANNOTATIONS = 10
-"""Of each kind, in one step of a job."""
+"""GitHub's limit on the annotations of each kind in one step of a job."""
 
 COMMENT_BYTES, SUMMARY_BYTES = 65_536, 1 << 20
 
@@ -27,7 +27,10 @@ _MARKS: dict[Status, str] = {
 
 
 def annotate(cases: Sequence[Case], root: Path) -> Iterator[str]:
-    """A line for each problem, failures first, with paths from `root`; then how many are left."""
+    """Yield a GitHub annotation command for each problem, failures first.
+
+    Paths are relative to `root`. Problems beyond GitHub's limit are counted in a final notice.
+    """
     counts = Counter[str]()
     for case in _worst_first(cases):
         kind = "warning" if case.status == "warning" else "error"
@@ -55,14 +58,14 @@ def _annotation(kind: str, problem: Problem, root: Path) -> str:
 
 
 def _escaped(text: str, also: str = "") -> str:
-    """With GitHub's escapes, and ours for the control characters that GitHub has none for."""
+    """Escape text for a workflow command, and make other control characters visible."""
     return visible(re.sub(f"[%\r\n{also}]", lambda sign: f"%{ord(sign[0]):02X}", text))
 
 
 def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
-    """The totals, a section for each case that has not passed, and a table of those that have.
+    """Format the Markdown summary for GitHub: totals, a section per failure, and a table of passes.
 
-    What does not fit into so many bytes of UTF-8 is counted in a last line.
+    Cases that do not fit into `most_bytes` bytes of UTF-8 are counted in a last line.
     """
     cases = _worst_first(cases)
     counts = Counter(each.status for each in cases)
@@ -116,7 +119,7 @@ def _code(text: str) -> str:
 
 
 def _words(text: str) -> str:
-    """One line in which nothing is markup, but for code between backticks."""
+    """Escape text as one line of Markdown, keeping only code spans between backticks."""
     pieces = re.split(r"`([^`]+)`", clipped(visible(text), _LONGEST_LINE))
     pieces = [markup.plain(each) for each in pieces]
     pieces[1::2] = [f"<code>{each}</code>" for each in pieces[1::2]]

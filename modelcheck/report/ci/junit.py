@@ -9,11 +9,11 @@ from modelcheck.report.ci.cases import Case
 from modelcheck.text import visible, visible_lines
 
 _TAGS = {"failed": "failure", "not decided": "error", "error": "error"}
-"""Nothing is `skipped`, which services count as success."""
+"""The XML element for each status. `skipped` is never used: CI services count it as success."""
 
 
 def junit(cases: Sequence[Case]) -> str:
-    """The document, in ASCII. Warnings are left out."""
+    """Format CI cases as a JUnit XML document in ASCII. Warnings are left out."""
     tests = [each for each in cases if each.status != "warning"]
     root = Element("testsuites", _totals(tests), name="modelcheck")
     for path in dict.fromkeys(each.path for each in tests):

@@ -22,10 +22,10 @@ MOST_RESULTS, MOST_RELATED, MOST_BYTES_ZIPPED = 5000, 100, 10_000_000
 
 
 def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
-    """The document, in ASCII, with paths from `root`. Errors come before warnings.
+    """Format CI cases as a SARIF document in ASCII, with paths relative to `root`.
 
-    GitHub takes no result without a place. Such a problem is a notification, and if it is an error
-    the run has not succeeded.
+    Errors come before warnings. GitHub accepts no result without a location, so such a problem
+    becomes a notification; if it is an error, the run is marked as unsuccessful.
     """
     rules: dict[str, Any] = {}
     results, notifications, seen = [], [], Counter[str]()
@@ -58,7 +58,7 @@ def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
 
 
 def _identity(case: Case, problem: Problem, root: Path) -> str:
-    """Made of names, so that an alert stays the same while its file is edited."""
+    """Return a fingerprint made of names only, so that an alert survives edits of its file."""
     names = [path_from(root, case.path).as_posix(), case.name, problem.rule]
     if case.name == problem.rule and problem.at is not None:  # a diagnostic
         names.append(problem.at.text)
@@ -99,5 +99,5 @@ def _message(text: str) -> dict[str, str]:
 
 
 def _escaped(text: str) -> str:
-    """A single brace would begin a placeholder."""
+    """Double the braces in a text, because a single brace begins a SARIF placeholder."""
     return text.replace("{", "{{").replace("}", "}}")

@@ -1,7 +1,7 @@
-"""What each lane of a trace says in each step.
+"""Splits a state into lanes (the columns of a trace), and formats each lane's cell for a step.
 
 A lane is a group, or one member of the `each` groups over one type; channels
-come last. How a lane speaks depends on its variables alone, so that all its
+come last. The format of a lane depends on its variables alone, so that all its
 cells read alike:
 
     short   one variable, or two that are no collections: their values, in the order of the
@@ -11,10 +11,10 @@ cells read alike:
     channel what was sent `+`, delivered `-`, or lost `x` (removed by a fault); of a variable
             that is no set or bag what has changed: `acks[n1]={}`
 
-One special case: a lane whose first variable is a bool called `up`. It says
-`down` when that is false, and nothing, or `up` where nothing else would be
-said, when it is true. A step that takes a short lane down does not list its
-volatile variables: the next `up` step lists them all. What it does list has its name.
+One special case is a lane whose first variable is a bool called `up`. It shows
+`down` when that is false. When it is true, it shows `up` only if the cell would otherwise
+be empty. A step that takes a short lane down does not list its volatile variables: the next `up`
+step lists them all. The values that it does list have their names.
 """
 
 from __future__ import annotations
@@ -40,12 +40,13 @@ Cell: TypeAlias = "tuple[str, ...]"
 
 @frozen
 class Slot:
-    """A variable as one lane sees it; `member` is the position in an `each` group."""
+    """A variable in one column of a trace; `member` is the member's index in an `each` group."""
 
     variable: Variable
     member: int | None = None
 
     def value(self, state: State) -> Value:
+        """Return the value of this variable in a state; in an `each` group, the member's value."""
         value = state[self.variable.position]
         if self.member is None:
             return value
@@ -53,7 +54,7 @@ class Slot:
         return value[self.member]
 
     def named(self, after: State, before: State | None = None) -> str:
-        """`term=3`; given the state before, only what has changed: `log + 4`."""
+        """Format the variable as `term=3`; given the state before, only its change: `log + 4`."""
         name, type_, new = self.variable.name, self.variable.type, self.value(after)
         if before is None:
             return f"{name}={visible(show(type_, new))}"
@@ -62,7 +63,10 @@ class Slot:
 
 @frozen
 class Lane:
-    """A column of a trace; with `spelled` it is never short."""
+    """A column of a trace: the variables of one group, member or channel.
+
+    spelled  always show values with their names, never in the short format
+    """
 
     head: str
     slots: tuple[Slot, ...]
@@ -87,30 +91,30 @@ class Lane:
 
     @property
     def unnamed(self) -> tuple[str, ...]:
-        """The names of the values that its cells show without one."""
+        """The names of the variables whose values this column's cells show without a name."""
         return tuple(s.variable.name for s in self._rest if self._short and not self.channel)
 
     def is_up(self, state: State) -> bool:
-        """False only if it has an `up` that is."""
+        """Return true unless this column has an `up` variable that is false in the state."""
         return self._up is None or bool(self._up.value(state))
 
     def cell(self, before: State | None, after: State, *, fault: bool = False) -> Cell:
-        """What a step has changed, () if nothing; without a state before it, all values."""
+        """Format a step's changes to this column, () if none; all values if `before` is None."""
         return self._whole(after) if before is None else self._change(before, after, fault=fault)
 
     def line(self, before: State | None, after: State, *, fault: bool = False) -> str:
-        """The same in one line, each value with its name."""
+        """Format a step's changes to this column as one line, each value with its name."""
         return ", ".join(evolve(self, spelled=True).cell(before, after, fault=fault))
 
     def at_first(self, states: Sequence[State]) -> str:
-        """The initial values; where they have names, only of what changes in these states."""
+        """Format this column's initial values; named ones only if they change in `states`."""
         if self._short or self.channel:
             return ", ".join(self._whole(states[0]))
         moving = (s for s in self._rest if any(s.value(e) != s.value(states[0]) for e in states))
         return ", ".join(slot.named(states[0]) for slot in moving)
 
     def _whole(self, state: State) -> Cell:
-        """All values, as in step 0."""
+        """Format all values of the lane, as in step 0."""
         if self.channel:
             slots = [s for s in self.slots if s.value(state) != () or not _is_pile(s)]
             named = len(self.slots) > 1
@@ -124,7 +128,7 @@ class Lane:
         return (", ".join(said or ["up"]),)
 
     def _change(self, before: State, after: State, *, fault: bool) -> Cell:
-        """What the step has changed, () if nothing."""
+        """Format what a step has changed in the lane; () if nothing."""
         changed = [slot for slot in self.slots if slot.value(before) != slot.value(after)]
         if not changed:
             return ()
@@ -151,7 +155,7 @@ class Lane:
         return (", ".join(said),)
 
     def _traffic(self, slot: Slot, before: State, after: State, *, fault: bool) -> list[str]:
-        """Arrows for what entered and left a set or bag; for others the changed value."""
+        """List the messages that entered and left a set or bag; for other types, the change."""
         type_ = slot.variable.type
         if not isinstance(type_, Set | Bag):
             return [slot.named(after, before)]
@@ -167,7 +171,7 @@ class Lane:
         ]
 
     def _ambiguous(self, slot: Slot) -> bool:
-        """Whether a message may look like one of another variable of the channel."""
+        """Return true if a message could be mistaken for one in another variable of the channel."""
         others = [s for s in self.slots if s is not slot]
         if not others:
             return False
@@ -204,7 +208,7 @@ def _contents(slot: Slot, value: Value, named: bool) -> str:
 
 
 def _changed(place: str, type_: Type, before: Value, after: Value) -> str:
-    """`term=3`, `log + 4`, of a map `votes[n2]=true`; the place may be ""."""
+    """Format a changed value: `term=3`, `log + 4`, or `votes[n2]=true`; `place` may be ""."""
     if isinstance(type_, Map):
         assert isinstance(before, tuple) and isinstance(after, tuple)
         return ", ".join(
@@ -218,7 +222,11 @@ def _changed(place: str, type_: Type, before: Value, after: Value) -> str:
 
 
 def _difference(type_: Set | Bag | Seq, before: Value, after: Value) -> str:
-    """What was appended; of a set or bag what left and came, if more has stayed. Else ""."""
+    """Format a collection's change as `+` and `-` items; "" if the new value should be shown.
+
+    That is the case if a sequence was not just appended to, or if the changes to a set or bag are
+    at least as many as its elements.
+    """
     assert isinstance(before, tuple) and isinstance(after, tuple)
     if isinstance(type_, Seq):
         signed = [("+", x) for x in after[len(before) :] if after[: len(before)] == before]
@@ -235,7 +243,7 @@ def _difference(type_: Set | Bag | Seq, before: Value, after: Value) -> str:
 
 
 def lanes(model: Model, prefix: str = "") -> tuple[Lane, ...]:
-    """The lanes of a model's states: groups in the order of the file, then channels.
+    """Return the trace columns (lanes) of a model: groups in file order, then channels.
 
     `each` groups over one type share their members' lanes.
     """
@@ -260,9 +268,9 @@ def lanes(model: Model, prefix: str = "") -> tuple[Lane, ...]:
 
 
 def chosen(every: Sequence[Lane], only: Collection[str]) -> tuple[Lane, ...]:
-    """The lanes, and of each the variables, that are named; all if nothing is.
+    """Filter trace columns and their variables by the names in `only`; keep all if it is empty.
 
-    only  `n1`, `Node`, `n1.role`, `Node.role`, `service`, `service.holder`
+    only  names such as `n1`, `Node`, `n1.role`, `Node.role`, `service`, `service.holder`
     """
     if not only:
         return tuple(every)
@@ -275,7 +283,7 @@ def chosen(every: Sequence[Lane], only: Collection[str]) -> tuple[Lane, ...]:
 
 
 def lane_names(model: Model) -> list[str]:
-    """What `chosen` knows in the model's own lanes, each once."""
+    """Return all names by which `chosen` can select a model's trace columns and variables."""
     every = lanes(evolve(model, actions_with_proof_updates=None))  # traces have `proof` variables
     names = (n for lane in every for slot in lane.slots for n in _names(lane, slot))
     return list(dict.fromkeys(names))
@@ -288,7 +296,7 @@ def _names(lane: Lane, slot: Slot) -> tuple[str, ...]:
 
 
 def member_name(group: str, key: Type, member: Value) -> str:
-    """How a member is called: `n1`, `Left`; a number with its group, `Slot 1`."""
+    """Return the display name of a group member: `n1`, `Left`, or for a number `Slot 1`."""
     shown = show(key, member)
     return shown if isinstance(key, Sort | Union) else f"{group} {shown}"
 
@@ -297,7 +305,7 @@ def member_name(group: str, key: Type, member: Value) -> str:
 
 
 def call(name: str, binders: Sequence[Binder], arguments: Sequence[Value]) -> str:
-    """`accept(Write(n1, 1, 1))`, an action with its arguments.
+    """Format an action with its arguments: `accept(Write(n1, 1, 1))`.
 
     A step on which evaluation failed early has only the arguments chosen so far: `accept(n1, ...)`.
     """
@@ -310,5 +318,5 @@ def call(name: str, binders: Sequence[Binder], arguments: Sequence[Value]) -> st
 
 
 def step_name(step: Step) -> str:
-    """The action of a step with its arguments."""
+    """Format a step of a trace as its action's name with the arguments."""
     return call(step.action.name, step.action.binders, step.arguments)

@@ -42,10 +42,10 @@ def table(
     only: Collection[str] = (),
     fairness: Sequence[str] = (),
 ) -> str:
-    """The trace as text, without a line end at its end.
+    """Format a trace as a text table, or as a list if it is too wide; no trailing newline.
 
     start     what the first row is called; if that is no initial state, every lane is shown
-    fairness  how its loop is fair, in clauses
+    fairness  phrases that explain why its loop is fair
     The other options are those of `picture_of`.
     """
     picture = picture_of(model, trace, abstract=abstract, full=full, only=only, most=LONGEST_TRACE)
@@ -72,7 +72,7 @@ def table(
 
 
 def busy_lanes(picture: Picture) -> list[Column]:
-    """Those that change, send or receive; all if there is none."""
+    """Return the lanes that change, send or receive in a trace; all lanes if none does."""
     busy = {name for row in picture.rows[1:] for name in row.cells}
     busy |= {end for m in picture.messages if m.arrives for end in (m.sender, m.receiver) if end}
     return [
@@ -81,12 +81,12 @@ def busy_lanes(picture: Picture) -> list[Column]:
 
 
 def heading(lane: Column) -> Cell:
-    """Its name, and the names of the values that stand below it without one."""
+    """Return the heading lines of a table column: its name, then those of its unnamed values."""
     return (lane.name, *(f"{name}," for name in lane.variables[:-1]), *lane.variables[-1:])
 
 
 def left_out(picture: Picture) -> dict[int, str]:
-    """What is said before a row that follows missing steps, by its number."""
+    """Map the number of each row that follows omitted steps to a note on the omission."""
     pairs = zip(picture.rows, picture.rows[1:], strict=False)
     return {
         b.number: f"... {plural(missing, 'step')} left out; --format json has all of them"
@@ -96,7 +96,7 @@ def left_out(picture: Picture) -> dict[int, str]:
 
 
 def footnotes(picture: Picture, lanes: Sequence[Column], fairness: Sequence[str]) -> Iterator[str]:
-    """What stands below a table of these lanes."""
+    """Yield the notes below a trace table: loop, fairness, hazards, hidden lanes and fields."""
     if picture.loops:
         yield f"loop back to {f'step {picture.loop}' if picture.loop else 'the initial state'}"
     elif picture.loop is not None:
@@ -185,7 +185,7 @@ def _wrapped(cell: Cell, width: int) -> Cell:
 
 
 def _with_arrows(line: str, arrows: Sequence[Message], before: dict[str, int]) -> str:
-    """Each from an `o` before the sender's cell to a tip before the receiver's, behind the text."""
+    """Draw message arrows in the blanks of a table line, from an `o` at the sender to a tip."""
     drawn, ends = list(line), dict[int, str]()
     blanks = [blank.start() for blank in re.finditer(r"(?<= ) (?= )", line)]
     for message in sorted(arrows, key=lambda each: bool(each.late)):

@@ -1,4 +1,4 @@
-"""A history as a time line: a lane for each caller, time from left to right.
+"""Formats a history of operations as a timeline: a row for each caller, time from left to right.
 
     step     1         3              6  7              10
     Writer   [ write(1) -------------------------------- ...
@@ -25,7 +25,7 @@ NO_PLACE = "no place"
 
 
 def time_line(line: Timeline, width: int) -> str:
-    """The time line, or where it does not fit a list; no line end."""
+    """Format a history as a text timeline, or as a list of events if it exceeds `width`."""
     drawn = _drawn(line)
     if max(map(len, drawn)) <= width:
         return "\n".join(drawn)
@@ -33,7 +33,7 @@ def time_line(line: Timeline, width: int) -> str:
 
 
 def why_unplaced(line: Timeline) -> list[str]:
-    """What the operation that cannot be placed might have answered, as notes."""
+    """Return notes on the operation that violates consistency, and on its allowed results."""
     unplaced = line.unplaced
     if unplaced is None:
         return []
@@ -54,7 +54,7 @@ def why_unplaced(line: Timeline) -> list[str]:
 
 
 def record(line: Timeline) -> list[dict[str, Any]]:
-    """The operations as plain data, for `--format json`."""
+    """Convert the operations of a history to JSON data."""
     placed = None if line.unplaced is None else line.unplaced.interval
     return [
         {
@@ -138,7 +138,7 @@ def _drawn(line: Timeline) -> list[str]:
 
 
 def _events(line: Timeline) -> list[tuple[int, int, Interval, bool]]:
-    """Position, step, operation, and whether it is the call; in their order."""
+    """List the events of a history in order, as (position, step, operation, is a call)."""
     found = [(each.begin, each.called, each, True) for each in line.intervals]
     found += [
         (each.end, each.ended, each, False)
@@ -149,7 +149,7 @@ def _events(line: Timeline) -> list[tuple[int, int, Interval, bool]]:
 
 
 def _columns(line: Timeline) -> tuple[dict[int, int], int]:
-    """Where each event is drawn, so that labels and numbers of steps fit; and the right edge."""
+    """Return the column of each event, leaving space for labels and numbers, and the right edge."""
     columns: dict[int, int] = {}
     at = edge = 0
     for position, step, interval, is_call in _events(line):
@@ -164,7 +164,7 @@ def _columns(line: Timeline) -> tuple[dict[int, int], int]:
 
 
 def _steps(line: Timeline, columns: dict[int, int], edge: int) -> str:
-    """The numbers of the steps above the events; of several in one step once."""
+    """Format the row of step numbers above the events, with each number only once."""
     row, last = "", None
     for position, step, _, _ in _events(line):
         if step != last:

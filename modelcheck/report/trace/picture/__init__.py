@@ -1,1 +1,1 @@
-"""A run as a picture: `data` says what is in one, `build` works it out, the others draw it."""
+"""Pictures of a trace: `data` defines their content, `build` computes it, the others draw it."""

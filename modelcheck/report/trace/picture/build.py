@@ -1,4 +1,4 @@
-"""From a trace to the data of its picture. No model says anything about its picture."""
+"""Computes the `Picture` of a trace. Everything is inferred: a model has no drawing annotations."""
 
 from __future__ import annotations
 
@@ -36,12 +36,13 @@ def picture_of(
     only: Collection[str] = (),
     most: int = MOST_STEPS,
 ) -> Picture:
-    """What a run of the model shows, without a finding. Cost: at worst the square of `most`.
+    """Build the `Picture` of a trace, without a verdict. Cost: at worst the square of `most`.
 
     abstract  for a refinement, the model whose states `trace.mapped` holds
-    full      whole states in every row instead of what has changed
-    only      the lanes and variables to be shown, see `chosen`; all if there are none
-    most      of a run with more steps the middle is left out, and only changes are told
+    full      show whole states in every row instead of the changes
+    only      the lanes and variables to show, see `chosen`; all if empty
+    most      if the trace has more steps, its middle is left out, and messages and reads are not
+              analysed
     """
     model, trace = with_proof_variables(model, trace)
     shown = [(lane, trace.states) for lane in chosen(lanes(model), only)]
@@ -115,7 +116,7 @@ def _with_causes(picture: Picture, run: Run) -> Picture:
 
 
 def _fields(model: Model, rows: Sequence[Row]) -> tuple[str, ...]:
-    """The forms with several fields that occur in the rows."""
+    """List the variants with several fields that occur in the rows, with their field names."""
     texts = (text for row in rows for text in (row.text, *row.named.values()))
     occur = {name for text in texts for name in re.findall(r"\b(\w+)\(", text)}
     types = [each.type for each in model.variables]

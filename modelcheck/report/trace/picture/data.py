@@ -1,4 +1,4 @@
-"""What a run tells a picture, as plain data: names, numbers of steps, and values as text.
+"""The content of a trace's picture as plain data: names, step numbers, and values as text.
 
 The table in the terminal, the SVG, the page and Mermaid are drawn from this alone. It is the key
 `picture` of a finding in JSON; docs/pictures.md has the rules by which it is worked out.
@@ -19,7 +19,7 @@ Fate: TypeAlias = Literal["received", "ignored", "lost", "cleared", "in flight"]
 
 @frozen
 class Column:
-    """A lane: an owner, a channel, an owner in the abstract protocol, or a term of the user's.
+    """A lane of a trace's picture: a process, a channel, an abstract process, or an expression.
 
     variables  the names of the values that its cells show without a name
     """
@@ -31,9 +31,10 @@ class Column:
 
 @frozen
 class Reading:
-    """What the updates of a step read of another owner.
+    """A read of another lane's variables by the updates of a step, as shown in a picture.
 
-    outdated  the step that changes it before the reader acts on it, which is in step `used`
+    outdated  for a stale read, the step that changes the value before the reader acts on it
+    used      for a stale read, the step in which the reader acts on it
     """
 
     lane: str
@@ -44,13 +45,13 @@ class Reading:
 
 @frozen
 class Row:
-    """A step; number 0 is the initial state.
+    """One row of a trace's picture: a step and its changes. Row 0 is the initial state.
 
     cells    by lane what has changed, as a column shows it; in row 0 all values
-    named    the same in one line, each value with its name
+    named    the cells as one line each, every value with its name
     budget   of a bounded fault how much is used: "1/2"
-    taken    false for a last step that is one of the four errors
-    actor    the lane on which it stands; of a fault the one that it strikes
+    taken    false for a last step that raises a runtime error
+    actor    the lane that takes the step; for a fault, the lane that it strikes
     epochs   by lane, after the step; a lane without one is left out
     down     the lanes whose `up` is false after the step
     """
@@ -69,7 +70,7 @@ class Row:
 
     @property
     def label(self) -> str:
-        """`crash(n1) [1/2]`"""
+        """The step's text, with the used fault budget or `(not taken)`: `crash(n1) [1/2]`."""
         if not self.taken:
             return f"{self.text} (not taken)"
         return f"{self.text} [{self.budget}]" if self.budget else self.text
@@ -77,10 +78,11 @@ class Row:
 
 @frozen
 class Message:
-    """One way of a message: what several steps receive is there once for each.
+    """A message arrow in a trace's picture; a message received several times has one per receipt.
 
-    sent, ended  steps; what is there at first is sent in step 0, what is in flight has no end
-    late         why it is late, as a clause; None if it is not
+    sent   the step that sends it; 0 if it is in the initial state
+    ended  the step that receives or removes it; None if it is still in flight
+    late   a phrase that explains why it is late; None if it is not
     """
 
     text: str
@@ -93,13 +95,13 @@ class Message:
 
     @property
     def arrives(self) -> bool:
-        """Whether it comes from one lane to another."""
+        """True if the message is delivered from one lane to a different lane."""
         return self.fate in ("received", "ignored") and self.sender not in (None, self.receiver)
 
 
 @frozen
 class Zombie:
-    """An owner whose time is over since one step, and which has an effect until another."""
+    """A process that was evicted or superseded in step `since`, but has effects up to `until`."""
 
     lane: str
     since: int
@@ -108,7 +110,7 @@ class Zombie:
 
 @frozen
 class Operation:
-    """A call on an object; `placed` is false for the one that fits into no order."""
+    """An operation of a history in a picture; `placed` is false if it violates consistency."""
 
     lane: str
     text: str
@@ -120,7 +122,11 @@ class Operation:
 
 @frozen
 class SourceLine:
-    """A line of a file in pieces, each with the value it had: "" if only marked, else None."""
+    """A source line in a picture, split into pieces that are annotated with their values.
+
+    pieces  pairs of text and value; the value is "" if the text is only underlined, and None if it
+            is not marked
+    """
 
     file: str
     line: int
@@ -129,12 +135,12 @@ class SourceLine:
 
 @frozen
 class Finding:
-    """What the run shows.
+    """The verdict shown with a trace's picture: a title, the violated source lines, and notes.
 
-    violated  false for the example of something reachable
+    violated  false for the witness of a `reachable` property
     doc       the property's doc comment
-    lines     the part of the file that decides
-    fairness  how a loop is fair, in clauses
+    lines     the source lines that decide the verdict
+    fairness  phrases that explain why a loop is fair
     """
 
     title: str
@@ -147,7 +153,7 @@ class Finding:
 
 @frozen
 class Picture:
-    """A run.
+    """The content of a trace's picture, from which the table, SVG and Mermaid views are drawn.
 
     rows     of a very long run only the first and the last ones
     loop     the step after which the run goes on when the last is done; the last if it stands still
@@ -169,16 +175,16 @@ class Picture:
 
     @property
     def last(self) -> int:
-        """The number of the last step."""
+        """The number of the last step of the trace."""
         return self.rows[-1].number
 
     @property
     def loops(self) -> bool:
-        """Whether some steps are repeated for ever."""
+        """True if the trace ends in a loop of at least one step."""
         return self.loop not in (None, self.last)
 
     def involved(self) -> list[Column]:
-        """The lanes that something happens to, but for channels that arrows show."""
+        """Return the lanes worth drawing: the active ones, except channels shown as arrows."""
         acting = {row.actor for row in self.rows} | {each.lane for each in self.operations}
         acting |= {end for m in self.messages if m.arrives for end in (m.sender, m.receiver)}
         touched = {name for row in self.rows[1:] for name in row.cells}
@@ -192,7 +198,7 @@ class Picture:
         ] or list(self.lanes)
 
     def unchanged(self, lanes: Iterable[Column]) -> str:
-        """A line on lanes that are not shown, with their values; "" for none."""
+        """Format the `unchanged:` line, with the values of hidden lanes; "" if there are none."""
         alike: dict[str, list[str]] = {}
         for lane in lanes:
             alike.setdefault(self.rows[0].named.get(lane.name, "empty"), []).append(lane.name)
@@ -200,7 +206,7 @@ class Picture:
         return said and f"unchanged: {said}"
 
     def remarks(self) -> list[tuple[tuple[int, ...], str]]:
-        """What a picture shows in red, in words; each with the steps that it is about."""
+        """Describe the late messages, stale reads and zombies, each with its step numbers."""
         said: list[tuple[tuple[int, ...], str]] = [
             (
                 (m.sent, m.ended),

@@ -1,8 +1,9 @@
-"""Which numbers of a run are epochs.
+"""Infers which numbers in a trace are epochs (such as terms or fencing tokens), to colour them.
 
-An epoch is a number of a named range that a guard compares, by order, with something else that
-varies. The range keys no group, and its numbers are only copied or raised by one. A member of a
-group has one, and another owner; for at most one it ever falls, which may be the bug. 0 is none.
+An epoch is a number of a named range type that a guard compares, by order, with another varying
+value. The range is not the key of a group, and its numbers are only copied or incremented. At least
+two lanes hold an epoch, one of them a member of a group. The epoch decreases in at most one lane,
+which may be the bug. 0 means no epoch.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from modelcheck.report.trace.cells import Lane
 def epochs_of(
     model: Model, lanes: Sequence[Lane], states: Sequence[State]
 ) -> tuple[str | None, list[dict[str, int]]]:
-    """The first type that is an epoch in this run, and for each state the epochs by lane."""
+    """Return the name of the trace's epoch type, or None, and each state's epochs by lane."""
     members = [lane for lane in lanes if lane.slots[0].member is not None]
     for name, alike in _compared(model).items():
         found = [
@@ -44,7 +45,7 @@ def epoch_in(name: str | None, type_: Type, value: Value) -> int:
 
 
 def leaves(type_: Type, value: Value) -> Iterator[tuple[Type, Value]]:
-    """What is in the fields of a value, and in theirs; collections are not looked into."""
+    """Yield the (type, value) leaves of nested records and options; collections count as leaves."""
     if isinstance(type_, Union) and not type_.is_enum:
         assert isinstance(value, tuple) and isinstance(value[0], int)
         for field, part in zip(type_.forms[value[0]].fields, value[1:], strict=True):
@@ -88,7 +89,7 @@ def _compared(model: Model) -> dict[str, set[Variable]]:
 
 
 def _computes(write: Assign | Change) -> bool:
-    """Whether it counts, or adds or takes something that is not 0 or 1."""
+    """Return true if a write uses counting, or any arithmetic other than adding 0 or 1."""
     parts = list(walk(write.value, called=False))
     steps = [(str(e.operator), e.right.type) for e in parts if isinstance(e, Arithmetic)]
     steps += [(write.operator[0], write.value.type)] if isinstance(write, Change) else []

@@ -1,6 +1,6 @@
-"""What a picture shows in red: late messages, zombies, and outdated reads.
+"""Detects the hazards that a picture shows in red: late messages, zombies, and stale reads.
 
-Red says "look here". A correct protocol has all three, and survives them.
+A hazard is a hint, not an error: a correct protocol can have all three, and tolerates them.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from modelcheck.report.trace.picture.run import Run
 
 
 def with_lateness(run: Run, ways: Sequence[tuple[Message, Content]]) -> tuple[Message, ...]:
-    """The messages; of those that arrive late and have an effect it is said why."""
+    """Return a trace's messages, with `late` set for those that arrive late and have an effect."""
     arriving = [way for way, _ in ways if way.arrives]
     return tuple(
         evolve(way, late=next(_why_late(run, way, content.epoch, arriving), None))
@@ -55,7 +55,7 @@ def _struck(run: Run, lane: str | None, after: int, before: int) -> int | None:
 
 
 def zombies_of(run: Run, messages: Sequence[Message]) -> tuple[Zombie, ...]:
-    """The members that have an effect outside their group when their time is over."""
+    """Find the members that still affect other groups after they were evicted or superseded."""
     effects = [(m.ended or 0, m.sender, m.receiver) for m in messages if m.late]
     real = {lane.head for lane in run.owners if not all(s.variable.ghost for s in lane.slots)}
     effects += [(n, a.actor, to) for n, a in run.acts.items() for to in a.changed if not a.fault]
@@ -73,7 +73,7 @@ def zombies_of(run: Run, messages: Sequence[Message]) -> tuple[Zombie, ...]:
 
 
 def _evicted(run: Run, lane: str, number: int) -> int | None:
-    """The fault that evicted a member, which has neither crashed nor asked that owner since."""
+    """Return the step of the fault that evicted a member, unless it crashed or noticed since."""
     dealt: set[str] = set()
     for earlier in range(number, 0, -1):
         act = run.acts[earlier]
@@ -87,7 +87,7 @@ def _evicted(run: Run, lane: str, number: int) -> int | None:
 
 
 def _superseded(run: Run, lane: str, number: int) -> int | None:
-    """Since when a member that is up has kept an old epoch; from the fault on that led to it."""
+    """Return the step since which a running member has had an old epoch, or the fault before it."""
     own = run.epochs[number - 1].get(lane)
     if (
         own is None
@@ -102,7 +102,7 @@ def _superseded(run: Run, lane: str, number: int) -> int | None:
 
 
 def readings_of(run: Run, number: int, messages: Sequence[Message]) -> tuple[Reading, ...]:
-    """What the updates of a step read of owners that it does not change."""
+    """Return what the updates of a step read from other lanes that the step does not change."""
     act, state = run.acts[number], run.states[number]
     return tuple(
         Reading(
@@ -118,7 +118,7 @@ def readings_of(run: Run, number: int, messages: Sequence[Message]) -> tuple[Rea
 def _outdated(
     run: Run, number: int, lane: str, slots: Sequence[Slot], messages: Sequence[Message]
 ) -> tuple[int, int] | tuple[()]:
-    """When what was read changes, and when the reader next has an effect there, if later."""
+    """For a stale read, return the steps in which the value changes and is acted on; else ()."""
     reader, changed = run.acts[number].actor, None
     ends = reader, lane, "received"
     back = {

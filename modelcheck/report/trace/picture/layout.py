@@ -1,4 +1,4 @@
-"""Where the rows and lanes of a picture lie, and which text stands there. Units are pixels.
+"""Computes the positions and texts of the rows and lanes of an SVG picture, in pixels.
 
 All text is monospaced, so nothing has to be measured.
 """
@@ -14,21 +14,23 @@ from modelcheck.text import clipped, plural, wrap_values
 
 LETTER, LINE, PAD = 7.25, 15, 16
 LABELS = PAD + 36
-"""Where the names of the steps begin."""
+"""The x coordinate at which the names of the steps begin."""
 
 _MOST_LINES = 8  # of one text in a cell
 _FOLD_FROM, _QUIET, _CONTEXT = 40, 6, 2  # steps of a run, of a fold, and kept around an event
 
 Line: TypeAlias = tuple[str, str]
-"""A text and its classes."""
+"""A line of text and its CSS classes."""
 
 
 class Layout:
-    """A picture whose values are wrapped at so many letters.
+    """The pixel positions of a picture's rows and lanes, with values wrapped at `letters` columns.
 
-    rows   those that are shown; `folds` has a line for each stretch of the others, with its y
-    x, y   by lane and by step; all steps of a fold have its y
-    right  of the last lane's text; `bottom` of the last row
+    rows    the rows that are shown
+    folds   the y coordinate and the text of each stretch of hidden rows
+    x, y    the coordinates by lane and by step; all steps of a fold have the fold's y
+    right   the right edge of the last lane's text
+    bottom  the lower edge of the last row
     """
 
     def __init__(self, picture: Picture, letters: int, *, fold: bool) -> None:
@@ -45,7 +47,7 @@ class Layout:
         self.right = self._place_lanes()
 
     def head(self, lane: Column) -> tuple[str, str]:
-        """Its name, and those of the values below it."""
+        """Return a lane's two heading lines: its name, and the names of its variables."""
         return clipped(lane.name, 40), clipped(", ".join(lane.variables), 40)
 
     def _place_rows(self) -> float:
@@ -80,7 +82,7 @@ class Layout:
         return cells
 
     def _texts(self, row: Row) -> Iterator[tuple[str | None, str, str]]:
-        """What stands beside the lanes in a row: lane, text, classes."""
+        """Yield the texts of a row as (lane, text, CSS classes)."""
         picture, number = self.picture, row.number
         for each in picture.operations:
             if number == each.ended:
@@ -117,7 +119,7 @@ class Layout:
 
 
 def _quiet(picture: Picture) -> set[int]:
-    """Of a long run the stretches without a fault, an operation, a loop or anything red."""
+    """Return the steps of a long trace to fold: those far from any fault, operation or hazard."""
     if picture.last <= _FOLD_FROM:
         return set()
     events = {_CONTEXT, picture.last - 2 * _CONTEXT, picture.last, picture.loop or 0}

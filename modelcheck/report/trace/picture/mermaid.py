@@ -19,13 +19,13 @@ _MOST_STEPS, _MOST_LANES, _MOST_IN_A_STEP = 40, 30, 5
 
 
 def mermaid(picture: Picture) -> str:
-    """The diagram as a block of Markdown; of a long run the middle is left out."""
+    """Render a trace's picture as a Mermaid block in Markdown; a long trace loses its middle."""
     texts = ("\n".join(_lines(picture, kept)) for kept in range(_MOST_STEPS // 2, 0, -1))
     return next(text for text in texts if len(text) <= LONGEST)
 
 
 def _lines(picture: Picture, kept: int) -> Iterator[str]:
-    """With so many steps at either end."""
+    """Yield the lines of the diagram, showing `kept` steps at each end of the trace."""
     rows = [row for row in picture.rows[1:] if not kept < row.number <= picture.last - kept]
     names = [lane.name for lane in picture.involved()][:_MOST_LANES] or ["state"]
     lanes = {name: f"p{i}" for i, name in enumerate(names)}
@@ -73,5 +73,5 @@ def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> 
 
 
 def _words(text: str) -> str:
-    """With Mermaid's escape for whatever might mean something to it."""
+    """Clip a text, and escape the characters that Mermaid might interpret."""
     return re.sub(r"[^\w ()\[\]{},.=:/+…-]", lambda sign: f"#{ord(sign[0])};", clipped(text, 90))

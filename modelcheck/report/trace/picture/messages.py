@@ -1,4 +1,4 @@
-"""The messages of a run: who sends each, who gets it, and when."""
+"""Infers the messages of a trace: the sender, the receiver and the steps of each."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ from modelcheck.text import visible
 
 
 class Content(NamedTuple):
-    """A message as it lies in a channel.
+    """A message stored in a channel, with its location and display text.
 
-    members  the lanes that it or its mailbox names; `bare` if it is nothing but such a name
+    members  the lanes that the message or its mailbox names
+    bare     true if the message consists only of such a name
     """
 
     box: Mailbox
@@ -32,7 +33,10 @@ class Content(NamedTuple):
     bare: bool = False
 
     def is_in(self, heard: list[Heard]) -> bool:
-        """Who picks some messages of a mailbox does not hear the others."""
+        """Return true if this message is among those that a step has read.
+
+        A step that picks particular messages from a mailbox does not read the others.
+        """
         here = {value for box, value in heard if box == self.box}
         return self.value in here or here == {None}
 
@@ -46,7 +50,7 @@ class _Flight:
 
 
 def messages_of(run: Run) -> list[tuple[Message, Content]]:
-    """Every way of every message, in the order of sending."""
+    """Return the arrows of all messages in a trace with their contents, in order of sending."""
     ways = sorted(_ways(run), key=lambda way: way[0].sent)
     # If one message of a variable names a third party, somebody sends them all in its name.
     on_behalf = {
@@ -61,7 +65,7 @@ def messages_of(run: Run) -> list[tuple[Message, Content]]:
 
 
 def _ways(run: Run) -> Iterator[tuple[Message, Content]]:
-    """From the actor of the step that sends to that of the step that takes or hears."""
+    """Yield each message's arrows, from the sending step's actor to the receiving step's actor."""
     flying: dict[Content, list[_Flight]] = {}
 
     def sent(content: Content, flight: _Flight) -> Message:
@@ -88,7 +92,7 @@ def _ways(run: Run) -> Iterator[tuple[Message, Content]]:
 
 
 def _fate(act: Act, content: Content, flight: _Flight, gone: bool, sends: bool) -> Fate | None:
-    """What a step does with a message that was there before it; None if nothing worth telling."""
+    """Classify what a step does with a message already in the channel; None if nothing notable."""
     seen = act.observed
     chosen = content.is_in(seen.chosen)
     heard = chosen or content.is_in(seen.chosen + seen.guards.heard)
@@ -102,7 +106,7 @@ def _fate(act: Act, content: Content, flight: _Flight, gone: bool, sends: bool) 
 
 
 def _addressed(run: Run, way: Message, content: Content, on_behalf: bool) -> Message:
-    """With the ends that are meant: nobody writes to itself."""
+    """Correct an arrow's sender, receiver and fate, assuming that no process sends to itself."""
     named = content.members
     sender, receiver = named[0] if on_behalf and named else way.sender, way.receiver
     if way.fate != "received" or way.ended is None:
@@ -139,7 +143,7 @@ def _contents(run: Run, state: State) -> Iterator[Content]:
 def _inside(
     run: Run, box: Mailbox, type_: Type, value: Value, members: tuple[str, ...]
 ) -> Iterator[Content]:
-    """The elements of a collection, what an option holds, a flag that is set; also within maps."""
+    """Yield the messages in a value: collection elements, an option's content, or a true flag."""
     name = run.model.variables[box.variable].name
     match type_, value:
         case Map(key, inner), tuple():

@@ -1,4 +1,4 @@
-"""Who acts in each step of a run, whom it changes, and whom it reads."""
+"""Infers for each step of a trace which lane acts, and which lanes it changes and reads."""
 
 from __future__ import annotations
 
@@ -21,11 +21,14 @@ from modelcheck.results.trace import Step, Trace
 
 @frozen
 class Act:
-    """A step that was taken. Lanes are named by their heads; only `actor` may be a channel.
+    """The analysis of one step of a trace: the lane that acts, and the lanes it reads and writes.
 
-    written      also those to which it writes what they have
-    evicted      the members that a fault takes out of another owner's state, or enters there
-    asked, used  what its guards read, and what its updates read
+    Lanes are named by their headings; only `actor` may be a channel.
+
+    written      the lanes written to, even if their values stay the same
+    evicted      the members that a fault removes from another lane's state, or records there
+    guard_reads  the variables that the guards read, by lane
+    used         the variables that the updates read, by lane
     """
 
     fault: bool
@@ -38,13 +41,13 @@ class Act:
     observed: Observed
 
     def others(self, lane: str | None) -> list[str]:
-        """The other lanes that it touches."""
+        """Return the lanes other than `lane` that the step changes or reads."""
         touched = (*self.changed, *self.used, *self.asked)
         return [each for each in dict.fromkeys(touched) if each != lane]
 
 
 class Run:
-    """A trace with its steps observed. Cost: each step is evaluated once more, in Python.
+    """A trace with the actor, reads and writes of each step. Cost: re-evaluates each step.
 
     acts    by the number of the step, from 1
     epoch   the name of the type of epochs, if there is one
@@ -100,7 +103,7 @@ class Run:
         return self._heads.get((owner, position), owner)
 
     def _read(self, notes: Notes) -> dict[str, list[Slot]]:
-        """By lane. Who reads a variable of all members reads nobody in particular."""
+        """Group reads by lane, ignoring a variable that is read for all members of its group."""
         times = Counter(position for position, _ in notes.reads)
         found: dict[str, list[Slot]] = {}
         for position, member in sorted(notes.reads):
@@ -113,7 +116,7 @@ class Run:
         return found
 
     def _with_victim(self, act: Act, step: Step, before: State, after: State) -> Act:
-        """Who crashes; else who is evicted; else the member that the fault names and touches."""
+        """Set a fault's actor: the lane that crashes, is evicted, or is named and touched."""
         crashed = [self._head(owner.name, member) for owner, member in act.observed.written.lost]
         crashed += [o.head for o in self.owners if o.is_up(before) and not o.is_up(after)]
         if victim := next((each for each in crashed if each in self.lanes), None):
@@ -143,7 +146,7 @@ class Run:
         return self.members(type_, value)
 
     def _actor(self, act: Act, step: Step, after: State) -> str:
-        """Of the owners that the step touches the most likely one; earlier signs weigh more."""
+        """Guess which of the lanes that a step touches is its actor; earlier signs weigh more."""
         action, process = step.action, self._head(step.process.owner, step.process.member)
         domain = () if action.process is None else action.binders[action.process].domain
         choosers = {each.variable.owner.name for each in walk(domain) if isinstance(each, Read)}

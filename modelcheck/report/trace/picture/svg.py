@@ -1,4 +1,4 @@
-"""A picture as SVG. Time runs down; rows and numbers are those of the terminal."""
+"""Renders a trace's picture as SVG. Time runs down; rows are numbered as in the text table."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ COLOURS = {
     "e3": ("#2f6fa8", "#86bbe6"),
     "e4": ("#174a78", "#c4e0f7"),
 }
-"""Light and dark. Epochs are four steps of one blue; red is for danger alone."""
+"""The (light, dark) colours by name. Epochs are four shades of blue; red is only for hazards."""
 
 _HEADS = 38  # the height of the lanes' names
 
@@ -48,7 +48,10 @@ def style(theme: Theme = "auto") -> str:
 
 
 def svg(picture: Picture, subtitle: str, theme: Theme | None = "auto", *, fold: bool = True) -> str:
-    """The whole picture of a finding. Without a theme the page around it has the style sheet."""
+    """Render a trace's picture, with its verdict and legend, as an SVG document.
+
+    If `theme` is None, no style sheet is included: the surrounding page must provide it.
+    """
     assert picture.finding is not None
     drawing = _Drawing(picture, 1040, fold)
     drawing.text(PAD, -_HEADS - 34, clipped(picture.finding.title, 90), "title", 1.25)
@@ -63,7 +66,7 @@ def svg(picture: Picture, subtitle: str, theme: Theme | None = "auto", *, fold: 
 
 
 def page_svgs(picture: Picture) -> tuple[str, str]:
-    """For the page: the names of the lanes, and below them every step as a row to click on."""
+    """Render a picture as two SVGs for the HTML page: the lane headings, and the clickable rows."""
     drawing = _Drawing(picture, 840, fold=False)
     drawing.run()
     bottom = drawing.legend(drawing.at.bottom + 8)
@@ -74,7 +77,7 @@ def page_svgs(picture: Picture) -> tuple[str, str]:
 
 
 class _Drawing:
-    """Elements in the order in which they cover each other; the first row begins at y = 0."""
+    """An SVG under construction, with elements in painting order; the first row is at y = 0."""
 
     def __init__(self, picture: Picture, widest: int, fold: bool) -> None:
         for letters in (26, 20, 15):
@@ -88,7 +91,7 @@ class _Drawing:
         self._breaks = picture.finding and picture.finding.violated and not picture.loops
 
     def element(self, top: float, bottom: float, first: str = "") -> str:
-        """What was drawn since the last call, as an `svg` element."""
+        """Return everything drawn since the last call as one `svg` element."""
         size = f'width="{self.width:.0f}" height="{bottom - top:.0f}"'
         box = f'viewBox="0 {top:.0f} {self.width:.0f} {bottom - top:.0f}"'
         head = (
@@ -108,6 +111,7 @@ class _Drawing:
         self.out.append(f"<{tag}{said}>{escape(inside)}</{tag}>" if inside else f"<{tag}{said}/>")
 
     def text(self, x: float, y: float, text: str, classes: str = "", size: float = 1) -> None:
+        """Draw a text at (x, y), and widen the picture if the text does not fit."""
         if text:
             self._add("text", classes, text, x=x, y=y)
             self.width = max(self.width, x + size * LETTER * cell_len(text) + PAD / 2)
@@ -151,12 +155,14 @@ class _Drawing:
     # --- the run ---
 
     def heads(self) -> None:
+        """Draw the heading of each lane: its name and the names of its variables."""
         for lane in self.at.lanes:
             name, variables = self.at.head(lane)
             self.text(self.at.x[lane.name] - 4, -21, name, "head")
             self.text(self.at.x[lane.name] - 4, -6, variables, "soft")
 
     def run(self) -> None:
+        """Draw the body of the picture: lanes, messages, rows, folds and the loop arrow."""
         at, picture = self.at, self.picture
         derived = [at.x[lane.name] - 14 for lane in at.lanes if lane.kind in ("abstract", "term")]
         if derived:
@@ -205,7 +211,7 @@ class _Drawing:
                 self._path("line" if each.placed else "line bad", *bracket[: 3 + bool(each.ended)])
 
     def _message(self, message: Message, x: float) -> None:
-        """It leaves below the text of its row, and arrives above that of the other."""
+        """Draw a message arrow, from below the sending row's text to above the receiving row's."""
         at, sent, ended = self.at, message.sent, message.ended
         goal = at.x.get(message.receiver or "", x + 60)
         arrives = message.arrives and message.receiver in at.x
@@ -265,6 +271,7 @@ class _Drawing:
         self.out.append("</g>")
 
     def targets(self) -> None:
+        """Draw a rectangle over each row, as a click target for the HTML page."""
         tops = [self.at.y[row.number] - 14 for row in self.at.rows]
         for row, top, end in zip(self.at.rows, tops, [*tops[1:], self.at.bottom], strict=True):
             self._add(
@@ -280,7 +287,7 @@ class _Drawing:
     # --- below the run ---
 
     def finding(self, finding: Finding) -> float:
-        """The broken part with its values, and the notes; returns where they end."""
+        """Draw the violated source lines with their values, and the notes; return the bottom y."""
         y = self.at.bottom + 8
         if self.picture.loop == self.picture.last:
             y = self._paragraph(y, "and so it stays", "bad") + 4
@@ -318,7 +325,7 @@ class _Drawing:
         return y
 
     def legend(self, y: float) -> float:
-        """Of the marks that occur; returns where the picture ends."""
+        """Draw the legend of the symbols that occur in the picture; return the bottom y."""
         picture, x = self.picture, self.width
         reads = {bool(read.outdated) for row in picture.rows for read in row.reads}
         fates = {m.fate for m in picture.messages if m.arrives or m.sent}
