@@ -72,7 +72,7 @@ def _refusing_long_chains() -> Iterator[None]:
     try:
         yield
     except RecursionError:
-        from modelcheck.report.refusals import long_chain
+        from modelcheck.report.usage_errors import long_chain
 
         raise SpecError([long_chain()]) from None
 
@@ -144,7 +144,7 @@ class File:
 
         >>> load("fencing/fenced_leader").require_checks()
         """
-        from modelcheck.report.refusals import no_checks
+        from modelcheck.report.usage_errors import no_checks
 
         if not self.checks:
             library = self.protocol is None
@@ -235,7 +235,7 @@ class File:
         >>> len(load("streams/exactly_once_matrix").matrix_axes())
         3
         """
-        from modelcheck.report.refusals import no_axes, too_many_cells
+        from modelcheck.report.usage_errors import no_axes, too_many_cells
 
         axes = self.axes(settings)
         if not axes or not self.checks:
@@ -544,14 +544,14 @@ def prove(
     early     called with counterexamples to induction, before lemmas are looked for
     """
     from modelcheck.driver.prove import prove
-    from modelcheck.report.refusals import no_proofs
+    from modelcheck.report.usage_errors import no_proofs
     from modelcheck.resolve.proof import instances, open_proof
     from modelcheck.solver.queries import Settings as ProofSettings
 
     others = _settings(replaced)
     names = [each.name for each in file.proofs]
     if name is not None and name not in names:
-        from modelcheck.report.refusals import unknown_proof
+        from modelcheck.report.usage_errors import unknown_proof
 
         raise SpecError([unknown_proof(name, names)])
     if not names:

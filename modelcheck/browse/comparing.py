@@ -30,44 +30,46 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
     start = there.semantics.initial_state(there.semantics.choices_in(trace.states[0]))
     if start is None:
         return None
-    run, said = Trace((start,), ()), list[str]()
+    run, sentences = Trace((start,), ()), list[str]()
     for number, (step, after) in enumerate(zip(trace.steps, trace.states[1:], strict=False), 1):
         state, named = run.states[-1], f"Step {number}, `{step_name(step)}`,"
         if not there.semantics.is_within_constraint(state):
-            return [*said, f"{named} cannot be taken: {OUTSIDE_CONSTRAINT}."], run
+            return [*sentences, f"{named} cannot be taken: {OUTSIDE_CONSTRAINT}."], run
         alike = [
             e for e in there.enabled(state) if e.arguments == step.arguments and e.after is not None
         ]
         if same := next((each for each in alike if each.action.name == step.action.name), None):
             run = extended(run, same)
-            if not said and run.states[-1][:own] != after[:own]:
+            if not sentences and run.states[-1][:own] != after[:own]:
                 changes = ((o.head, o.line(after, run.states[-1])) for o in there.lanes)
                 shown = "; ".join(f"{head}: {text}" for head, text in changes if text)
-                said.append(f"{named} has another result: `{shown}`.")
+                sentences.append(f"{named} has another result: `{shown}`.")
             continue
         attempt = there.attempt(state, step)
         if attempt is not None and _is_switched_off(there, attempt, state):
-            said.append(f"{named} does not exist there, and is left out.")
+            sentences.append(f"{named} does not exist there, and is left out.")
             continue
         why = (
             "its arguments cannot be chosen" if attempt is None else obstacle(attempt.answer, state)
         )
-        said.append(f"{named} cannot be taken: {why}.")
+        sentences.append(f"{named} cannot be taken: {why}.")
         if instead := next((each for each in alike if _takes_the_same(each, step)), None):
-            said.append(f"`{step_name(step_of(instead))}` happens instead.")
+            sentences.append(f"`{step_name(step_of(instead))}` happens instead.")
             run = extended(run, instead)
-        return said, run
-    if trace.loop is not None and not said:
-        said += _ways_out(
+        return sentences, run
+    if trace.loop is not None and not sentences:
+        sentences += _loop_exits(
             there, run.states[trace.loop :], ManualStepper(here), trace.states[trace.loop :]
         )
-    elif said and trace.loop is None:
+    elif sentences and trace.loop is None:
         broken = ", ".join(each.name for each in there.broken(run))
-        said.append(f"The end of the run breaks {broken or 'no invariant or step property'} there.")
-    return (said, run) if said else None
+        sentences.append(
+            f"The end of the run breaks {broken or 'no invariant or step property'} there."
+        )
+    return (sentences, run) if sentences else None
 
 
-def _ways_out(
+def _loop_exits(
     there: ManualStepper, loop: tuple[State, ...], here: ManualStepper, own: tuple[State, ...]
 ) -> Iterator[str]:
     """Yield a sentence on the actions that only the other check enables on the trace's loop."""

@@ -77,10 +77,10 @@ def _steps(
     slots = [(lane.head, slot) for lane in lanes(shown_model) for slot in lane.slots]
     for row in picture.rows:
         number = row.number
-        said: Document = {"number": number, "text": row.text, "fault": row.fault, "values": []}
+        entry: Document = {"number": number, "text": row.text, "fault": row.fault, "values": []}
         if number:
             step = trace.steps[number - 1]
-            said |= {
+            entry |= {
                 "rule": step.action.name,
                 "guards": stepper.guards(trace.states[number - 1], step),
             }
@@ -90,13 +90,13 @@ def _steps(
                 (head, s.variable.name): show(s.variable.type, s.value(shown.states[number]))
                 for head, s in slots
             }
-            said["values"] = [[*at, v] for at, v in values.items() if known.get(at) != v]
+            entry["values"] = [[*at, v] for at, v in values.items() if known.get(at) != v]
             most = _OFFERED if number == picture.last else _OFFERED // len(picture.rows)
-            possible, stopped, said["more"] = stepper.possible(state, most)
+            possible, stopped, entry["more"] = stepper.possible(state, most)
             for key, entries in ("possible", possible), ("stopped", stopped):
-                said[key] = [offers.setdefault(json.dumps(each), len(offers)) for each in entries]
+                entry[key] = [offers.setdefault(json.dumps(each), len(offers)) for each in entries]
             known = values
-        yield said
+        yield entry
 
 
 def _rule(action: Action, source: Source) -> list[tuple[int, int]]:
@@ -125,7 +125,7 @@ def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
             other = file[info.name]
             if (result := compared(check.model, trace, other)) is None:
                 continue
-            theirs, (said, run) = dict(other.model.settings), result
+            theirs, (sentences, run) = dict(other.model.settings), result
             differing = [
                 words.settings([each]) for each in theirs.items() if each not in ours.items()
             ]
@@ -138,7 +138,7 @@ def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
                 "check": info.name,
                 "settings": ", ".join(differing),
                 "expects": ", ".join(map(words.expectation, info.expectations)),
-                "says": " ".join(said),
+                "says": " ".join(sentences),
                 "svgs": page_svgs(picture_of(other.model, run)) if rows < _COMPARED_ROWS else [],
             }
             rows += len(run.states)
@@ -163,16 +163,16 @@ def matrix_document(file: api.File, matrix: Matrix) -> Document:
 
 
 def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
-    said: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
-    found, here = tables.nearest(outcome), tables.at(matrix, cell)
-    if found is None:
-        return said
+    entry: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
+    result, here = tables.nearest(outcome), tables.at(matrix, cell)
+    if result is None:
+        return entry
     holding = (tables.at(matrix, other) for other, o in matrix.cells if o.verdict == "holds")
     changes = ([each for each in place if each not in here] for place in holding)
-    picture = found.trace and picture_of_finding(cell.check.model, found)
-    return said | {
+    picture = result.trace and picture_of_finding(cell.check.model, result)
+    return entry | {
         "check": cell.check.name,
-        "property": found.name,
+        "property": result.name,
         "settings": words.settings(here),
         "about": prose(cell.check.doc if cell.named else None),
         "repairs": [words.settings(each) for each in changes if len(each) == 1],

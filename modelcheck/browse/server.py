@@ -28,7 +28,7 @@ class Server(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", port), _Handler)
         self.host, self.token = f"127.0.0.1:{self.server_port}", secrets.token_urlsafe(24)
         self.address = f"http://{self.host}/{self.token}/"
-        self.asked: SimpleQueue[tuple[str, str, SimpleQueue[str | None]]] = SimpleQueue()
+        self.requests: SimpleQueue[tuple[str, str, SimpleQueue[str | None]]] = SimpleQueue()
 
     def serve(self, answer: Answer, is_over: Callable[[], bool]) -> None:
         """Answer HTTP requests with `answer` until `is_over()` is true, then stop listening."""
@@ -36,7 +36,7 @@ class Server(ThreadingHTTPServer):
         try:
             while not is_over():
                 with contextlib.suppress(Empty):
-                    route, query, reply = self.asked.get(timeout=_BETWEEN_LOOKS_SECONDS)
+                    route, query, reply = self.requests.get(timeout=_BETWEEN_LOOKS_SECONDS)
                     reply.put(answer(route, query))
         finally:
             self.shutdown()
@@ -60,7 +60,7 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_error(HTTPStatus.FORBIDDEN, "Use the address that modelcheck browse printed")
             return
         reply: SimpleQueue[str | None] = SimpleQueue()
-        self.server.asked.put((route, query, reply))
+        self.server.requests.put((route, query, reply))
         if (text := reply.get()) is None:
             self.send_error(HTTPStatus.NOT_FOUND)
             return
@@ -72,12 +72,12 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode(errors="replace"))
 
     def _is_ours(self, token: str) -> bool:
-        server, said = self.server, self.headers
+        server, headers = self.server, self.headers
         return (
             secrets.compare_digest(token.encode(), server.token.encode())
-            and said["Host"] == server.host
-            and said["Origin"] in (None, f"http://{server.host}")
-            and said["Sec-Fetch-Site"] in (None, "none", "same-origin")
+            and headers["Host"] == server.host
+            and headers["Origin"] in (None, f"http://{server.host}")
+            and headers["Sec-Fetch-Site"] in (None, "none", "same-origin")
         )
 
     def log_message(self, format: str, *args: object) -> None:

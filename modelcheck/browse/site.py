@@ -54,8 +54,8 @@ class Site:
     def answer(self, route: str, query: str) -> str | None:
         """Return the response body for a route and query string; None if there is no such page."""
         every = parse_qs(query, keep_blank_values=True)
-        asked = {key: values[-1] for key, values in every.items()}
-        name = asked.get("file", "")
+        parameters = {key: values[-1] for key, values in every.items()}
+        name = parameters.get("file", "")
         if route == "":
             return page(
                 {"kind": "index", "title": "modelcheck", "files": self._index(), "live": {}}
@@ -73,10 +73,10 @@ class Site:
                 document = self._matrix(name, file)
             else:
                 document = self._run(
-                    file, asked, [t for t in every.get("show", ()) if t.strip()], live
+                    file, parameters, [t for t in every.get("show", ()) if t.strip()], live
                 )
-        except SpecError as refused:
-            text = "\n\n".join(map(snippet.diagnostic, refused.diagnostics))
+        except SpecError as error:
+            text = "\n\n".join(map(snippet.diagnostic, error.diagnostics))
             document = {"kind": "refusal", "title": name, "file": name, "text": text}
         return page({**document, "live": live})
 
@@ -113,8 +113,8 @@ class Site:
                         "matrix": bool(file.axes()),
                     }
                 )
-            except SpecError as refused:
-                entries.append({"file": name, "about": prose(f"error: {refused}"), "checks": []})
+            except SpecError as error:
+                entries.append({"file": name, "about": prose(f"error: {error}"), "checks": []})
         return entries
 
     def _matrix(self, name: str, file: api.File) -> Document:
@@ -125,47 +125,47 @@ class Site:
         return matrix_document(file, Matrix.of(axes, searched))
 
     def _run(
-        self, file: api.File, asked: Mapping[str, str], shown: Sequence[str], live: Document
+        self, file: api.File, parameters: Mapping[str, str], shown: Sequence[str], live: Document
     ) -> Document:
         """Build the page data for the `run` route, and add the server-only data to `live`."""
-        left, _, right = asked.get("set", "").partition("=")
+        left, _, right = parameters.get("set", "").partition("=")
         settings = [(left.strip(), right.strip())] if left.strip() else []
-        name = asked.get("check") or next(iter(file), "")
-        check = file.instance(name, settings, asked.get("faults") or None, shown)
-        found = title = None
-        if "then" not in asked:
-            outcome = self._outcome(asked["file"], check)
+        name = parameters.get("check") or next(iter(file), "")
+        check = file.instance(name, settings, parameters.get("faults") or None, shown)
+        result = title = None
+        if "then" not in parameters:
+            outcome = self._outcome(parameters["file"], check)
             traced = [each for each in outcome.found if each.trace is not None]
-            wanted = [each for each in traced if each.name == asked.get("property")]
+            wanted = [each for each in traced if each.name == parameters.get("property")]
             first = words.most_relevant(outcome) if outcome.verdict == "violated" else []
-            found = next((each for each in (*wanted, *first) if each.trace), None)
+            result = next((each for each in (*wanted, *first) if each.trace), None)
             title = words.finding(first[0]) if first else f"{check.name}: {outcome.verdict}"
             live["verdict"] = summary.line(outcome, summary.Columns.of([]), None)
             live["traces"] = [(each.name, words.finding(each)) for each in traced]
             # The trace belongs to the model that was searched.
             check = evolve(check, model=evolve(outcome.check.model, shown=check.model.shown))
         stepper = ManualStepper(check.model)
-        if found is not None and found.trace is not None:
-            trace = found.trace
+        if result is not None and result.trace is not None:
+            trace = result.trace
         else:
-            trace = _by_hand(stepper, asked, live)
-            found = stepper.finding(trace)
+            trace = _by_hand(stepper, parameters, live)
+            result = stepper.finding(trace)
         live["start"] = _initial_choices(stepper, trace.states[0])
         picture = (
-            picture_of_finding(check.model, found) if found else picture_of(check.model, trace)
+            picture_of_finding(check.model, result) if result else picture_of(check.model, trace)
         )
         document = run_document(file, check, trace, picture)
-        return document if found or not title else {**document, "title": title}
+        return document if result or not title else {**document, "title": title}
 
 
-def _by_hand(stepper: ManualStepper, asked: Mapping[str, str], live: Document) -> Trace:
+def _by_hand(stepper: ManualStepper, parameters: Mapping[str, str], live: Document) -> Trace:
     """Build the trace of the steps in the query; problems are added to the warnings in `live`."""
-    steps = [each for each in asked.get("then", "").split("|") if each]
-    trace = stepper.follow(_start(stepper.semantics, asked.get("start", ""), live), steps)
+    steps = [each for each in parameters.get("then", "").split("|") if each]
+    trace = stepper.follow(_start(stepper.semantics, parameters.get("start", ""), live), steps)
     taken = len(trace.steps)
     earlier = (Trace(trace.states[: n + 1], trace.steps[:n]) for n in range(taken))
-    if found := next((each for part in earlier for each in stepper.broken(part)), None):
-        live["warnings"].append(f"On the way here: {words.finding(found)}.")
+    if result := next((each for part in earlier for each in stepper.broken(part)), None):
+        live["warnings"].append(f"On the way here: {words.finding(result)}.")
     if taken < len(steps):
         live["warnings"].append(f"Step {taken + 1}, `{steps[taken]}`, cannot be taken.")
     return trace

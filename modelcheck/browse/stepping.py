@@ -59,10 +59,10 @@ class ManualStepper:
         trace = Trace((start,), ())
         for name in names:
             steps = self.enabled(trace.states[-1])
-            found = next((e for e in steps if shortened(step_name(step_of(e))) == name), None)
-            if found is not None:
-                trace = extended(trace, found)
-            if found is None or found.after is None:
+            instance = next((e for e in steps if shortened(step_name(step_of(e))) == name), None)
+            if instance is not None:
+                trace = extended(trace, instance)
+            if instance is None or instance.after is None:
                 break
         return trace
 
@@ -82,13 +82,13 @@ class ManualStepper:
     def _offered(self, state: State, each: Instance) -> dict[str, Any]:
         after, fault = state if each.after is None else each.after, each.action.fault
         changes = ((lane.head, lane.line(state, after, fault=fault)) for lane in self.lanes)
-        before = {found.name for found in self.broken(Trace((state,), ()))}
+        before = {result.name for result in self.broken(Trace((state,), ()))}
         broken = self.broken(extended(Trace((state,), ()), each))
         return {
             "text": step_name(step_of(each)),
             "fault": fault,
             "says": "; ".join(f"{head}: {text}" for head, text in changes if text),
-            "breaks": [found.name for found in broken if found.name not in before],
+            "breaks": [result.name for result in broken if result.name not in before],
         }
 
     def _stopped(self, action: Action, state: State) -> dict[str, Any] | None:
@@ -120,7 +120,7 @@ class ManualStepper:
         for prop in self.model.properties:
             if isinstance(prop, Invariant) and not prop.lemma:
                 frame = Frame(last, {})
-            elif isinstance(prop, StepProperty) and steps and _judges(prop, trace.steps[-1]):
+            elif isinstance(prop, StepProperty) and steps and _applies_to(prop, trace.steps[-1]):
                 frame = Frame(
                     trace.states[-2], event_names(prop, trace), last, trace.steps[-1].result
                 )
@@ -140,7 +140,7 @@ class ManualStepper:
     def guards(self, state: State, step: Step) -> dict[int, str]:
         """Map source lines to the values that a step's guards and `if` conditions compared."""
         of, frame = self.semantics.evaluators.of, Frame(state, {})
-        said: dict[int, dict[str, None]] = {}
+        by_line: dict[int, dict[str, None]] = {}
         with contextlib.suppress(Failed):
             for binder, value in zip(step.action.binders, step.arguments, strict=True):
                 frame.names[binder.name] = value
@@ -148,13 +148,13 @@ class ManualStepper:
                     accept(frame)
             for part in self._conditions(step.action.body, frame):
                 why = blame(part, Frame(state, dict(frame.names)))
-                clauses = [f"{name} = {value}" for name, value in why.witnesses]
-                clauses += [
+                phrases = [f"{name} = {value}" for name, value in why.witnesses]
+                phrases += [
                     f"{quoted(p.span)} is {p.value}" for p in why.parts if p.span != part.span
                 ]
-                if part.span and clauses:
-                    said.setdefault(part.span.line, {}).update(dict.fromkeys(clauses))
-        return {line: ", ".join(clauses).replace("`", "") for line, clauses in said.items()}
+                if part.span and phrases:
+                    by_line.setdefault(part.span.line, {}).update(dict.fromkeys(phrases))
+        return {line: ", ".join(phrases).replace("`", "") for line, phrases in by_line.items()}
 
     def _conditions(self, body: Sequence[Statement], frame: Frame) -> Iterator[Term]:
         """Yield the conditions evaluated outside loops and effects, binding names in `frame`."""
@@ -176,6 +176,6 @@ def _error(trace: Trace, failure: Failure) -> PropertyResult:
     return PropertyResult(kind, kind, Verdict.FAILS, len(trace.steps), trace, failure=failure)
 
 
-def _judges(prop: StepProperty, step: Step) -> bool:
+def _applies_to(prop: StepProperty, step: Step) -> bool:
     named = prop.events is None or any(each.action == step.action.name for each in prop.events)
     return named and (bool(step.result) or not prop.reads_result)

@@ -13,7 +13,7 @@ from modelcheck.commands.console import Console
 from modelcheck.commands.settings import Options
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Check
-from modelcheck.report.refusals import ambiguous_argument, unknown_proof
+from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
 
 _CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*")
 

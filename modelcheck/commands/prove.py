@@ -31,7 +31,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
-from modelcheck.report.refusals import no_checks, no_proofs
+from modelcheck.report.usage_errors import no_checks, no_proofs
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.proof import Interrupted, ProofResult, ProofStatus

@@ -19,10 +19,10 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report import summary, words
 from modelcheck.report.finding_picture import picture_of_finding
-from modelcheck.report.refusals import unknown_lanes
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import Theme, svg
+from modelcheck.report.usage_errors import unknown_lanes
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
 

@@ -29,13 +29,13 @@ def unexpected_errors(outcome: Outcome) -> list[str]:
     ]
 
 
-def possible_cause(outcome: Outcome, found: PropertyResult) -> str | None:
+def possible_cause(outcome: Outcome, result: PropertyResult) -> str | None:
     """Return a note if the violation may only be caused by a runtime error, otherwise None."""
     errors = unexpected_errors(outcome)
-    if not errors or not found.misses_a_goal:
+    if not errors or not result.misses_a_goal:
         return None
     return (
-        f"`{found.name}` may fail only because of the {listing(errors, 'or')} error: "
+        f"`{result.name}` may fail only because of the {listing(errors, 'or')} error: "
         "a step with a runtime error is not taken"
     )
 

@@ -106,8 +106,8 @@ def blame_message(why: Blame, known: Iterable[str] = ()) -> str:
         for part in why.parts
         if part.span != why.span and part.span.text not in known
     ]
-    said = f"{text} is {_word(why.value)}"
-    return f"{said} ({', '.join(values)})" if values else said
+    message = f"{text} is {_word(why.value)}"
+    return f"{message} ({', '.join(values)})" if values else message
 
 
 def quoted(span: Span) -> str:
@@ -182,11 +182,11 @@ class _Search:
         settled = value is isinstance(term, Exists)
         of = self.evaluators.of
         frame = evolve(frame, names=dict(frame.names))
-        said = 0
+        listed = 0
         if settled:
             decider(term.binders, of(term.body), value, of)(frame)
         for _ in choices(() if settled else term.binders, of)(frame):
-            if said == _MOST_CHOICES:
+            if listed == _MOST_CHOICES:
                 yield "and so on for the other choices"
                 return
             inside = evolve(frame, names=dict(frame.names))
@@ -194,8 +194,8 @@ class _Search:
             chosen = dict(_chosen(term.binders, frame))
             with_ = ", ".join(f"{name} = {shown}" for name, shown in chosen.items())
             yield f"for {with_}: {blame_message(why, chosen)}"
-            said += 1
-        if not said:
+            listed += 1
+        if not listed:
             yield f"there is no {' and '.join(f'`{b.name}`' for b in term.binders)} to choose"
 
     def _parts(self, term: Term, frame: Frame) -> Iterator[Part]:

@@ -28,17 +28,17 @@ class UnfairLoop(AssertionError):
 
 def with_loop_fairness(outcome: Outcome) -> Outcome:
     """Fill in `loop_fairness` for every livelock of the outcome. Raises UnfairLoop."""
-    if all(found.verdict is not Verdict.LIVELOCKS for found in outcome.found):
+    if all(each.verdict is not Verdict.LIVELOCKS for each in outcome.found):
         return outcome
     semantics = Semantics(outcome.check.model)
-    found = tuple(_treated(semantics, each) for each in outcome.found)
-    return evolve(outcome, found=found)
+    results = tuple(_with_evidence(semantics, each) for each in outcome.found)
+    return evolve(outcome, found=results)
 
 
-def _treated(semantics: Semantics, found: PropertyResult) -> PropertyResult:
-    if found.verdict is not Verdict.LIVELOCKS or found.trace is None:
-        return found
-    return evolve(found, loop_fairness=loop_fairness(semantics, found.trace))
+def _with_evidence(semantics: Semantics, result: PropertyResult) -> PropertyResult:
+    if result.verdict is not Verdict.LIVELOCKS or result.trace is None:
+        return result
+    return evolve(result, loop_fairness=loop_fairness(semantics, result.trace))
 
 
 def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
@@ -51,7 +51,7 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
     loop = range(trace.loop, max(trace.loop + 1, len(trace.states) - 1))
     enabled = [_enabled(semantics, trace.states[number]) for number in loop]
     taken = _taken(semantics.model, trace)
-    treatments = []
+    evidence = []
     for key in sorted(frozenset[_Key]().union(*enabled)):
         number, arguments = key
         action = actions[number]
@@ -59,8 +59,8 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
         how = _how(action, taken.get(key), idle)
         if how is None:
             raise UnfairLoop(f"the loop is unfair to `{action.name}` with {arguments}")
-        treatments.append(LoopFairness(action, arguments, how))
-    return tuple(treatments)
+        evidence.append(LoopFairness(action, arguments, how))
+    return tuple(evidence)
 
 
 def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
@@ -114,7 +114,7 @@ def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
     """Return the fairness instances that can take a non-stuttering step in the state."""
     numbers = {action.name: number for number, action in enumerate(semantics.model.actions)}
     return frozenset(
-        (numbers[each.action.fair_with[0]], _asked(each.action, each.arguments))
+        (numbers[each.action.fair_with[0]], _fair_arguments(each.action, each.arguments))
         for each in semantics.progress_steps(state)
         if each.action.fairness is not None
     )
@@ -129,11 +129,11 @@ def _taken(model: Model, trace: Trace) -> dict[_Key, int]:
         step = trace.steps[number]
         stutters = is_stuttering(model, trace.states[number], trace.states[number + 1])
         if step.action.fairness is not None and not stutters:
-            key = (numbers[step.action.fair_with[0]], _asked(step.action, step.arguments))
+            key = (numbers[step.action.fair_with[0]], _fair_arguments(step.action, step.arguments))
             taken.setdefault(key, number + 1)
     return taken
 
 
-def _asked(action: Action, arguments: tuple[Value, ...]) -> tuple[Value, ...]:
+def _fair_arguments(action: Action, arguments: tuple[Value, ...]) -> tuple[Value, ...]:
     assert action.fairness is not None
     return tuple(arguments[position] for position in action.fairness.per)

@@ -28,10 +28,10 @@ def with_edge(outcome: Outcome) -> Outcome:
         parts = (f"`{text}`" + f" in {n:,}" * (len(reached) > 1) for text, n in reached.items())
         states = "1 state lies" if counts[0] == 1 else f"{counts[0]:,} states lie"
         notes.append(f"{states} at a limit: {', '.join(parts)}")
-    for found in outcome.found:
-        if matters(outcome.check, found.name) and (limits := _behind(found, model, reached)):
+    for result in outcome.found:
+        if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
             notes.append(
-                f"`{found.name}` may fail only because of the limit {listing(limits, 'or')}"
+                f"`{result.name}` may fail only because of the limit {listing(limits, 'or')}"
             )
     held = [e.name for e in outcome.found if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
@@ -41,16 +41,16 @@ def with_edge(outcome: Outcome) -> Outcome:
     )
 
 
-def _behind(found: PropertyResult, model: Model, reached: Collection[str]) -> list[str]:
+def _behind(result: PropertyResult, model: Model, reached: Collection[str]) -> list[str]:
     """Return the limits that may be why a goal is missed; in doubt, all that the search reached."""
-    if not found.misses_a_goal:
+    if not result.misses_a_goal:
         return []
-    if found.trace is None:
+    if result.trace is None:
         return list(reached)
     actions = tuple(each for each in model.actions if not each.fault)
     semantics = Semantics(evolve(model, actions=actions))
-    loops = found.verdict is Verdict.LIVELOCKS
-    states = list(found.trace.states[found.trace.loop if loops else -1 :])
+    loops = result.verdict is Verdict.LIVELOCKS
+    states = list(result.trace.states[result.trace.loop if loops else -1 :])
     seen = set(states)
     for state in states:  # breadth-first search: the list grows during the loop
         if limits := semantics.limits_at(state):

@@ -30,7 +30,7 @@ def always_disabled(
     for outcome in outcomes:
         for name, count in outcome.stats.enabled:
             enabled[name] = enabled.get(name, 0) + count
-    found = []
+    warnings = []
     for name, count in enabled.items():
         able = [outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))]
         if "." in name and not able:  # a protocol need not use all actions of a module
@@ -47,8 +47,8 @@ def always_disabled(
             help=(_ENABLE_IT if certain else _GO_ON,),
             severity=Severity.WARNING,
         )
-        found.append((warning, certain))
-    return found
+        warnings.append((warning, certain))
+    return warnings
 
 
 def _is_ruled_out(action: Action | None) -> bool:

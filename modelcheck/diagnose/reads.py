@@ -93,12 +93,12 @@ class Observer(Evaluators):
         return seen
 
     def _build(self, term: core.Term) -> Evaluator:
-        meaning = self._quantified(term) if isinstance(term, Quantified) else super()._build(term)
+        evaluator = self._quantified(term) if isinstance(term, Quantified) else super()._build(term)
 
         def noting(frame: Frame) -> Any:
             heard = self._notes.heard
             before = len(heard)
-            value = meaning(frame)
+            value = evaluator(frame)
             if isinstance(term, core.Read):
                 self._notes.reads.add((term.variable.position, self._member(term, frame)))
             heard[before:] = self._heard(term, frame, value, heard[before:])

@@ -24,7 +24,7 @@ from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.recorded import Entry, Run, shown
 from modelcheck.results.trace import Step, Trace
 
-_MOST_TOLD = 3
+_MOST_DIFFERENCES = 3
 """The maximum number of differing variables that a message lists."""
 
 
@@ -73,26 +73,26 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
         if shows is False:
             verb = "reach" if run.is_witness else "violate"
             raise Departure(0, f"its last step does not {verb} `{run.name}` any more")
-    found = next((each for each in search(check).found if each.name == run.name), None)
-    if found is None:
+    result = next((each for each in search(check).found if each.name == run.name), None)
+    if result is None:
         raise Departure(0, f"the check does not judge `{run.name}` any more")
-    if found.verdict.value != run.verdict:
-        raise Departure(0, f"`{run.name}` {found.verdict.value}, and {run.verdict} when recorded")
-    if run.trace and run.loop is not None and found.kind == "liveness":
+    if result.verdict.value != run.verdict:
+        raise Departure(0, f"`{run.name}` {result.verdict.value}, and {run.verdict} when recorded")
+    if run.trace and run.loop is not None and result.kind == "liveness":
         steps = tuple(Step(e.action, e.arguments, e.process, e.result) for e in taken)
-        _require_lasso(semantics, Trace(tuple(states), steps, run.loop), found)
+        _require_lasso(semantics, Trace(tuple(states), steps, run.loop), result)
 
 
-def _require_lasso(semantics: Semantics, trace: Trace, found: PropertyResult) -> None:
+def _require_lasso(semantics: Semantics, trace: Trace, result: PropertyResult) -> None:
     """Check that the recorded lasso itself, not just some other run, still violates the property.
 
     Raises Departure.
     """
-    liveness = semantics.model.property(found.name)
+    liveness = semantics.model.property(result.name)
     assert isinstance(liveness, Liveness)
     if not lasso_violates(semantics, trace, liveness):
-        raise Departure(0, f"`{found.name}` still {found.verdict.value}, but not on this run")
-    if found.verdict is Verdict.LIVELOCKS:
+        raise Departure(0, f"`{result.name}` still {result.verdict.value}, but not on this run")
+    if result.verdict is Verdict.LIVELOCKS:
         try:
             loop_fairness(semantics, trace)
         except UnfairLoop:
@@ -172,8 +172,8 @@ def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> 
         for name in now
         if name in before and now[name] != before[name]
     ]
-    left = len(parts) - _MOST_TOLD
-    return "; ".join(parts[:_MOST_TOLD]) + (f"; and {left} more" if left > 0 else "")
+    left = len(parts) - _MOST_DIFFERENCES
+    return "; ".join(parts[:_MOST_DIFFERENCES]) + (f"; and {left} more" if left > 0 else "")
 
 
 def _shows(

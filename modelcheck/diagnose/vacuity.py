@@ -44,16 +44,16 @@ def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[D
     if not outcomes or any(outcome.limits for outcome in outcomes):
         return []
     faults = _withheld(outcomes)
-    found = [(each, True) for each in _without_faults(faults)]
+    warnings = [(each, True) for each in _without_faults(faults)]
     if not any(unexpected_errors(outcome) for outcome in outcomes):
-        found += always_disabled(outcomes, {action.name for action in faults})
-        found += _vacuous(outcomes)
-        found += ((each, True) for each in _cuts_nothing(outcomes))
-    told = [
+        warnings += always_disabled(outcomes, {action.name for action in faults})
+        warnings += _vacuous(outcomes)
+        warnings += ((each, True) for each in _cuts_nothing(outcomes))
+    diagnostics = [
         evolve(warning, severity=Severity.ERROR) if error and certain else warning
-        for warning, certain in found
+        for warning, certain in warnings
     ]
-    return sorted(told, key=lambda diagnostic: diagnostic.order)
+    return sorted(diagnostics, key=lambda diagnostic: diagnostic.order)
 
 
 # --- lines of properties -------------------------------------------------------------
@@ -75,13 +75,13 @@ def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
     """A warning for each reason and property, and whether no longer search could refute it."""
     warnings = []
     for prop in outcomes[0].check.model.properties:
-        found = [each for outcome in outcomes for each in outcome.found if each.name == prop.name]
-        said = _said(found)
-        if said is None:
+        results = [each for outcome in outcomes for each in outcome.found if each.name == prop.name]
+        coverage = _merged_coverage(results)
+        if coverage is None:
             continue
-        certain = all(each.verdict is not Verdict.UNDECIDED for each in found)
+        certain = all(each.verdict is not Verdict.UNDECIDED for each in results)
         lines = lines_of(prop)
-        reasons = [each.vacuity for each in said]
+        reasons = [each.vacuity for each in coverage]
         for reason in Vacuity:
             these = tuple(line for line, why in zip(lines, reasons, strict=True) if why is reason)
             if these:
@@ -96,7 +96,7 @@ def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
     return evolve(warning, notes=tuple(f"{note}, as far as they went" for note in warning.notes))
 
 
-def _said(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
+def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
     """Merge each line's coverage over all checks; None if unknown or the property never holds."""
     known = [each.coverage for each in results if each.coverage]
     unknown = any(each.verdict in VIOLATED and not each.coverage for each in results)

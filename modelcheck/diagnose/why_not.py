@@ -127,12 +127,12 @@ def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
     """
     check = outcome.check.name
     if name is not None:
-        found = next((each for each in outcome.found if each.name == name), None)
-        if found is None:
+        result = next((each for each in outcome.found if each.name == name), None)
+        if result is None:
             raise SpecError([unknown_property(outcome, name)])
-        if found.trace is None:
-            raise SpecError([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(found)}")])
-        return found
+        if result.trace is None:
+            raise SpecError([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(result)}")])
+        return result
     violated = [each for each in outcome.found if each.verdict in VIOLATED]
     traced = [each for each in violated if each.trace is not None]
     if not traced:
@@ -140,8 +140,8 @@ def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
     return traced[0]
 
 
-def _came(found: PropertyResult) -> str:
-    return "is undecided" if found.verdict is Verdict.UNDECIDED else found.verdict.value
+def _came(result: PropertyResult) -> str:
+    return "is undecided" if result.verdict is Verdict.UNDECIDED else result.verdict.value
 
 
 def _no_trace(headline: str) -> Diagnostic:
@@ -152,11 +152,11 @@ def _no_trace(headline: str) -> Diagnostic:
     )
 
 
-def no_such_step(found: PropertyResult, at: int, last: int) -> Diagnostic:
+def no_such_step(result: PropertyResult, at: int, last: int) -> Diagnostic:
     """Build the error for a step number `at` that lies outside the trace."""
     return Diagnostic(
         "no-trace",
-        f"there is no state after step {at} of the trace of `{found.name}`",
+        f"there is no state after step {at} of the trace of `{result.name}`",
         notes=(f"its last state is the one after step {last}",),
     )
 

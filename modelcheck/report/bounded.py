@@ -52,8 +52,8 @@ def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
 
 def result_text(outcome: Outcome, bound: int) -> str:
     """Describe the violations, undecided expectations and depth of a bounded search."""
-    surprise = unexpected(outcome)
-    parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]
+    mismatches = unexpected(outcome)
+    parts = [f"NOT AS EXPECTED: {mismatches}"] if mismatches else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))

@@ -16,12 +16,12 @@ def remark(agreement: Agreement) -> str:
     parts = [f"by the proof {name}" for name in agreement.proofs]
     if agreement.steps >= 0:
         parts.insert(0, f"by bounded search up to {plural(agreement.steps, 'step')}")
-    said = f"cross-checked {' and '.join(parts)}" if parts else "not cross-checked"
+    text = f"cross-checked {' and '.join(parts)}" if parts else "not cross-checked"
     if agreement.reason is not None:
-        said += f"; bounded search: {why_no_further(agreement)}"
+        text += f"; bounded search: {why_no_further(agreement)}"
     if agreement.open:
-        said += f"; the solver does not know of {', '.join(agreement.open)}"
-    return said
+        text += f"; the solver does not know of {', '.join(agreement.open)}"
+    return text
 
 
 def why_no_further(agreement: Agreement) -> str:

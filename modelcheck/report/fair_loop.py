@@ -21,21 +21,21 @@ _MOST_INSTANCES = 3  # of an action that are named in a line
 _MOST_LINES = 8
 
 
-def fair_loop(found: PropertyResult, most: int = _MOST_LINES) -> list[str]:
+def fair_loop(result: PropertyResult, most: int = _MOST_LINES) -> list[str]:
     """Return at most `most` lines that explain why the loop of a livelock is fair.
 
     Returns [] if the result is not a livelock, or if no fair action is enabled on its loop.
     """
-    if found.verdict is not Verdict.LIVELOCKS:
+    if result.verdict is not Verdict.LIVELOCKS:
         return []
     groups: dict[tuple[str, How], list[LoopFairness]] = {}
-    for each in found.loop_fairness:
+    for each in result.loop_fairness:
         groups.setdefault((each.action.name, each.how), []).append(each)
-    said = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
-    if len(said) > most:
-        left = said[most - 1 :]
-        said[most - 1 :] = [f"fair to {len(left)} groups more; --format json has them"]
-    return said
+    lines = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
+    if len(lines) > most:
+        left = lines[most - 1 :]
+        lines[most - 1 :] = [f"fair to {len(left)} groups more; --format json has them"]
+    return lines
 
 
 def _names(group: Sequence[LoopFairness]) -> str:
@@ -52,10 +52,10 @@ def _name(loop_fairness: LoopFairness) -> str:
     """Format a fairness instance; arguments are named unless they are all those of one action."""
     action = loop_fairness.action
     assert action.fairness is not None
-    asked = [action.binders[position] for position in action.fairness.per]
-    if len(asked) == len(action.binders) and len(action.fair_with) == 1:
-        return call(action.name, asked, loop_fairness.arguments)
-    pairs = zip(asked, loop_fairness.arguments, strict=True)
+    binders = [action.binders[position] for position in action.fairness.per]
+    if len(binders) == len(action.binders) and len(action.fair_with) == 1:
+        return call(action.name, binders, loop_fairness.arguments)
+    pairs = zip(binders, loop_fairness.arguments, strict=True)
     named = ", ".join(f"{each.name} = {show(each.type, value)}" for each, value in pairs)
     return " or ".join(visible(f"{name}({named})") if named else name for name in action.fair_with)
 

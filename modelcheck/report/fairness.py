@@ -15,7 +15,9 @@ def needs(outcome: Outcome) -> list[str]:
     for each in outcome.needs or ():
         lines.append(f"{_MARGIN}{visible(each.name)} {_sum(each)}")
         width = max((len(mark.action) for mark in each.marks), default=0)
-        lines += [f"{_MARGIN}  {mark.action.ljust(width)}  {_said(mark)}" for mark in each.marks]
+        lines += [
+            f"{_MARGIN}  {mark.action.ljust(width)}  {_mark_text(mark)}" for mark in each.marks
+        ]
     return lines
 
 
@@ -31,7 +33,7 @@ def _sum(each: FairnessNeeded) -> str:
     return f"needs no mark by itself, and without any it {_became(each.without_any)}:"
 
 
-def _said(mark: Mark) -> str:
+def _mark_text(mark: Mark) -> str:
     match mark.needed:
         case "strong":
             assert mark.weakened is not None
@@ -48,22 +50,22 @@ def _said(mark: Mark) -> str:
             )
 
 
-def _became(found: PropertyResult) -> str:
+def _became(result: PropertyResult) -> str:
     """Describe a liveness property's result after fairness was weakened or removed.
 
     Example: `livelocks, its loop 3 steps away`, `blocks after 1 step`
     """
-    match found.verdict:
+    match result.verdict:
         case Verdict.LIVELOCKS:
-            assert found.trace is not None and found.trace.loop is not None
-            away = found.trace.loop
+            assert result.trace is not None and result.trace.loop is not None
+            away = result.trace.loop
             where = f"in a loop {plural(away, 'step')} away" if away else "in a loop from the start"
-            if found.trace.loop == len(found.trace.states) - 1:
+            if result.trace.loop == len(result.trace.states) - 1:
                 where = f"standing still after {plural(away, 'step')}" if away else "standing still"
             return f"livelocks, {where}"
         case Verdict.BLOCKS:
-            return f"blocks after {plural(found.steps or 0, 'step')}"
+            return f"blocks after {plural(result.steps or 0, 'step')}"
         case _:
-            return f"is {found.verdict.value}" + (
-                f" ({reason_text(found.reason)})" if found.reason else ""
+            return f"is {result.verdict.value}" + (
+                f" ({reason_text(result.reason)})" if result.reason else ""
             )

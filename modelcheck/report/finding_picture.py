@@ -26,21 +26,21 @@ _AFTER_THE_TERM = re.compile(r"(\) as \w+)?\s*(#.*)?$")
 
 
 def picture_of_finding(
-    model: Model, found: PropertyResult, *, full: bool = False, only: Collection[str] = ()
+    model: Model, result: PropertyResult, *, full: bool = False, only: Collection[str] = ()
 ) -> Picture:
     """Build the picture of a property result that has a trace; options are as for `picture_of`."""
-    assert found.trace is not None
-    abstract = abstract_of(model, found.name)
-    picture = picture_of(model, found.trace, abstract=abstract, full=full, only=only)
-    operations = tuple(_operations(model, found))
+    assert result.trace is not None
+    abstract = abstract_of(model, result.name)
+    picture = picture_of(model, result.trace, abstract=abstract, full=full, only=only)
+    operations = tuple(_operations(model, result))
     known = {lane.name for lane in picture.lanes}
     stateless = () if only else dict.fromkeys(o.lane for o in operations if o.lane not in known)
     lanes = (*(Column(name, "owner") for name in stateless), *picture.lanes)
-    return evolve(picture, lanes=lanes, operations=operations, finding=_finding(model, found))
+    return evolve(picture, lanes=lanes, operations=operations, finding=_finding(model, result))
 
 
-def _operations(model: Model, found: PropertyResult) -> Iterator[Operation]:
-    line = timeline_of(model, found)
+def _operations(model: Model, result: PropertyResult) -> Iterator[Operation]:
+    line = timeline_of(model, result)
     for each in () if line is None else timeline.record(line):
         text = f"{each['operation']}({', '.join(each['arguments'].values())})"
         yield Operation(
@@ -48,16 +48,16 @@ def _operations(model: Model, found: PropertyResult) -> Iterator[Operation]:
         )
 
 
-def _finding(model: Model, found: PropertyResult) -> Finding:
-    doc = prose(next((each.doc for each in model.properties if each.name == found.name), None))
-    if found.verdict not in VIOLATED:
-        return Finding(words.finding(found), False, doc)
-    told = explained(model, found)
-    lines, inner = _lines(told.marks)
-    reasons = found.failure.reason if found.failure else None, reason_text(found.reason)
-    notes = [*filter(None, reasons), *inner, *told.notes]
+def _finding(model: Model, result: PropertyResult) -> Finding:
+    doc = prose(next((each.doc for each in model.properties if each.name == result.name), None))
+    if result.verdict not in VIOLATED:
+        return Finding(words.finding(result), False, doc)
+    explanation = explained(model, result)
+    lines, inner = _lines(explanation.marks)
+    reasons = result.failure.reason if result.failure else None, reason_text(result.reason)
+    notes = [*filter(None, reasons), *inner, *explanation.notes]
     kept = tuple(visible(note) for note in notes)
-    return Finding(words.finding(found), True, doc, lines, kept, tuple(fair_loop(found, most=24)))
+    return Finding(words.finding(result), True, doc, lines, kept, tuple(fair_loop(result, most=24)))
 
 
 def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:

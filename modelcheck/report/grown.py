@@ -19,22 +19,22 @@ def grown_lines(grown: LargerInstances) -> list[str]:
     def shown(sizes: Sizes, sign: str) -> str:
         return ", ".join(f"{name} {sign} {n}" for name, n in zip(grown.names, sizes, strict=True))
 
-    said = [f"also holds for {shown(each, '<=')}" for each in grown.frontier[:_MOST_SHOWN]]
-    said += (
+    lines = [f"also holds for {shown(each, '<=')}" for each in grown.frontier[:_MOST_SHOWN]]
+    lines += (
         f"no verdict from {shown(at, '=')} on: {_why_skipped(why)}"
         for at, why in grown.skipped[:_MOST_SHOWN]
     )
     if grown.failed is not None:
         sizes, outcome = grown.failed
         broken = summary.few([finding(each) for each in unexpected_violations(outcome)])
-        said.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
+        lines.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
     if not grown.names:
-        said.append("nothing to enlarge: no sort, no fault budget, no parameter that is a bound")
-    if not said:
-        said.append("no larger instance was searched to its end")
+        lines.append("nothing to enlarge: no sort, no fault budget, no parameter that is a bound")
+    if not lines:
+        lines.append("no larger instance was searched to its end")
     if grown.left_alone:
-        said.append(f"not raised: {', '.join(grown.left_alone)}; try other values with -D")
-    return [" " * 12 + each for each in said]
+        lines.append(f"not raised: {', '.join(grown.left_alone)}; try other values with -D")
+    return [" " * 12 + each for each in lines]
 
 
 def _why_skipped(why: str | Outcome) -> str:

@@ -98,7 +98,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "verdict": outcome.verdict,
         "as_expected": outcome.as_expected,
         "summary": summary.result_text(outcome),
-        "unexpected": [_surprise(model, each) for each in unexpected_violations(outcome)],
+        "unexpected": [_unexpected(model, each) for each in unexpected_violations(outcome)],
         "expected": [expectation(expected) for expected in outcome.check.expectations],
         "unmet": [mismatch(expected, came) for expected, came in outcome.unmet],
         "settings": dict(model.settings),
@@ -115,8 +115,8 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "warnings": [each.headline for each in outcome.warnings],
         "actions": [{"name": name, "enabled": enabled} for name, enabled in stats.enabled],
         "properties": [
-            {**_found(model, found), "checked": matters(outcome.check, found.name)}
-            for found in outcome.found
+            {**_property_result(model, result), "checked": matters(outcome.check, result.name)}
+            for result in outcome.found
         ],
         "fairness": None if outcome.needs is None else [_needs(each) for each in outcome.needs],
         "cross_check": None if outcome.compared is None else _compared(outcome.compared),
@@ -126,11 +126,15 @@ def check(outcome: Outcome) -> dict[str, Any]:
     }
 
 
-def _surprise(model: Model, found: PropertyResult) -> dict[str, Any]:
+def _unexpected(model: Model, result: PropertyResult) -> dict[str, Any]:
     """Convert an unexpected violation to JSON data: its headline, location and notes."""
-    told = explained(model, found)
-    at = told.at or next((each.span for each in told.marks if each.primary), None)
-    return {"headline": told.headline, "place": at and place(at), "notes": list(told.all_notes)}
+    explanation = explained(model, result)
+    at = explanation.at or next((each.span for each in explanation.marks if each.primary), None)
+    return {
+        "headline": explanation.headline,
+        "place": at and place(at),
+        "notes": list(explanation.all_notes),
+    }
 
 
 def _compared(compared: Agreement | Disagreement) -> dict[str, Any]:
@@ -197,35 +201,35 @@ def _promises(model: Model) -> int | None:
     return sum(each.count for each in promises(model))
 
 
-def _found(model: Model, found: PropertyResult) -> dict[str, Any]:
-    trace = found.trace
+def _property_result(model: Model, result: PropertyResult) -> dict[str, Any]:
+    trace = result.trace
     abstract = next(
         (
             p.abstract
             for p in model.properties
-            if isinstance(p, Refinement) and p.name == found.name
+            if isinstance(p, Refinement) and p.name == result.name
         ),
         None,
     )
-    failure = found.failure
+    failure = result.failure
     return {
-        "name": found.name,
-        "kind": found.kind,
-        "verdict": found.verdict.value,
-        "triggered": found.triggered,
-        "vacuous": _vacuous(model, found),
-        "steps": found.steps,
-        "reason": (reason_text(found.reason) or None) if failure is None else failure.reason,
+        "name": result.name,
+        "kind": result.kind,
+        "verdict": result.verdict.value,
+        "triggered": result.triggered,
+        "vacuous": _vacuous(model, result),
+        "steps": result.steps,
+        "reason": (reason_text(result.reason) or None) if failure is None else failure.reason,
         "place": None if failure is None or failure.span is None else place(failure.span),
-        "binding": {name: show(type_, value) for name, type_, value in found.binding},
+        "binding": {name: show(type_, value) for name, type_, value in result.binding},
         "trace": None if trace is None else run_of(*with_proof_variables(model, trace), abstract),
         "loop": None if trace is None else trace.loop,
-        **_operations(model, found),
-        "loop_fairness": [_treatment(each) for each in found.loop_fairness],
+        **_operations(model, result),
+        "loop_fairness": [_loop_fairness(each) for each in result.loop_fairness],
         "picture": None
         if trace is None
         else if_time_allows(
-            lambda: asdict(picture_of_finding(model, found), value_serializer=_listed)
+            lambda: asdict(picture_of_finding(model, result), value_serializer=_listed)
         ),
     }
 
@@ -234,22 +238,24 @@ def _listed(_: object, __: object, value: Any) -> Any:
     return list(value) if isinstance(value, tuple) else value
 
 
-def _vacuous(model: Model, found: PropertyResult) -> list[dict[str, Any]]:
+def _vacuous(model: Model, result: PropertyResult) -> list[dict[str, Any]]:
     """List the vacuous lines of a property in this check as JSON data, numbered from 1."""
-    prop = next((each for each in model.properties if each.name == found.name), None)
+    prop = next((each for each in model.properties if each.name == result.name), None)
     lines = () if prop is None else lines_of(prop)
     return [
         {
             "line": number,
-            "reason": said.vacuity.value,
+            "reason": coverage.vacuity.value,
             "place": None if line.span is None else place(line.span),
         }
-        for number, (line, said) in enumerate(zip(lines, found.coverage, strict=False), start=1)
-        if said.vacuity is not None
+        for number, (line, coverage) in enumerate(
+            zip(lines, result.coverage, strict=False), start=1
+        )
+        if coverage.vacuity is not None
     ]
 
 
-def _treatment(loop_fairness: LoopFairness) -> dict[str, Any]:
+def _loop_fairness(loop_fairness: LoopFairness) -> dict[str, Any]:
     """Convert a `LoopFairness` to JSON data; exactly one of `taken` and `disabled` is a number."""
     action, how = loop_fairness.action, loop_fairness.how
     assert action.fairness is not None
@@ -264,9 +270,9 @@ def _treatment(loop_fairness: LoopFairness) -> dict[str, Any]:
     }
 
 
-def _operations(model: Model, found: PropertyResult) -> dict[str, Any]:
+def _operations(model: Model, result: PropertyResult) -> dict[str, Any]:
     """Return the `operations` key for a violated consistency property; {} for other results."""
-    line = timeline_of(model, found)
+    line = timeline_of(model, result)
     return {} if line is None else {"operations": timeline.record(line)}
 
 

@@ -34,12 +34,14 @@ def pages(
         picture = picture_of_finding(check.model, group[0])
         name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"
         made[name] = svg(picture, f"{file} {check.name}")
-        parts.append(f"## {' and '.join(finding(found) for found in group)}")
+        parts.append(f"## {' and '.join(finding(result) for result in group)}")
         parts += [f"![The run as a picture]({name})", _table(picture)]
-        for found in group:
-            command = command_line(["modelcheck", "trace", file, check.name, found.name])
-            said = violation(check.model, found, command) if found.verdict in VIOLATED else command
-            parts.append(code_block(said))
+        for result in group:
+            command = command_line(["modelcheck", "trace", file, check.name, result.name])
+            excerpt = (
+                violation(check.model, result, command) if result.verdict in VIOLATED else command
+            )
+            parts.append(code_block(excerpt))
     return {f"{check.name}.md": "\n\n".join(parts) + "\n", **made}
 
 
@@ -88,7 +90,7 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
         if each.file != file:
             file = each.file
             lines += ["", f"**{plain(file.rpartition('/')[2])}**: {paragraph(each.about)}", ""]
-        runs = ", ".join(_said(run) for run in each.runs)
+        runs = ", ".join(_run_text(run) for run in each.runs)
         target = f"{each.file}/{each.check}.{'md' if has_page else 'json'}"
         link = quote(target, errors="surrogateescape")
         line = f"- [{plain(each.check)}]({link}): {plain(runs)}"
@@ -96,7 +98,7 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _said(run: Run) -> str:
+def _run_text(run: Run) -> str:
     if run.steps is None or run.verdict == "livelocks":
         return run.text
     return f"{run.text} after {plural(run.steps, 'step')}"

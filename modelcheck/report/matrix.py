@@ -42,10 +42,10 @@ def result_text(cell: Cell, outcome: Outcome) -> str:
 
     `(NOT AS EXPECTED)` is appended if the file expects another result.
     """
-    found = nearest(outcome)
-    said = outcome.verdict if found is None else _clause(found)
-    surprise = cell.named and outcome.as_expected is False
-    return f"{said} (NOT AS EXPECTED)" if surprise else said
+    result = nearest(outcome)
+    text = outcome.verdict if result is None else _violation_text(result)
+    is_unexpected = cell.named and outcome.as_expected is False
+    return f"{text} (NOT AS EXPECTED)" if is_unexpected else text
 
 
 def closing(path: str, matrix: Matrix) -> str:
@@ -86,18 +86,18 @@ def at(matrix: Matrix, cell: Cell) -> list[tuple[str, str]]:
 
 def nearest(outcome: Outcome) -> PropertyResult | None:
     """Return the violation with the shortest trace, preferring those that matter to the check."""
-    found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
+    violations = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
         outcome
     )
-    return min(found, key=lambda each: (each.steps is None, each.steps or 0), default=None)
+    return min(violations, key=lambda each: (each.steps is None, each.steps or 0), default=None)
 
 
-def _clause(found: PropertyResult) -> str:
-    name = found.name.rpartition(".")[2]
-    said = name if found.kind == found.name else f"{name} {found.verdict.value}"
-    if found.steps is None or found.verdict is Verdict.LIVELOCKS:
-        return said
-    return f"{said}, {found.steps}"
+def _violation_text(result: PropertyResult) -> str:
+    name = result.name.rpartition(".")[2]
+    text = name if result.kind == result.name else f"{name} {result.verdict.value}"
+    if result.steps is None or result.verdict is Verdict.LIVELOCKS:
+        return text
+    return f"{text}, {result.steps}"
 
 
 # --- layout --------------------------------------------------------------------------
@@ -111,7 +111,8 @@ def _across(matrix: Matrix) -> list[list[str]]:
         rows.setdefault(cell.place[:-1], {})[cell.place[-1]] = result_text(cell, outcome)
     head = [axis.name for axis in down] + [f"{across.name} = {value}" for value in across.values]
     return [head] + [
-        [*place, *(said.get(value, "") for value in across.values)] for place, said in rows.items()
+        [*place, *(texts.get(value, "") for value in across.values)]
+        for place, texts in rows.items()
     ]
 
 

@@ -40,8 +40,8 @@ from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.results.trace import Trace
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
-_STANDING_WIDTH = len(ProofStatus.NOT_INDUCTIVE.value)
-_HANG = " " * (_STANDING_WIDTH + 2)
+_STATUS_WIDTH = len(ProofStatus.NOT_INDUCTIVE.value)
+_HANG = " " * (_STATUS_WIDTH + 2)
 _MOST_OPEN = 6
 _NO_ERRORS = "the absence of runtime errors"
 _CONDITIONAL = "a `conditional` line depends on the absence of runtime errors"
@@ -62,8 +62,8 @@ def report(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
 def sequel(early: ProofResult, proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """Format the rest of a proof's report, after the `findings` of an early result were printed."""
     if any(a.status is not b.status for a, b in zip(early.lines, proved.lines, strict=True)):
-        said = "a larger instance has a violation, which no lemma would mend:"
-        return f"{said}\n\n{report(proved, command, width)}"
+        intro = "a larger instance has a violation, which no lemma would mend:"
+        return f"{intro}\n\n{report(proved, command, width)}"
     stopped = [] if proved.stopped is None else [f"not finished: {proved.stopped}"]
     return "\n\n".join([*_advice(proved, width), *stopped])
 
@@ -75,8 +75,8 @@ def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     for each in proved.lines:
         if each.found is not None and each.status is ProofStatus.PROVED:
             goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
-            said = f"found for {goals}, and proved too:"
-            parts.append("\n".join([*wrap(said, width), "", *_indented(each.found)]))
+            intro = f"found for {goals}, and proved too:"
+            parts.append("\n".join([*wrap(intro, width), "", *_indented(each.found)]))
         if each.counterexample is not None:
             parts.append(counterexample(each, each.counterexample, command, width, known))
         if each.rejected is not None:
@@ -98,7 +98,7 @@ def verdict(proved: ProofResult) -> str:
 
 def summary(proved: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each of its lines."""
-    head = f"{verdict(proved).ljust(_STANDING_WIDTH)}  {title(proved.proof)}"
+    head = f"{verdict(proved).ljust(_STATUS_WIDTH)}  {title(proved.proof)}"
     lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
     for each in proved.lines:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
@@ -122,12 +122,12 @@ def _hanging(text: str, width: int) -> list[str]:
 def assumptions(proof: Proof) -> list[str]:
     """List the assumptions of a proof: ["axiom Large", "limit n < MAX", "crash at most 2"]."""
     model = proof.model
-    found = [f"axiom {each.name}" for each in proof.axioms]
-    found += [f"limit {each}" for each in model.limits]
-    found += [f"{each.name} at most {each.at_most}" for each in model.counters]
+    assumed = [f"axiom {each.name}" for each in proof.axioms]
+    assumed += [f"limit {each}" for each in model.limits]
+    assumed += [f"{each.name} at most {each.at_most}" for each in model.counters]
     if any(isinstance(each, CallOperation) for each in walk(model.actions)):
-        found.append("no runtime error in `call`, `return` or `abandon`")
-    return found
+        assumed.append("no runtime error in `call`, `return` or `abandon`")
+    return assumed
 
 
 def title(proof: Proof) -> str:
@@ -209,20 +209,20 @@ def _excerpt(
     if met.failed_condition is not None:
         why = [] if run else [_assumed(of, met, known), _reached(met)]
         return rank.explained(met, met.failed_condition, [*why, *notes], command, width)
-    found = as_found(met)
+    result = as_found(met)
     if run is not None:
         lemmas = [lemma.name for lemma in of.argument.lemmas]
         if met.name in lemmas:
             notes.append(f"a lemma that is false somewhere proves nothing: `{met.name}`")
-        return violation(met.model, found, command, width, notes)
-    kind = found.kind
+        return violation(met.model, result, command, width, notes)
+    kind = result.kind
     notes = [_assumed(of, met, known), _reached(met), *notes]
     if met.failure is not None:
         headline = f"unproved[{kind}]: {met.failure.reason}, in {met.action}"
     else:
         kept = "does not hold of" if kind == "step" else "is not kept by"
         headline = f"unproved[{kind}]: {met.name} {kept} {step_name(met.trace.steps[-1])}"
-    return violation(met.model, found, command, width, notes, headline)
+    return violation(met.model, result, command, width, notes, headline)
 
 
 def rejected_headline(of: RejectedInstance) -> str:
@@ -302,19 +302,19 @@ def _advice(proved: ProofResult, width: int) -> Iterator[str]:
             head = f"the search found no run that {what}{end}"
             yield _noted(head, _searched(each), width)
         if met.suggestion is not None:
-            said = "this lemma is true and rules the first state out, but may not be enough:"
+            intro = "this lemma is true and rules the first state out, but may not be enough:"
             if met.suggestion.proves:
-                said = "with this lemma after `using`, the line is proved:"
+                intro = "with this lemma after `using`, the line is proved:"
             if met.suggestion.proves and met.failure is not None:
-                said = "with this lemma as a last line `by induction`, no runtime error is left:"
-            yield "\n".join([*wrap(said, width), "", *_indented(met.suggestion.text)])
+                intro = "with this lemma as a last line `by induction`, no runtime error is left:"
+            yield "\n".join([*wrap(intro, width), "", *_indented(met.suggestion.text)])
         if met.nearest is not None:
-            said = (
+            intro = (
                 "no lemma was found; one would have to tell the assumed state from the nearest "
                 "reachable one, which differs only in this:"
             )
             rows = _beside(met.model, met.trace.states[0], met.nearest, width)
-            yield "\n".join([*wrap(said, width), "", *rows])
+            yield "\n".join([*wrap(intro, width), "", *rows])
 
 
 def _noted(head: str, notes: Iterable[str], width: int) -> str:
@@ -375,10 +375,10 @@ def _beside(model: Model, assumed: State, reachable: State, width: int) -> list[
 def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
     """Format the report of an undecided proof line: the unanswered solver queries, and why."""
     notes = [] if of.reason is None else [f"note: {of.reason}"]
-    asked = [each for each in of.queries if each.answer == "unknown"]
-    notes += [f"note: {query(each)}" for each in asked[:_MOST_OPEN]]
-    if len(asked) > _MOST_OPEN:
-        notes.append(f"note: and {len(asked) - _MOST_OPEN} more")
+    unanswered = [each for each in of.queries if each.answer == "unknown"]
+    notes += [f"note: {query(each)}" for each in unanswered[:_MOST_OPEN]]
+    if len(unanswered) > _MOST_OPEN:
+        notes.append(f"note: and {len(unanswered) - _MOST_OPEN} more")
     notes += _searched(of)
     if command:
         notes.append(f"reproduce: {command}")

@@ -35,12 +35,12 @@ def record(proved: ProofResult) -> dict[str, Any]:
         "alive": None if proved.alive is None else dict(proved.alive),
         "seconds": round(proved.seconds, 3),
         "stopped": proved.stopped,
-        "arguments": [_concluded(each) for each in proved.goal_results],
-        "runtime_errors": _concluded(proved.runtime_errors),
+        "arguments": [_goal_result(each) for each in proved.goal_results],
+        "runtime_errors": _goal_result(proved.runtime_errors),
     }
 
 
-def _concluded(of: GoalResult) -> dict[str, Any]:
+def _goal_result(of: GoalResult) -> dict[str, Any]:
     met = of.counterexample
     return {
         "goals": list(of.argument.names),

@@ -55,8 +55,8 @@ def _printable(character: str) -> str:
     return character if is_safe else json.dumps(character)[1:-1]
 
 
-def _finding(outcome: Outcome, found: PropertyResult) -> dict[str, Any]:
-    trace = found.trace
+def _finding(outcome: Outcome, result: PropertyResult) -> dict[str, Any]:
+    trace = result.trace
     entries = [] if trace is None else run_of(outcome.check.model, trace)
     before: dict[str, Any] = {}
     names = ["init"] if trace is None else ["init", *map(step_name, trace.steps)]
@@ -70,10 +70,10 @@ def _finding(outcome: Outcome, found: PropertyResult) -> dict[str, Any]:
         }
         before = state or before
     return {
-        "name": found.name,
-        "kind": found.kind,
-        "verdict": found.verdict.value,
-        "steps": found.steps,
+        "name": result.name,
+        "kind": result.kind,
+        "verdict": result.verdict.value,
+        "steps": result.steps,
         "loop": None if trace is None else trace.loop,
         "trace": entries,
     }

@@ -25,7 +25,7 @@ from modelcheck.results.sample import SimulationResult
 from modelcheck.text import plural, visible, wrap
 
 _HANG = " " * 4
-_NOT_JUDGED = ("liveness", "always possible", "refines")
+_NOT_CHECKED = ("liveness", "always possible", "refines")
 
 
 def verdict(sampled: SimulationResult) -> str:
@@ -49,8 +49,8 @@ def line(sampled: SimulationResult, width: int | None = None) -> str:
 def result_text(sampled: SimulationResult) -> str:
     """Describe the violations, undecided expectations and number of runs of a simulation."""
     outcome = sampled.outcome
-    surprise = unexpected(outcome)
-    parts = [f"NOT AS EXPECTED: {surprise}"] if surprise else [*met(outcome)]
+    mismatches = unexpected(outcome)
+    parts = [f"NOT AS EXPECTED: {mismatches}"] if mismatches else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
@@ -69,56 +69,56 @@ def met(outcome: Outcome) -> list[str]:
     about = relevant_results(outcome)
     settled = [f for f in about if f.verdict in VIOLATED]
     settled += [f for f in about if f.verdict is Verdict.HOLDS and is_listed(outcome.check, f.name)]
-    said = ", ".join(finding(each) for each in settled)
-    if not said:
+    text = ", ".join(finding(each) for each in settled)
+    if not text:
         return [] if beside(outcome) else ["nothing violated"]
-    return [said + (", as expected" if outcome.as_expected else "")]
+    return [text + (", as expected" if outcome.as_expected else "")]
 
 
 def left_open(outcome: Outcome) -> list[str]:
     """Return a phrase for each expectation that a simulation or bounded search left undecided."""
-    told: list[str] = []
+    phrases: list[str] = []
     named = {each.name: each for each in outcome.found}
     for expected in wanted(outcome.check.expectations):
         match expected:
             case ExpectHolds():
-                told += [
+                phrases += [
                     _undecided(each)
                     for each in outcome.found
-                    if each.kind in (*_NOT_JUDGED, "reachable")
+                    if each.kind in (*_NOT_CHECKED, "reachable")
                     and each.verdict is Verdict.UNDECIDED
                     and not is_listed(outcome.check, each.name)
                 ]
             case ExpectCount():
-                told.append(f"{expectation(expected)} is not decided")
+                phrases.append(f"{expectation(expected)} is not decided")
             case ExpectProperty(name, _, steps):
                 if named[name].verdict is Verdict.UNDECIDED:
-                    told.append(_undecided(named[name]))
+                    phrases.append(_undecided(named[name]))
                 elif steps is not None and (named[name].steps or 0) >= steps:
-                    told.append(f"{expectation(expected)}: the number is not decided")
+                    phrases.append(f"{expectation(expected)}: the number is not decided")
             case ExpectError(kind):
                 if named[kind].verdict is Verdict.UNDECIDED:
-                    told.append(_undecided(named[kind]))
-    return told
+                    phrases.append(_undecided(named[kind]))
+    return phrases
 
 
-def _undecided(found: PropertyResult) -> str:
-    if found.kind in _NOT_JUDGED:
-        return f"{found.name} is not judged"
-    if found.kind == "reachable":
-        return f"{found.name} was not reached"
-    if found.kind == "deadlock" or found.kind in ERROR_KINDS:
-        return f"{found.name} was not met"
-    return f"{found.name} held so far"
+def _undecided(result: PropertyResult) -> str:
+    if result.kind in _NOT_CHECKED:
+        return f"{result.name} is not judged"
+    if result.kind == "reachable":
+        return f"{result.name} was not reached"
+    if result.kind == "deadlock" or result.kind in ERROR_KINDS:
+        return f"{result.name} was not met"
+    return f"{result.name} held so far"
 
 
-def origin(sampled: SimulationResult, found: PropertyResult) -> list[str]:
+def origin(sampled: SimulationResult, result: PropertyResult) -> list[str]:
     """Return a note on which random run found a violation, and if its trace was shortened."""
-    came = sampled.origin(found.name)
-    if came is None or found.steps is None:
+    came = sampled.origin(result.name)
+    if came is None or result.steps is None:
         return []
     where = f"met in run {came.run + 1}, after {plural(came.steps, 'step')}"
-    if found.steps < came.steps:
+    if result.steps < came.steps:
         return [f"{where}; shortened since, perhaps not to the shortest"]
     return [f"{where}; there may be a shorter way"] if came.steps else [where]
 

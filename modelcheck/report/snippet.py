@@ -95,11 +95,11 @@ def excerpt(
 
 def _sources(marks: Sequence[Mark]) -> list[Source]:
     """Each source once, in the order in which the marks name them."""
-    found: list[Source] = []
+    sources: list[Source] = []
     for mark in marks:
-        if mark.span.source not in found:
-            found.append(mark.span.source)
-    return found
+        if mark.span.source not in sources:
+            sources.append(mark.span.source)
+    return sources
 
 
 def _footer(kind: str, text: str, gutter: int, width: int) -> list[str]:
@@ -107,8 +107,8 @@ def _footer(kind: str, text: str, gutter: int, width: int) -> list[str]:
     lines: list[str] = []
     for line in visible_lines(text):
         # An indented line is an example: its layout is part of what it says.
-        room = max(width - len(head), 40)
-        lines += [line] if line.startswith(" ") or kind == "reproduce" else wrap(line, room)
+        text_width = max(width - len(head), 40)
+        lines += [line] if line.startswith(" ") or kind == "reproduce" else wrap(line, text_width)
     first, *rest = lines
     return [head + first] + [" " * len(head) + line for line in rest]
 
@@ -157,9 +157,9 @@ def _segment(mark: Mark, number: int, source: Source, line: ShownLine) -> _Segme
     end = mark.span.end - offset if number == last else len(text.rstrip())
     column = line.column(start)
     width = max(1, line.column(end) - column)
-    said = mark.text if number == last else ""
+    label = mark.text if number == last else ""
     sign = "^" if mark.primary else "-"
-    return _Segment(column, column + width, sign, visible(said))
+    return _Segment(column, column + width, sign, visible(label))
 
 
 def _marked(

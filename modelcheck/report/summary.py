@@ -31,7 +31,7 @@ _VERDICT_WIDTH = len("unfinished")
 _WIDEST_FINDING = 100
 _AS_EXPECTED = ", as expected"
 _HANG = " " * (_VERDICT_WIDTH + 2)
-_MOST_TOLD = 4  # violated or undecided properties that a line names
+_MOST_LISTED = 4  # violated or undecided properties that a line names
 
 
 @frozen
@@ -62,13 +62,13 @@ class Columns:
 def _foreseen(expectations: Sequence[Expectation], reachable: Collection[str]) -> int:
     """Predict the length of a check's result text if it turns out as expected."""
     expectations = wanted(expectations)
-    clauses = [clause for each in expectations if (clause := _clause(each, reachable))]
+    phrases = [phrase for each in expectations if (phrase := _predicted_text(each, reachable))]
     counts = len("at least 100 states")
-    if not clauses:
+    if not phrases:
         return counts
     if not all(_ends_early(each, reachable) for each in expectations):
         counts = len("1,000 states, depth 10")
-    return len(", ".join(clauses)) + len(_AS_EXPECTED) + len("; ") + counts
+    return len(", ".join(phrases)) + len(_AS_EXPECTED) + len("; ") + counts
 
 
 def _ends_early(expected: Expectation, reachable: Collection[str]) -> bool:
@@ -80,7 +80,7 @@ def _ends_early(expected: Expectation, reachable: Collection[str]) -> bool:
             return isinstance(expected, ExpectError)
 
 
-def _clause(expected: Expectation, reachable: Collection[str]) -> str:
+def _predicted_text(expected: Expectation, reachable: Collection[str]) -> str:
     """Predict the result text for an expectation that is met, guessing the number of steps."""
     match expected:
         case ExpectProperty(name, "holds") if name in reachable:
@@ -121,16 +121,16 @@ def result_text(outcome: Outcome, *, flagged: bool = True, with_others: bool = T
     with_others  whether violations that do not count for the check are named too
     """
     parts: list[str] = []
-    found = relevant_results(outcome)
-    surprise = unexpected(outcome)
-    if surprise:
-        parts.append(f"NOT AS EXPECTED: {surprise}" if flagged else surprise)
+    results = relevant_results(outcome)
+    mismatches = unexpected(outcome)
+    if mismatches:
+        parts.append(f"NOT AS EXPECTED: {mismatches}" if flagged else mismatches)
     else:
-        said = ", ".join(finding(each) for each in found if _is_told(each, outcome))
-        if said:
-            parts.append(said + (_AS_EXPECTED if outcome.as_expected else ""))
+        text = ", ".join(finding(each) for each in results if _is_reported(each, outcome))
+        if text:
+            parts.append(text + (_AS_EXPECTED if outcome.as_expected else ""))
     if outcome.complete:
-        parts += few([finding(f) for f in found if f.verdict is Verdict.UNDECIDED])
+        parts += few([finding(f) for f in results if f.verdict is Verdict.UNDECIDED])
     if with_others:
         parts += also(outcome)
     if outcome.limits:
@@ -141,13 +141,13 @@ def result_text(outcome: Outcome, *, flagged: bool = True, with_others: bool = T
 
 def result(outcome: Outcome) -> str:
     """Describe a check's result briefly, ignoring its expectations: `holds in 1,080 states`."""
-    found = relevant_results(outcome)
-    violated = [each for each in found if each.verdict in VIOLATED]
+    results = relevant_results(outcome)
+    violated = [each for each in results if each.verdict in VIOLATED]
     if not violated and outcome.verdict == "holds":
         return f"holds in {plural(outcome.stats.distinct, 'state')}"
     if not violated and outcome.as_expected is None:
         return "unfinished"
-    return ", ".join(few([finding(each) for each in violated or found]))
+    return ", ".join(few([finding(each) for each in violated or results]))
 
 
 def unexpected(outcome: Outcome) -> str:
@@ -168,17 +168,17 @@ def also(outcome: Outcome) -> list[str]:
     return [f"also {', '.join(broken)}"] if broken else []
 
 
-def few(clauses: Sequence[str]) -> list[str]:
+def few(phrases: Sequence[str]) -> list[str]:
     """Shorten a long list of phrases to the first few, followed by `and N more`."""
-    if len(clauses) <= _MOST_TOLD:
-        return list(clauses)
-    kept = _MOST_TOLD - 1
-    return [*clauses[:kept], f"and {len(clauses) - kept} more"]
+    if len(phrases) <= _MOST_LISTED:
+        return list(phrases)
+    kept = _MOST_LISTED - 1
+    return [*phrases[:kept], f"and {len(phrases) - kept} more"]
 
 
-def _is_told(found: PropertyResult, outcome: Outcome) -> bool:
-    listed = is_listed(outcome.check, found.name) and found.verdict is not Verdict.UNDECIDED
-    return listed or found.verdict in VIOLATED
+def _is_reported(result: PropertyResult, outcome: Outcome) -> bool:
+    listed = is_listed(outcome.check, result.name) and result.verdict is not Verdict.UNDECIDED
+    return listed or result.verdict in VIOLATED
 
 
 def counts(outcome: Outcome) -> str:
@@ -234,10 +234,10 @@ def measured(outcome: Outcome) -> list[str]:
         if cost.checking:
             late = "liveness, `refines` and `always possible`"
             lines.append(f"            {late} judged in {cost.checking:.2f} s")
-    asked = promises(outcome.check.model)
-    if asked and checks_liveness(outcome.check.model):
-        total = shown(sum(each.count for each in asked))
-        parts = ", ".join(f"{each.action.name} {shown(each.count)}" for each in asked)
+    fair_actions = promises(outcome.check.model)
+    if fair_actions and checks_liveness(outcome.check.model):
+        total = shown(sum(each.count for each in fair_actions))
+        parts = ", ".join(f"{each.action.name} {shown(each.count)}" for each in fair_actions)
         lines.append(f"            fairness is asked for {total} choices: {parts}")
     return lines
 

@@ -31,34 +31,34 @@ def estimate_lines(outcome: Outcome) -> list[str]:
     if (guess := estimate_of(outcome)) is None:
         return []
     states = f"{guess.states(outcome.stats.distinct):,} states in all"
-    said = f"{states}, or far more" if guess.early else f"about {states}"
-    return [f"{_INDENT}estimate: {said}"]
+    text = f"{states}, or far more" if guess.early else f"about {states}"
+    return [f"{_INDENT}estimate: {text}"]
 
 
 def smaller_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:
     """Return lines that propose smaller instances of an unfinished check, with their commands."""
-    said = []
+    lines = []
     if fits := smaller.fits:
         does = "holds" if fits.outcome.verdict == "holds" else "fails as expected"
         cost = summary.counts(fits.outcome)
         if StopReason.STATES not in first.stop_reasons:  # else the output is the same every time
             cost += f", {_seconds(fits.outcome):.1f} s"
-        said += _proposed(fits, does, cost)
-        said += (f"  note: {each}" for each in _notes(fits.outcome, first))
+        lines += _proposed(fits, does, cost)
+        lines += (f"  note: {each}" for each in _notes(fits.outcome, first))
     if failed := smaller.failed:
         broken = summary.few([finding(each) for each in unexpected_violations(failed.outcome)])
-        said += _proposed(failed, "FAILS", ", ".join(broken))
-    if smaller.tried and not said:
-        said.append(
+        lines += _proposed(failed, "FAILS", ", ".join(broken))
+    if smaller.tried and not lines:
+        lines.append(
             f"no smaller instance to propose: {smaller.tried} tried, too large or too small"
         )
-    said.append("help: `modelcheck explain does-not-finish` says what to try")
-    return [_INDENT + visible(each) for each in said]
+    lines.append("help: `modelcheck explain does-not-finish` says what to try")
+    return [_INDENT + visible(each) for each in lines]
 
 
-def _proposed(each: Proposal, does: str, found: str) -> list[str]:
+def _proposed(each: Proposal, does: str, details: str) -> list[str]:
     sizes = ", ".join(f"{name} = {size}" for name, size in each.sizes.items())
-    return [f"a smaller instance {does}, with {sizes}: {found}", f"  {each.command}"]
+    return [f"a smaller instance {does}, with {sizes}: {details}", f"  {each.command}"]
 
 
 def _seconds(outcome: Outcome) -> float:

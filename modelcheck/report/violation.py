@@ -80,7 +80,7 @@ class Explanation:
 
 def report(
     outcome: Outcome,
-    found: PropertyResult,
+    result: PropertyResult,
     *,
     command: str = "",
     full: bool = False,
@@ -98,13 +98,13 @@ def report(
     """
     model = outcome.check.model
     parts = []
-    if found.trace is not None and with_trace:
-        abstract = abstract_of(model, found.name)
-        fair = fair_loop(found)
+    if result.trace is not None and with_trace:
+        abstract = abstract_of(model, result.name)
+        fair = fair_loop(result)
         parts.append(
             table(
                 model,
-                found.trace,
+                result.trace,
                 abstract=abstract,
                 full=full,
                 width=width,
@@ -112,74 +112,74 @@ def report(
                 fairness=fair,
             )
         )
-    line = timeline_of(model, found)
+    line = timeline_of(model, result)
     if line is not None:
         parts.append(time_line(line, width))
-    if found.verdict in VIOLATED:
-        if (cause := possible_cause(outcome, found)) is not None:
+    if result.verdict in VIOLATED:
+        if (cause := possible_cause(outcome, result)) is not None:
             notes = (*notes, cause)
-        parts.append(violation(model, found, command, width, notes))
+        parts.append(violation(model, result, command, width, notes))
     else:
-        parts.append(_witness(found))
+        parts.append(_witness(result))
     return "\n\n".join(parts)
 
 
-def timeline_of(model: Model, found: PropertyResult) -> Timeline | None:
+def timeline_of(model: Model, result: PropertyResult) -> Timeline | None:
     """Return the history of operations for a violated consistency property, otherwise None."""
-    if found.trace is None or found.kind not in ("linearizable", "sequentially consistent"):
+    if result.trace is None or result.kind not in ("linearizable", "sequentially consistent"):
         return None
-    claim = model.property(found.name)
+    claim = model.property(result.name)
     assert isinstance(claim, Linearizable | SequentiallyConsistent)
-    return if_time_allows(partial(timeline, model, claim, found.trace))
+    return if_time_allows(partial(timeline, model, claim, result.trace))
 
 
 def by_trace(findings: Sequence[PropertyResult]) -> list[list[PropertyResult]]:
     """Group property results that have the same trace, keeping their order."""
     groups: dict[object, list[PropertyResult]] = {}
-    for number, found in enumerate(findings):
-        trace = found.trace
+    for number, result in enumerate(findings):
+        trace = result.trace
         key: object = number
         if trace is not None:
             steps = tuple((step.action.name, step.arguments) for step in trace.steps)
             key = (trace.states, steps, trace.loop, trace.mapped)
-        groups.setdefault(key, []).append(found)
+        groups.setdefault(key, []).append(result)
     return list(groups.values())
 
 
 def violation(
     model: Model,
-    found: PropertyResult,
+    result: PropertyResult,
     command: str = "",
     width: int = WIDTH,
     notes: Sequence[str] = (),
     headline: str | None = None,
 ) -> str:
     """Format the source excerpt of a violation, without its trace; `headline` overrides its own."""
-    told = explained(model, found)
-    footers = [("note", note) for note in told.all_notes]
-    if found.reason:
-        footers.append(("note", reason_text(found.reason)))
+    explanation = explained(model, result)
+    footers = [("note", note) for note in explanation.all_notes]
+    if result.reason:
+        footers.append(("note", reason_text(result.reason)))
     footers += [("note", note) for note in notes]
-    if found.failure is not None and found.failure.help:
-        footers.append(("help", found.failure.help))
+    if result.failure is not None and result.failure.help:
+        footers.append(("help", result.failure.help))
     if command:
         footers.append(("reproduce", command))
     return excerpt(
-        headline or told.headline,
-        told.marks,
+        headline or explanation.headline,
+        explanation.marks,
         footers,
-        at=told.at,
-        hanging=told.hanging,
+        at=explanation.at,
+        hanging=explanation.hanging,
         width=width,
     )
 
 
-def _witness(found: PropertyResult) -> str:
+def _witness(result: PropertyResult) -> str:
     """Format the line for a result that is not a violation, such as a `reachable` witness."""
-    if found.kind == "reachable" and found.steps is not None:
-        return f"reachable: {found.name}, after {plural(found.steps, 'step')}"
-    return f"{found.verdict.value}: {found.name}" + (
-        f" ({reason_text(found.reason)})" if found.reason else ""
+    if result.kind == "reachable" and result.steps is not None:
+        return f"reachable: {result.name}, after {plural(result.steps, 'step')}"
+    return f"{result.verdict.value}: {result.name}" + (
+        f" ({reason_text(result.reason)})" if result.reason else ""
     )
 
 
@@ -191,47 +191,51 @@ def abstract_of(model: Model, name: str) -> Model | None:
     return None
 
 
-def explained(model: Model, found: PropertyResult) -> Explanation:
+def explained(model: Model, result: PropertyResult) -> Explanation:
     """The headline, marks and notes of a violation.
 
     The interpreter may need hours for what machine code did in a second. If a time limit stops it,
     the explanation is that of a violation without a trace.
     """
-    if (told := if_time_allows(lambda: _explained(model, found))) is not None:
-        return told
-    told = _explained(model, evolve(found, trace=None))
-    return evolve(told, notes=(*told.notes, "no time was left to explain it"))
+    if (explanation := if_time_allows(lambda: _explained(model, result))) is not None:
+        return explanation
+    explanation = _explained(model, evolve(result, trace=None))
+    return evolve(explanation, notes=(*explanation.notes, "no time was left to explain it"))
 
 
-def _explained(model: Model, found: PropertyResult) -> Explanation:
-    if found.kind == "deadlock":
-        return _deadlock(model, found)
-    if found.failure is not None:
-        return _failure(found)
+def _explained(model: Model, result: PropertyResult) -> Explanation:
+    if result.kind == "deadlock":
+        return _deadlock(model, result)
+    if result.failure is not None:
+        return _failure(result)
     try:
-        prop = model.property(found.name)
+        prop = model.property(result.name)
     except KeyError:
-        return Explanation(f"violated[{found.kind}]: {found.name}")
-    told = _property(model, prop, found)
-    line = timeline_of(model, found)
-    return told if line is None else evolve(told, notes=(*told.notes, *why_unplaced(line)))
+        return Explanation(f"violated[{result.kind}]: {result.name}")
+    explanation = _property(model, prop, result)
+    line = timeline_of(model, result)
+    return (
+        explanation
+        if line is None
+        else evolve(explanation, notes=(*explanation.notes, *why_unplaced(line)))
+    )
 
 
 # --- properties ----------------------------------------------------------------------
 
 
-def _property(model: Model, prop: Property, found: PropertyResult) -> Explanation:
-    kind = found.kind.replace(" ", "-")
-    trace = found.trace
+def _property(model: Model, prop: Property, result: PropertyResult) -> Explanation:
+    kind = result.kind.replace(" ", "-")
+    trace = result.trace
     whole = prop.span
     match prop:
         case Invariant(name, parts):
-            headline = f"violated[{kind}]: {name}, {_after(found)}"
+            headline = f"violated[{kind}]: {name}, {_after(result)}"
             if trace is None:
                 return _plain(headline, whole)
-            return _with_values(headline, found, parts, Frame(trace.states[-1], {}), whole)
+            return _with_values(headline, result, parts, Frame(trace.states[-1], {}), whole)
         case StepProperty(name, _, parts):
-            headline = f"violated[{kind}]: {name}, {_in_step(found)}"
+            headline = f"violated[{kind}]: {name}, {_in_step(result)}"
             if trace is None or len(trace.states) != len(trace.steps) + 1:
                 return _plain(headline, whole)
             frame = Frame(
@@ -240,33 +244,33 @@ def _property(model: Model, prop: Property, found: PropertyResult) -> Explanatio
                 trace.states[-1],
                 trace.steps[-1].result,
             )
-            told = _with_values(headline, found, parts, frame, whole)
-            return evolve(told, step=trace.steps[-1])
+            explanation = _with_values(headline, result, parts, frame, whole)
+            return evolve(explanation, step=trace.steps[-1])
         case Reachable(name, parts):
             return _plain(f"violated[{kind}]: {name}, in no state reached", _span_of(parts, whole))
         case AlwaysPossible(name, parts):
-            headline = f"violated[{kind}]: {name}, out of reach {_after(found)}"
+            headline = f"violated[{kind}]: {name}, out of reach {_after(result)}"
             note = "no path of actions, faults excluded, leads from there to a state where it holds"
             return evolve(
                 _plain(headline, _span_of(parts, whole)), notes=(note, *only_faults(model, trace))
             )
         case Liveness(name):
-            headline = f"violated[{kind}]: {name} {found.verdict.value}"
-            marks, notes = broken_promise(model, prop, found)
-            if found.verdict is Verdict.BLOCKS:
-                headline += f" {_after(found)}"
+            headline = f"violated[{kind}]: {name} {result.verdict.value}"
+            marks, notes = broken_promise(model, prop, result)
+            if result.verdict is Verdict.BLOCKS:
+                headline += f" {_after(result)}"
             at = marks[0].span if marks else None
             return Explanation(headline, at, marks, notes)
-        case Refinement(name) if found.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
-            headline = f"violated[{kind}]: {name} {found.verdict.value}"
-            if found.verdict is Verdict.BLOCKS:
-                headline += f" {_after(found)}"
-            owed = found.part if isinstance(found.part, Obligation) else None
-            return evolve(_plain(headline, whole), notes=manner(model, owed, found))
+        case Refinement(name) if result.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
+            headline = f"violated[{kind}]: {name} {result.verdict.value}"
+            if result.verdict is Verdict.BLOCKS:
+                headline += f" {_after(result)}"
+            obligation = result.part if isinstance(result.part, Obligation) else None
+            return evolve(_plain(headline, whole), notes=manner(model, obligation, result))
         case Refinement(name):
-            return _plain(f"violated[{kind}]: {name}, {_in_step(found)}", whole)
+            return _plain(f"violated[{kind}]: {name}, {_in_step(result)}", whole)
         case _:
-            return _plain(f"violated[{kind}]: {found.name}, {_after(found)}", whole)
+            return _plain(f"violated[{kind}]: {result.name}, {_after(result)}", whole)
 
 
 def _plain(headline: str, span: Span | None) -> Explanation:
@@ -289,10 +293,10 @@ def event_names(prop: StepProperty, trace: Trace) -> dict[str, Value]:
 
 
 def _with_values(
-    headline: str, found: PropertyResult, parts: tuple[Term, ...], frame: Frame, whole: Span | None
+    headline: str, result: PropertyResult, parts: tuple[Term, ...], frame: Frame, whole: Span | None
 ) -> Explanation:
     """The false part of a predicate, marked, with the values in it."""
-    part = next((each for each in parts if each is found.part), None)
+    part = next((each for each in parts if each is result.part), None)
     try:
         if part is None:
             of = Evaluators().of
@@ -330,19 +334,19 @@ def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation
 # --- deadlock and runtime errors -----------------------------------------------------
 
 
-def _deadlock(model: Model, found: PropertyResult) -> Explanation:
-    headline = f"violated[deadlock]: no action can be taken {_after(found)}"
-    if found.trace is None:
+def _deadlock(model: Model, result: PropertyResult) -> Explanation:
+    headline = f"violated[deadlock]: no action can be taken {_after(result)}"
+    if result.trace is None:
         return Explanation(headline)
     # Faults do not count: the environment need not help.
     actions = [action for action in model.actions if not action.fault]
-    state = found.trace.states[-1]
+    state = result.trace.states[-1]
     semantics = Semantics(model)
     lines = [why_disabled(semantics, action, state) for action in actions[:_MOST_DISABLED]]
     left = len(actions) - len(lines)
     if left > 0:
         lines.append(f"and so on for {plural(left, 'more action')}")
-    notes = (*lines, *only_faults(model, found.trace))
+    notes = (*lines, *only_faults(model, result.trace))
     if model.stops is None:
         notes += (
             "if it may end here, say `stops when ...`, or in one check `expect holds, deadlock`",
@@ -350,12 +354,12 @@ def _deadlock(model: Model, found: PropertyResult) -> Explanation:
     return Explanation(headline, notes=notes)
 
 
-def _failure(found: PropertyResult) -> Explanation:
-    failure = found.failure
+def _failure(result: PropertyResult) -> Explanation:
+    failure = result.failure
     assert failure is not None
-    trace = found.trace
+    trace = result.trace
     taken = trace is None or len(trace.steps) < len(trace.states)
-    where = _after(found) if taken else _in_step(found)
+    where = _after(result) if taken else _in_step(result)
     headline = f"violated[{failure.kind}]: {failure.reason}, {where}"
     marks = [] if failure.span is None else [Mark(failure.span)]
     if failure.other is not None:
@@ -367,17 +371,17 @@ def _failure(found: PropertyResult) -> Explanation:
 # --- where in the trace --------------------------------------------------------------
 
 
-def _after(found: PropertyResult) -> str:
+def _after(result: PropertyResult) -> str:
     """Say where in the trace a violation is: `after step 3` or `in the initial state`.
 
     The trace may be missing, if it was too long or the search was aborted.
     """
-    trace = found.trace
-    if not (found.steps if trace is None else trace.steps):
+    trace = result.trace
+    if not (result.steps if trace is None else trace.steps):
         return "in the initial state"
-    return f"after step {found.steps if trace is None else len(trace.states) - 1}"
+    return f"after step {result.steps if trace is None else len(trace.states) - 1}"
 
 
-def _in_step(found: PropertyResult) -> str:
-    steps = found.steps if found.trace is None else len(found.trace.steps)
+def _in_step(result: PropertyResult) -> str:
+    steps = result.steps if result.trace is None else len(result.trace.steps)
     return f"in step {steps} of {steps}" if steps else "in the initial state"

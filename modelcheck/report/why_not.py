@@ -81,13 +81,15 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
     match first.answer:
         case GuardFalse(guard, names):
             why = blame(guard.condition, Frame(state, dict(names)))
-            told = explanation_of(headline, why, guard.condition.span)
-            notes = list(told.all_notes)
+            explanation = explanation_of(headline, why, guard.condition.span)
+            notes = list(explanation.all_notes)
             if len({_values(each, state) for each in group}) > 1:
                 of = call(action.name, action.binders, first.arguments)
                 notes.append(f"the values are those of {of}")
             footers = [("note", note) for note in notes]
-            return excerpt(headline, told.marks, footers, at=told.at, hanging=True, width=width)
+            return excerpt(
+                headline, explanation.marks, footers, at=explanation.at, hanging=True, width=width
+            )
         case NothingToChoose(binder):
             text = obstacle(first.answer, state)
             return _plain(headline, text, binder.domain.span or binder.span, width)

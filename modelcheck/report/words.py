@@ -43,29 +43,29 @@ def settings(pairs: Iterable[tuple[str, str]]) -> str:
     return ", ".join(setting_text(*each) for each in pairs)
 
 
-def finding(found: PropertyResult) -> str:
+def finding(result: PropertyResult) -> str:
     """Describe a property's result in a phrase, such as `NoLostUpdate fails after 9 steps`."""
-    if found.verdict is Verdict.UNDECIDED:
-        return f"{found.name} is undecided" + (
-            f": {reason_text(found.reason)}" if found.reason else ""
+    if result.verdict is Verdict.UNDECIDED:
+        return f"{result.name} is undecided" + (
+            f": {reason_text(result.reason)}" if result.reason else ""
         )
-    is_error = found.kind == found.name
-    if is_error and found.verdict in VIOLATED:
-        clause = found.name
+    is_error = result.kind == result.name
+    if is_error and result.verdict in VIOLATED:
+        phrase = result.name
     elif is_error:
-        clause = f"no {found.name}"
+        phrase = f"no {result.name}"
     else:
-        clause = f"{found.name} {found.verdict.value}"
-    if found.kind == "reachable" and found.verdict is Verdict.HOLDS:
-        clause = f"{found.name} is reached"
-    elif found.verdict not in VIOLATED:
-        return clause
+        phrase = f"{result.name} {result.verdict.value}"
+    if result.kind == "reachable" and result.verdict is Verdict.HOLDS:
+        phrase = f"{result.name} is reached"
+    elif result.verdict not in VIOLATED:
+        return phrase
     # The steps of a livelock lead into its loop, and say little by themselves.
-    if found.steps is None or found.verdict is Verdict.LIVELOCKS:
-        return clause
-    if found.steps == 0:
-        return f"{clause} in the initial state"
-    return f"{clause} after {plural(found.steps, 'step')}"
+    if result.steps is None or result.verdict is Verdict.LIVELOCKS:
+        return phrase
+    if result.steps == 0:
+        return f"{phrase} in the initial state"
+    return f"{phrase} after {plural(result.steps, 'step')}"
 
 
 def mismatch(expected: Expectation, came: str) -> str:
@@ -80,8 +80,8 @@ def relevant_results(outcome: Outcome) -> list[PropertyResult]:
 
 def beside(outcome: Outcome) -> list[PropertyResult]:
     """Return the violations that do not matter to the check's expectations, root causes first."""
-    found = by_cause(each for each in outcome.found if each.verdict in VIOLATED)
-    return [each for each in found if not matters(outcome.check, each.name)]
+    violations = by_cause(each for each in outcome.found if each.verdict in VIOLATED)
+    return [each for each in violations if not matters(outcome.check, each.name)]
 
 
 def unexpected_violations(outcome: Outcome) -> list[PropertyResult]:
@@ -91,13 +91,13 @@ def unexpected_violations(outcome: Outcome) -> list[PropertyResult]:
     is not taken, which hides the states behind it.
     """
     counting = [
-        found
-        for found in relevant_results(outcome)
-        if found.verdict in VIOLATED and not _is_expected(found, outcome)
+        result
+        for result in relevant_results(outcome)
+        if result.verdict in VIOLATED and not _is_expected(result, outcome)
     ]
     if counting or outcome.as_expected is not False:
         return counting
-    return [found for found in beside(outcome) if found.kind in ERROR_KINDS]
+    return [result for result in beside(outcome) if result.kind in ERROR_KINDS]
 
 
 def most_relevant(outcome: Outcome) -> list[PropertyResult]:
@@ -106,19 +106,19 @@ def most_relevant(outcome: Outcome) -> list[PropertyResult]:
     Unexpected violations come first, then expected ones, then those that do not matter to the
     check. Those with a trace are preferred. The list is empty if there is nothing to show.
     """
-    found = [*unexpected_violations(outcome), *relevant_results(outcome), *beside(outcome)]
-    violated = [each for each in found if each.verdict in VIOLATED]
+    results = [*unexpected_violations(outcome), *relevant_results(outcome), *beside(outcome)]
+    violated = [each for each in results if each.verdict in VIOLATED]
     with_trace = [each for each in violated if each.trace is not None]
     examples = [f for f in outcome.found if f.kind == "reachable" and f.trace is not None]
     return (with_trace or violated or examples)[:1]
 
 
-def _is_expected(found: PropertyResult, outcome: Outcome) -> bool:
+def _is_expected(result: PropertyResult, outcome: Outcome) -> bool:
     """Return true if the check expects this violation, with this number of steps."""
     unmet = [expected for expected, _ in outcome.unmet]
     for expected in outcome.check.expectations:
         match expected:
-            case ExpectProperty(name) | ExpectError(name) if name == found.name:
+            case ExpectProperty(name) | ExpectError(name) if name == result.name:
                 return expected not in unmet
             case _:
                 pass

@@ -34,7 +34,7 @@ def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
 
 def conclude(
     check: Check,
-    found: tuple[PropertyResult, ...],
+    results: tuple[PropertyResult, ...],
     stats: Stats,
     *,
     complete: bool,
@@ -45,9 +45,9 @@ def conclude(
 
     outside  the number of states that the constraint cut off
     """
-    as_expected, unmet = check_expectations(check, found, stats, complete=complete)
-    warnings = tuple(_warnings(check.model, found, outside))
-    return Outcome(check, stats, complete, limits, found, as_expected, unmet, warnings, outside)
+    as_expected, unmet = check_expectations(check, results, stats, complete=complete)
+    warnings = tuple(_warnings(check.model, results, outside))
+    return Outcome(check, stats, complete, limits, results, as_expected, unmet, warnings, outside)
 
 
 def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Outcome:
@@ -57,23 +57,23 @@ def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Ou
     limit   the limit or event that stopped the search
     """
     reason = why_open(False, (limit,))
-    violated = {found.name: found for found in so_far.violated}
+    violated = {result.name: result for result in so_far.violated}
     kinds: list[tuple[str, PropertyKind]] = [
         *((each.name, KINDS[type(each)]) for each in check.model.properties),
         ("deadlock", "deadlock"),
         *((kind, kind) for kind in ERROR_KINDS),
     ]
-    found = tuple(
+    results = tuple(
         violated.get(name, PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason))
         for name, kind in kinds
     )
     stats = Stats(so_far.distinct, so_far.generated, so_far.depth, (), so_far.seconds)
-    as_expected, unmet = check_expectations(check, found, stats, complete=False)
-    return Outcome(check, stats, False, (limit,), found, as_expected, unmet)
+    as_expected, unmet = check_expectations(check, results, stats, complete=False)
+    return Outcome(check, stats, False, (limit,), results, as_expected, unmet)
 
 
-def _warnings(model: Model, found: Sequence[PropertyResult], outside: int) -> list[Diagnostic]:
-    holding = {each.name for each in found if each.verdict is Verdict.HOLDS}
+def _warnings(model: Model, results: Sequence[PropertyResult], outside: int) -> list[Diagnostic]:
+    holding = {each.name for each in results if each.verdict is Verdict.HOLDS}
     warnings = [
         note("no-fairness", f"`{name}`: no action is fair, so a run may stop anywhere")
         for name in without_fairness(model)

@@ -91,7 +91,7 @@ ExpectationResult = tuple[bool | None, tuple[tuple[Expectation, str], ...]]
 
 
 def check_expectations(
-    check: Check, found: Sequence[PropertyResult], stats: Stats, *, complete: bool
+    check: Check, results: Sequence[PropertyResult], stats: Stats, *, complete: bool
 ) -> ExpectationResult:
     """Compare property results with the check's expectations; return (as expected, unmet).
 
@@ -101,7 +101,7 @@ def check_expectations(
     unmet: list[tuple[int, Expectation, str]] = []
     is_open = False
     for expected in wanted(check.expectations):
-        about = _about(expected, check, found)
+        about = _about(expected, check, results)
         met, came = _meets(expected, about, stats, complete)
         is_open = is_open or met is None
         if met is False:
@@ -113,14 +113,14 @@ def check_expectations(
 
 
 def _about(
-    expected: Expectation, check: Check, found: Sequence[PropertyResult]
+    expected: Expectation, check: Check, results: Sequence[PropertyResult]
 ) -> Sequence[PropertyResult]:
     """Return the results that an expectation refers to; for `holds`, all the unlisted ones."""
     match expected:
         case ExpectHolds():
-            return [each for each in found if not is_listed(check, each.name)]
+            return [each for each in results if not is_listed(check, each.name)]
         case ExpectProperty(name) | ExpectError(name):
-            return [next(each for each in found if each.name == name)]
+            return [next(each for each in results if each.name == name)]
         case ExpectCount():
             return ()
         case _:
@@ -148,57 +148,59 @@ def _meets(
             assert_never(expected)
 
 
-def _all_hold(found: Sequence[PropertyResult]) -> tuple[bool | None, str]:
-    broken = by_cause(each for each in found if each.verdict in VIOLATED)
+def _all_hold(results: Sequence[PropertyResult]) -> tuple[bool | None, str]:
+    broken = by_cause(each for each in results if each.verdict in VIOLATED)
     if broken:
         return False, ", ".join(result_message(each) for each in broken)
-    if any(each.verdict is Verdict.UNDECIDED for each in found):
+    if any(each.verdict is Verdict.UNDECIDED for each in results):
         return None, ""
     return True, ""
 
 
-def _property(expected: ExpectProperty, found: PropertyResult) -> tuple[bool | None, str]:
+def _property(expected: ExpectProperty, result: PropertyResult) -> tuple[bool | None, str]:
     """Compare a property's result with its expectation, with the return value of `_meets`.
 
     An expected `fails` also matches `blocks` and `livelocks`.
     """
-    if found.verdict is Verdict.UNDECIDED:
-        return None, result_message(found)
-    same = found.verdict.value == expected.verdict
+    if result.verdict is Verdict.UNDECIDED:
+        return None, result_message(result)
+    same = result.verdict.value == expected.verdict
     if expected.verdict == "fails":
-        same = found.verdict in VIOLATED
+        same = result.verdict in VIOLATED
     if not same or expected.steps is None:
-        return same, result_message(found)
-    if not found.shortest and found.steps is not None and found.steps >= expected.steps:
+        return same, result_message(result)
+    if not result.shortest and result.steps is not None and result.steps >= expected.steps:
         return None, result_message(
-            found
+            result
         )  # the shortest trace may or may not have the expected length
-    return expected.steps == found.steps, result_message(found)
+    return expected.steps == result.steps, result_message(result)
 
 
-def _occurs(found: PropertyResult) -> tuple[bool | None, str]:
-    if found.verdict is Verdict.UNDECIDED:
-        return None, result_message(found)
-    return found.verdict in VIOLATED, result_message(found)
+def _occurs(result: PropertyResult) -> tuple[bool | None, str]:
+    if result.verdict is Verdict.UNDECIDED:
+        return None, result_message(result)
+    return result.verdict in VIOLATED, result_message(result)
 
 
-def result_message(found: PropertyResult) -> str:
+def result_message(result: PropertyResult) -> str:
     """Describe a property's result in a short phrase, for comparison with an expectation.
 
     Examples: `P fails in 3 steps`, `P holds`, `no deadlock`, `range after 2 steps`.
     """
-    if found.kind == found.name:
-        if found.verdict in VIOLATED:
-            return f"{found.name} after {_steps(found)}"
+    if result.kind == result.name:
+        if result.verdict in VIOLATED:
+            return f"{result.name} after {_steps(result)}"
         return (
-            f"no {found.name}" if found.verdict is Verdict.HOLDS else f"{found.name} is undecided"
+            f"no {result.name}"
+            if result.verdict is Verdict.HOLDS
+            else f"{result.name} is undecided"
         )
-    if found.verdict in VIOLATED and found.steps is not None:
-        return f"{found.name} {found.verdict.value} in {_steps(found)}"
-    if found.verdict is Verdict.UNDECIDED:
-        return f"{found.name} is undecided"
-    return f"{found.name} {found.verdict.value}"
+    if result.verdict in VIOLATED and result.steps is not None:
+        return f"{result.name} {result.verdict.value} in {_steps(result)}"
+    if result.verdict is Verdict.UNDECIDED:
+        return f"{result.name} is undecided"
+    return f"{result.name} {result.verdict.value}"
 
 
-def _steps(found: PropertyResult) -> str:
-    return "1 step" if found.steps == 1 else f"{found.steps} steps"
+def _steps(result: PropertyResult) -> str:
+    return "1 step" if result.steps == 1 else f"{result.steps} steps"

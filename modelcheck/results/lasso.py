@@ -106,10 +106,10 @@ def _tour(fair: Fair, inside: Where, entry: int, demands: Sequence[Demand]) -> l
     loop: list[Taken] = []
     here = entry
     while open_:
-        way = _nearest(fair, inside, here, open_)
-        loop += way
-        visited = {edge.target for edge, _ in way}
-        taken = {instance for _, instance in way} - {None}
+        path = _nearest(fair, inside, here, open_)
+        loop += path
+        visited = {edge.target for edge, _ in path}
+        taken = {instance for _, instance in path} - {None}
         open_ = [d for d in open_ if d.instance not in taken and not any(map(d.met_in, visited))]
         here = loop[-1][0].target
     if here != entry:
@@ -130,7 +130,7 @@ def _nearest(fair: Fair, inside: Where, start: int, demands: Iterable[Demand]) -
                 if not inside(edge.target):
                     continue
                 if instance in instances or any(d.met_in(edge.target) for d in demands):
-                    return [*_way(arrived, start, state), taken]
+                    return [*_path_to(arrived, start, state), taken]
                 if edge.target not in arrived and edge.target != start:
                     arrived[edge.target] = (state, taken)
                     following.append(edge.target)
@@ -138,9 +138,9 @@ def _nearest(fair: Fair, inside: Where, start: int, demands: Iterable[Demand]) -
     raise AssertionError("in a fair component every demand can be met")
 
 
-def _way(arrived: dict[int, tuple[int, Taken]], start: int, end: int) -> list[Taken]:
-    way: list[Taken] = []
+def _path_to(arrived: dict[int, tuple[int, Taken]], start: int, end: int) -> list[Taken]:
+    path: list[Taken] = []
     while end != start:
         end, taken = arrived[end]
-        way.append(taken)
-    return way[::-1]
+        path.append(taken)
+    return path[::-1]

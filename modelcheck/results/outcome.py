@@ -163,30 +163,30 @@ class PropertyResult:
         return not self.coverage or any(line.triggered for line in self.coverage)
 
 
-def by_cause(found: Iterable[PropertyResult]) -> list[PropertyResult]:
+def by_cause(results: Iterable[PropertyResult]) -> list[PropertyResult]:
     """Sort property results so that likely root causes come before their consequences.
 
     The order is: runtime errors, safety properties, deadlock, missed goals. The sort is stable.
     """
-    return sorted(found, key=_cause)
+    return sorted(results, key=_cause)
 
 
-def first_cause(found: Iterable[PropertyResult]) -> int:
+def first_cause(results: Iterable[PropertyResult]) -> int:
     """Return the lowest `by_cause` rank among the violated results, as a sort key for the group."""
-    return min((_cause(each) for each in found if each.verdict in VIOLATED), default=_SAFETY)
+    return min((_cause(each) for each in results if each.verdict in VIOLATED), default=_SAFETY)
 
 
 _ERROR, _SAFETY, _DEADLOCK, _LIVENESS = range(4)
 
 
-def _cause(found: PropertyResult) -> int:
-    if found.verdict not in VIOLATED:
+def _cause(result: PropertyResult) -> int:
+    if result.verdict not in VIOLATED:
         return _SAFETY
-    if found.kind in ERROR_KINDS:
+    if result.kind in ERROR_KINDS:
         return _ERROR
-    if found.kind == "deadlock":
+    if result.kind == "deadlock":
         return _DEADLOCK
-    return _LIVENESS if found.misses_a_goal else _SAFETY
+    return _LIVENESS if result.misses_a_goal else _SAFETY
 
 
 @frozen
@@ -217,9 +217,9 @@ class Mark:
     @property
     def undecided(self) -> Reason | None:
         """The reason why the need for this `fair` mark is undecided; None if it is decided."""
-        for found in (self.weakened, self.dropped):
-            if found is not None and found.verdict is Verdict.UNDECIDED:
-                return found.reason
+        for result in (self.weakened, self.dropped):
+            if result is not None and result.verdict is Verdict.UNDECIDED:
+                return result.reason
         return None
 
 

@@ -134,9 +134,9 @@ class Watch:
     @property
     def progress(self) -> Progress | None:
         """The progress callback, wrapped so that its reports list the unexpected violations."""
-        return None if self._progress is None else self._tell
+        return None if self._progress is None else self._report
 
-    def _tell(self, so_far: Snapshot) -> bool:
+    def _report(self, so_far: Snapshot) -> bool:
         assert self._progress is not None
         self._ended = self._ended or bool(self._progress(evolve(so_far, violated=self._violated)))
         return self._ended

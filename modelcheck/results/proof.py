@@ -185,14 +185,14 @@ class ProofResult:
     @property
     def status(self) -> ProofStatus:
         """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
-        standings = {each.status for each in self.lines}
+        statuses = {each.status for each in self.lines}
         for failed in (ProofStatus.VIOLATED, ProofStatus.NOT_INDUCTIVE):
-            if failed in standings:
+            if failed in statuses:
                 return failed
         is_complete = self.alive is not None and self.stopped is None
         return (
             ProofStatus.PROVED
-            if is_complete and standings == {ProofStatus.PROVED}
+            if is_complete and statuses == {ProofStatus.PROVED}
             else ProofStatus.UNKNOWN
         )
 

@@ -65,7 +65,7 @@ def messages() -> list[str]:
     """One message each from several parts of the package, to see that they are scrambled."""
     from modelcheck.diagnostics import there_are
     from modelcheck.model.error_text import division_message
-    from modelcheck.report.refusals import no_proofs
+    from modelcheck.report.usage_errors import no_proofs
 
     return [there_are(["a"]), division_message("div", 0), no_proofs("a.model").headline]
 

@@ -99,23 +99,23 @@ def with_violations(case: Case, outcome: Outcome, command: Callable[[str], str])
     """
     texts, problems = [], []
     for group in violation.by_trace(words.unexpected_violations(outcome)):
-        for found in group:
-            first, again = found is group[0], command(found.name)
-            texts.append(violation.report(outcome, found, command=again, with_trace=first))
-            problems.append(_violated(case, outcome.check.model, found, again))
+        for result in group:
+            first, again = result is group[0], command(result.name)
+            texts.append(violation.report(outcome, result, command=again, with_trace=first))
+            problems.append(_violated(case, outcome.check.model, result, again))
     if case.status == "failed" and problems:
         case = evolve(case, problems=())
     return evolve(case, text="\n\n".join(texts), problems=(*case.problems, *problems))
 
 
-def of_check(path: str, outcome: Outcome, status: Status, told: str) -> Case:
+def of_check(path: str, outcome: Outcome, status: Status, result_text: str) -> Case:
     """Build the CI case for a check, without its violations, which `with_violations` adds.
 
     result_text  the result as the check's line in the log states it
     """
     check = outcome.check
-    clauses = [told, words.settings(check.model.settings), *summary.remarks(outcome)]
-    description = "; ".join(each.strip() for each in clauses if each)
+    phrases = [result_text, words.settings(check.model.settings), *summary.remarks(outcome)]
+    description = "; ".join(each.strip() for each in phrases if each)
     return evolve(
         plain(path, check.name, check.span, status, description), seconds=outcome.stats.seconds
     )
@@ -156,22 +156,29 @@ def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: 
     )
 
 
-def _violated(case: Case, model: Model, found: PropertyResult, command: str) -> Problem:
-    told, headline = violation.explained(model, found), words.finding(found)
-    values = tuple(Label(m.span, f"{quoted(m.span)}: {m.text}") for m in told.marks if m.text)
-    reasons = filter(
-        None, (found.failure.reason if found.failure else None, reason_text(found.reason))
+def _violated(case: Case, model: Model, result: PropertyResult, command: str) -> Problem:
+    explanation, headline = violation.explained(model, result), words.finding(result)
+    values = tuple(
+        Label(m.span, f"{quoted(m.span)}: {m.text}") for m in explanation.marks if m.text
     )
-    lines = [f"{case.name}: {headline}", *reasons, *(each.text for each in values), *told.all_notes]
-    message, at = "\n".join([*lines, f"reproduce: {command}"]), _in_file(case, told.at)
-    title = found.name if found.kind == found.name else f"{found.name} is violated"
-    problem = Problem(f"violated/{found.name}", title, message, at, values)
-    if found.trace is None or at is None:
+    reasons = filter(
+        None, (result.failure.reason if result.failure else None, reason_text(result.reason))
+    )
+    lines = [
+        f"{case.name}: {headline}",
+        *reasons,
+        *(each.text for each in values),
+        *explanation.all_notes,
+    ]
+    message, at = "\n".join([*lines, f"reproduce: {command}"]), _in_file(case, explanation.at)
+    title = result.name if result.kind == result.name else f"{result.name} is violated"
+    problem = Problem(f"violated/{result.name}", title, message, at, values)
+    if result.trace is None or at is None:
         return problem
-    picture = picture_of_finding(model, found)
-    places = [_head(step.action) or at for step in found.trace.steps]
-    flow = (*_flow(picture, places), Label(told.at or at, headline))
-    excerpt = violation.violation(model, found, command)
+    picture = picture_of_finding(model, result)
+    places = [_head(step.action) or at for step in result.trace.steps]
+    flow = (*_flow(picture, places), Label(explanation.at or at, headline))
+    excerpt = violation.violation(model, result, command)
     return evolve(problem, flow=flow, diagram=mermaid(picture), excerpt=excerpt)
 
 

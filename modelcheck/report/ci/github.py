@@ -76,14 +76,14 @@ def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
     worst: Status = next((each for each in counts if each != "warning"), "warning")
     parts = [f"## {_MARKS[worst]} modelcheck: {', '.join(totals) or 'nothing to check'}\n"]
     rows: list[str] = []
-    room, left = most_bytes - 1000, 0  # the rest is for the lines around them
+    free_bytes, left = most_bytes - 1000, 0  # the rest is for the lines around them
     for case in cases:
         passed = case.status == "passed"
         part = _row(case) if passed else _section(case)
-        if (size := len(part.encode()) + 1) > room:
+        if (size := len(part.encode()) + 1) > free_bytes:
             left += 1
         else:
-            room -= size
+            free_bytes -= size
             (rows if passed else parts).append(part)
     if rows:
         parts.append(f"<details><summary>{counts['passed']:,} passed</summary>\n")
@@ -105,7 +105,7 @@ def _section(case: Case) -> str:
     where = f" in {_words(case.path)}" if case.path else ""
     parts = [f"### {_MARKS[case.status]} {_words(case.name)}{where}"]
     if case.description not in case.text:
-        parts.append("\n".join(f"- {_words(clause)}" for clause in case.description.split("; ")))
+        parts.append("\n".join(f"- {_words(phrase)}" for phrase in case.description.split("; ")))
     if drawn := next((each for each in case.problems if each.diagram), None):
         parts += [drawn.diagram, _code(drawn.excerpt)]
         parts += ["<details><summary>All traces as text</summary>", _code(case.text), "</details>"]

@@ -27,8 +27,10 @@ def junit(cases: Sequence[Case]) -> str:
             if case.status == "passed":
                 SubElement(test, "system-out").text = description
             else:
-                told = SubElement(test, _TAGS[case.status], type=case.status, message=description)
-                told.text = "\n".join([description, "", *visible_lines(case.text)]).rstrip()
+                element = SubElement(
+                    test, _TAGS[case.status], type=case.status, message=description
+                )
+                element.text = "\n".join([description, "", *visible_lines(case.text)]).rstrip()
     indent(root)
     return tostring(root, "us-ascii", xml_declaration=True).decode()  # type: ignore[no-any-return]
 

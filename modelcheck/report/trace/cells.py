@@ -120,12 +120,12 @@ class Lane:
             named = len(self.slots) > 1
             return tuple(_contents(slot, slot.value(state), named) for slot in slots)
         up = self._up
-        said = [] if up is None or up.value(state) else ["down"]
+        parts = [] if up is None or up.value(state) else ["down"]
         if self._short:
-            said += [_value(slot, state) for slot in self._rest]
+            parts += [_value(slot, state) for slot in self._rest]
         else:
-            said += [slot.named(state) for slot in self._rest]
-        return (", ".join(said or ["up"]),)
+            parts += [slot.named(state) for slot in self._rest]
+        return (", ".join(parts or ["up"]),)
 
     def _change(self, before: State, after: State, *, fault: bool) -> Cell:
         """Format what a step has changed in the lane; () if nothing."""
@@ -149,10 +149,10 @@ class Lane:
             if rises_or_falls:
                 rest = [slot for slot in rest if not slot.variable.volatile]
             return (", ".join(["down", *(slot.named(after) for slot in rest)]),)
-        said = [slot.named(after, before) for slot in rest]
+        parts = [slot.named(after, before) for slot in rest]
         if rises_or_falls:
-            said.insert(0, "down" if down else "up")
-        return (", ".join(said),)
+            parts.insert(0, "down" if down else "up")
+        return (", ".join(parts),)
 
     def _traffic(self, slot: Slot, before: State, after: State, *, fault: bool) -> list[str]:
         """List the messages that entered and left a set or bag; for other types, the change."""

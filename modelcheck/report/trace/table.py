@@ -116,21 +116,21 @@ def footnotes(picture: Picture, lanes: Sequence[Column], fairness: Sequence[str]
 
 
 def _listed(
-    row: Row, label: str, arrows: Sequence[Message], lanes: Sequence[Column], room: int
+    row: Row, label: str, arrows: Sequence[Message], lanes: Sequence[Column], width: int
 ) -> list[str]:
     """The step, and below it what it changes; lanes share a line where they fit."""
-    ways = (f"{m.sender} {2 * _stroke(m)}{_tip(m, '>')} {m.receiver}" for m in arrows)
-    lines = wrap(f"{label}  {', '.join(dict.fromkeys(ways))}".rstrip(), room, "    ")
+    routes = (f"{m.sender} {2 * _stroke(m)}{_tip(m, '>')} {m.receiver}" for m in arrows)
+    lines = wrap(f"{label}  {', '.join(dict.fromkeys(routes))}".rstrip(), width, "    ")
     alike: dict[str, list[str]] = {}
     for lane in lanes:
         if lane.name in row.named:
             alike.setdefault(row.named[lane.name], []).append(lane.name)
     below: list[str] = []
     for text in (f"{', '.join(who)}: {what}" for what, who in alike.items()):
-        if below and not below[-1].startswith(" ") and len(f"  {below[-1]};  {text}") <= room:
+        if below and not below[-1].startswith(" ") and len(f"  {below[-1]};  {text}") <= width:
             below[-1] += f";  {text}"
         else:
-            below += wrap_values(text, room - 2, "  ")
+            below += wrap_values(text, width - 2, "  ")
     return lines + [f"  {line}" for line in below]
 
 
@@ -142,7 +142,7 @@ def _tabled(
     labels: Sequence[str],
     arrows: Sequence[Sequence[Message]],
     lanes: Sequence[Column],
-    room: int,
+    available: int,
     listed: Sequence[Sequence[str]],
 ) -> list[list[str]] | None:
     """The lines of the head and of each row; None if the list is the better choice."""
@@ -155,9 +155,9 @@ def _tabled(
         for row, text in zip(rows, labels, strict=True)
     ]
     natural = _widths(cells)
-    squeezed = (most for most in range(room, _NARROWEST - 1, -1))
-    room -= gap * len(lanes)
-    most = next((m for m in squeezed if sum(min(m, each) for each in natural) <= room), None)
+    squeezed = (most for most in range(available, _NARROWEST - 1, -1))
+    available -= gap * len(lanes)
+    most = next((m for m in squeezed if sum(min(m, each) for each in natural) <= available), None)
     if most is None:
         return None
     cells = [[_wrapped(cell, most) for cell in row] for row in cells]

@@ -139,13 +139,13 @@ def _drawn(line: Timeline) -> list[str]:
 
 def _events(line: Timeline) -> list[tuple[int, int, Interval, bool]]:
     """List the events of a history in order, as (position, step, operation, is a call)."""
-    found = [(each.begin, each.called, each, True) for each in line.intervals]
-    found += [
+    events = [(each.begin, each.called, each, True) for each in line.intervals]
+    events += [
         (each.end, each.ended, each, False)
         for each in line.intervals
         if each.end is not None and each.ended is not None
     ]
-    return sorted(found, key=lambda event: event[0])
+    return sorted(events, key=lambda event: event[0])
 
 
 def _columns(line: Timeline) -> tuple[dict[int, int], int]:

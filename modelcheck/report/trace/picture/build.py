@@ -90,14 +90,14 @@ def _row(
 def _add_term(
     rows: Sequence[Row], model: Model, trace: Trace, name: str, term: Term, full: bool
 ) -> None:
-    meaning, before = Evaluators().of(term), None
+    evaluator, before = Evaluators().of(term), None
     read = {each.variable for each in walk(term) if isinstance(each, Read)}
     is_known = read.issubset(model.visible_variables)
     for row in (each for each in rows if each.taken):
         value = "(no value)"
         if is_known:
             with suppress(Failed):
-                value = visible(show(term.type, meaning(Frame(trace.states[row.number], {}))))
+                value = visible(show(term.type, evaluator(Frame(trace.states[row.number], {}))))
         if full or value != before:
             row.cells[name], row.named[name] = (value,), value
         before = value

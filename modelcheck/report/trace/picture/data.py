@@ -202,12 +202,12 @@ class Picture:
         alike: dict[str, list[str]] = {}
         for lane in lanes:
             alike.setdefault(self.rows[0].named.get(lane.name, "empty"), []).append(lane.name)
-        said = "; ".join(f"{', '.join(who)} ({what})" for what, who in alike.items())
-        return said and f"unchanged: {said}"
+        listed = "; ".join(f"{', '.join(who)} ({what})" for what, who in alike.items())
+        return listed and f"unchanged: {listed}"
 
     def remarks(self) -> list[tuple[tuple[int, ...], str]]:
         """Describe the late messages, stale reads and zombies, each with its step numbers."""
-        said: list[tuple[tuple[int, ...], str]] = [
+        remarks: list[tuple[tuple[int, ...], str]] = [
             (
                 (m.sent, m.ended),
                 f"late: {m.text} of step {m.sent} arrives in step {m.ended}; {m.late}",
@@ -222,8 +222,8 @@ class Picture:
                     when = (
                         f"changes in step {read.outdated}, before it acts there in step {read.used}"
                     )
-                    said.append(((row.number, read.used), f"outdated: {what} {when}"))
+                    remarks.append(((row.number, read.used), f"outdated: {what} {when}"))
         for z in self.zombies:
             text = f"zombie: {z.lane}, since step {z.since}, still has an effect in step {z.until}"
-            said.append(((z.since, z.until), text))
-        return said
+            remarks.append(((z.since, z.until), text))
+        return remarks

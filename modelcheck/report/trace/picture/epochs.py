@@ -26,15 +26,15 @@ def epochs_of(
     """Return the name of the trace's epoch type, or None, and each state's epochs by lane."""
     members = [lane for lane in lanes if lane.slots[0].member is not None]
     for name, alike in _compared(model).items():
-        found = [
+        epochs = [
             {lane.head: n for lane in lanes if (n := _of_lane(name, alike, lane, state)) > 0}
             for state in states
         ]
-        courses = [[each[lane.head] for each in found if lane.head in each] for lane in lanes]
+        courses = [[each[lane.head] for each in epochs if lane.head in each] for lane in lanes]
         falling = sum(course != sorted(course) for course in courses)
-        held = any(lane.head in each for lane in members for each in found)
+        held = any(lane.head in each for lane in members for each in epochs)
         if held and falling <= 1 < sum(map(bool, courses)):
-            return name, found
+            return name, epochs
     return None, [{} for _ in states]
 
 
@@ -60,10 +60,10 @@ def leaves(type_: Type, value: Value) -> Iterator[tuple[Type, Value]]:
 
 def _of_lane(name: str, alike: set[Variable], lane: Lane, state: State) -> int:
     values = ((s.variable, s.value(state)) for s in lane.slots if not s.variable.ghost)
-    found = (
+    epochs = (
         v if of in alike and isinstance(v, int) else epoch_in(name, of.type, v) for of, v in values
     )
-    return max(found, default=0)
+    return max(epochs, default=0)
 
 
 def _compared(model: Model) -> dict[str, set[Variable]]:

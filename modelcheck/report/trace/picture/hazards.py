@@ -15,37 +15,40 @@ from modelcheck.report.trace.picture.messages import Content
 from modelcheck.report.trace.picture.run import Run
 
 
-def with_lateness(run: Run, ways: Sequence[tuple[Message, Content]]) -> tuple[Message, ...]:
+def with_lateness(run: Run, arrows: Sequence[tuple[Message, Content]]) -> tuple[Message, ...]:
     """Return a trace's messages, with `late` set for those that arrive late and have an effect."""
-    arriving = [way for way, _ in ways if way.arrives]
+    arriving = [message for message, _ in arrows if message.arrives]
     return tuple(
-        evolve(way, late=next(_why_late(run, way, content.epoch, arriving), None))
-        if way.arrives and way.fate == "received"
-        else way
-        for way, content in ways
+        evolve(message, late=next(_why_late(run, message, content.epoch, arriving), None))
+        if message.arrives and message.fate == "received"
+        else message
+        for message, content in arrows
     )
 
 
-def _why_late(run: Run, way: Message, epoch: int, arriving: Sequence[Message]) -> Iterator[str]:
-    assert way.ended is not None
-    epochs = run.epochs[way.ended - 1]
-    if way.sender not in run.lanes or way.receiver not in run.lanes:
+def _why_late(run: Run, message: Message, epoch: int, arriving: Sequence[Message]) -> Iterator[str]:
+    assert message.ended is not None
+    epochs = run.epochs[message.ended - 1]
+    if message.sender not in run.lanes or message.receiver not in run.lanes:
         # The channel's lane stands for many, each in an epoch of its own: only the receiver counts.
-        if 0 < epoch < (own := epochs.get(way.receiver or "", 0)):
-            yield f"its {run.epoch} is {epoch}, that of {way.receiver} is {own}"
+        if 0 < epoch < (own := epochs.get(message.receiver or "", 0)):
+            yield f"its {run.epoch} is {epoch}, that of {message.receiver} is {own}"
         return
     newest = max(epochs.values(), default=0)
     if 0 < epoch < newest:
         yield f"its {run.epoch} is {epoch}, the newest is {newest}"
-    if struck := _struck(run, way.sender, way.sent, way.ended):
-        yield f"a fault struck {way.sender} in step {struck}"
+    if struck := _struck(run, message.sender, message.sent, message.ended):
+        yield f"a fault struck {message.sender} in step {struck}"
     for other in arriving:
-        same = (other.sender, other.receiver) == (way.sender, way.receiver)
-        if same and way.sent < other.sent and (other.ended or 0) < way.ended:
+        same = (other.sender, other.receiver) == (message.sender, message.receiver)
+        if same and message.sent < other.sent and (other.ended or 0) < message.ended:
             yield f"the message of step {other.sent} overtook it"
-    for number in range(way.sent + 1, way.ended):
-        if run.acts[number].actor == way.sender and way.receiver in run.acts[number].changed:
-            yield f"{way.sender} changed {way.receiver} in between, in step {number}"
+    for number in range(message.sent + 1, message.ended):
+        if (
+            run.acts[number].actor == message.sender
+            and message.receiver in run.acts[number].changed
+        ):
+            yield f"{message.sender} changed {message.receiver} in between, in step {number}"
 
 
 def _struck(run: Run, lane: str | None, after: int, before: int) -> int | None:

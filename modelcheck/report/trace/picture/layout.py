@@ -57,8 +57,8 @@ class Layout:
         for row in self.rows:
             if missing := range(before + 1, row.number):
                 actions = ", ".join(dict.fromkeys(texts[n] for n in missing if n in texts))
-                said = f"... {plural(len(missing), 'step')}: {actions or 'left out'}"
-                self.folds.append((y, clipped(said, 60)))
+                label = f"... {plural(len(missing), 'step')}: {actions or 'left out'}"
+                self.folds.append((y, clipped(label, 60)))
                 self.y |= dict.fromkeys(missing, y)
                 y += pitch
             self.y[row.number], before = y, row.number
@@ -106,11 +106,11 @@ class Layout:
             yield read.lane, read.text, "bad" if read.outdated else "soft"
         yield from ((z.lane, "zombie", "head bad") for z in picture.zombies if z.since == number)
         late = {m.text for m in sent if m.late}
-        said: dict[tuple[str | None, str], dict[str, None]] = {}
+        by_sender: dict[tuple[str | None, str], dict[str, None]] = {}
         for m in sent:
             classes = "bad" if m.text in late else "fault" if row.fault else "soft"
-            said.setdefault((m.sender, classes), {})[m.text] = None
-        yield from ((lane, "»" + ", »".join(texts), c) for (lane, c), texts in said.items())
+            by_sender.setdefault((m.sender, classes), {})[m.text] = None
+        yield from ((lane, "»" + ", »".join(texts), c) for (lane, c), texts in by_sender.items())
 
     def _wrapped(self, text: str, letters: int) -> list[str]:
         text = clipped(text, _MOST_LINES * letters)

@@ -47,11 +47,11 @@ def _lines(picture: Picture, kept: int) -> Iterator[str]:
         yield "  end"
     if finding is not None:
         values = [f"{text}: {v}" for line in finding.lines for text, v in line.pieces if v]
-        said = [
+        notes = [
             finding.title,
             *(values + [n.replace("`", "") for n in finding.notes])[:_MOST_IN_A_STEP],
         ]
-        yield f"  Note over {everybody}: {'<br>'.join(map(_words, said))}"
+        yield f"  Note over {everybody}: {'<br>'.join(map(_words, notes))}"
     yield "```"
 
 
@@ -64,11 +64,13 @@ def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> 
             yield f"{lanes[each.sender]}{arrow}{lanes[each.receiver]}: {_words(each.text)}{late}"
     was_down = next((each.down for each in picture.rows if each.number == row.number - 1), row.down)
     yield from (f"{p}-x{p}: down" for o, p in lanes.items() if o in row.down and o not in was_down)
-    said = [f"{row.number} {row.label}{' (fault)' * row.fault}"]
-    said += [f"{each.lane} is a zombie" for each in picture.zombies if each.since == row.number]
-    said += [f"{o.text}: {o.answer or 'done'}" for o in picture.operations if o.ended == row.number]
-    said += [f"{lane}: {text}" for lane, text in row.named.items() if lane in lanes]
-    text = "<br>".join(map(_words, said[:_MOST_IN_A_STEP]))
+    notes = [f"{row.number} {row.label}{' (fault)' * row.fault}"]
+    notes += [f"{each.lane} is a zombie" for each in picture.zombies if each.since == row.number]
+    notes += [
+        f"{o.text}: {o.answer or 'done'}" for o in picture.operations if o.ended == row.number
+    ]
+    notes += [f"{lane}: {text}" for lane, text in row.named.items() if lane in lanes]
+    text = "<br>".join(map(_words, notes[:_MOST_IN_A_STEP]))
     yield f"Note over {lanes.get(row.actor or '', everybody)}: {text}"
 
 

@@ -51,20 +51,20 @@ class _Flight:
 
 def messages_of(run: Run) -> list[tuple[Message, Content]]:
     """Return the arrows of all messages in a trace with their contents, in order of sending."""
-    ways = sorted(_ways(run), key=lambda way: way[0].sent)
+    arrows = sorted(_arrows(run), key=lambda arrow: arrow[0].sent)
     # If one message of a variable names a third party, somebody sends them all in its name.
     on_behalf = {
         content.box.variable
-        for way, content in ways
-        if way.fate == "received"
+        for arrow, content in arrows
+        if arrow.fate == "received"
         and content.bare
-        and content.members[0] not in (way.sender, way.receiver)
-        and content.members[0] not in run.acts[way.ended or 0].written
+        and content.members[0] not in (arrow.sender, arrow.receiver)
+        and content.members[0] not in run.acts[arrow.ended or 0].written
     }
-    return [(_addressed(run, way, c, c.box.variable in on_behalf), c) for way, c in ways]
+    return [(_addressed(run, arrow, c, c.box.variable in on_behalf), c) for arrow, c in arrows]
 
 
-def _ways(run: Run) -> Iterator[tuple[Message, Content]]:
+def _arrows(run: Run) -> Iterator[tuple[Message, Content]]:
     """Yield each message's arrows, from the sending step's actor to the receiving step's actor."""
     flying: dict[Content, list[_Flight]] = {}
 
@@ -81,8 +81,10 @@ def _ways(run: Run) -> Iterator[tuple[Message, Content]]:
             for flight in flights[: gone or 1]:
                 if fate := _fate(act, content, flight, gone > 0, sends):
                     flight.receivers.add(act.actor)
-                    way = evolve(sent(content, flight), receiver=act.actor, ended=number, fate=fate)
-                    yield way, content
+                    arrow = evolve(
+                        sent(content, flight), receiver=act.actor, ended=number, fate=fate
+                    )
+                    yield arrow, content
             del flights[:gone]
         flying = {content: flying.get(content, []) for content in now}
         for content, flights in flying.items():
@@ -105,14 +107,14 @@ def _fate(act: Act, content: Content, flight: _Flight, gone: bool, sends: bool) 
     return None if flight.receivers else "cleared"
 
 
-def _addressed(run: Run, way: Message, content: Content, on_behalf: bool) -> Message:
+def _addressed(run: Run, arrow: Message, content: Content, on_behalf: bool) -> Message:
     """Correct an arrow's sender, receiver and fate, assuming that no process sends to itself."""
     named = content.members
-    sender, receiver = named[0] if on_behalf and named else way.sender, way.receiver
-    if way.fate != "received" or way.ended is None:
-        return evolve(way, sender=sender, receiver=next((n for n in named if n != sender), None))
-    act = run.acts[way.ended]
-    if sender == receiver and way.sent and not content.bare:
+    sender, receiver = named[0] if on_behalf and named else arrow.sender, arrow.receiver
+    if arrow.fate != "received" or arrow.ended is None:
+        return evolve(arrow, sender=sender, receiver=next((n for n in named if n != sender), None))
+    act = run.acts[arrow.ended]
+    if sender == receiver and arrow.sent and not content.bare:
         # Only an owner outside the groups: a member that sends to all members does get its own.
         senders, changed, touched = (
             [
@@ -120,7 +122,7 @@ def _addressed(run: Run, way: Message, content: Content, on_behalf: bool) -> Mes
                 for lane in lanes
                 if lane != sender and (lane not in run.groups or sender not in run.groups)
             ]
-            for lanes in (run.acts[way.sent].others(sender), act.changed, act.others(sender))
+            for lanes in (run.acts[arrow.sent].others(sender), act.changed, act.others(sender))
         )
         if len(changed) == 1:
             receiver = changed[0]
@@ -128,10 +130,12 @@ def _addressed(run: Run, way: Message, content: Content, on_behalf: bool) -> Mes
             sender = senders[0]
         elif len(touched) == 1:
             receiver = touched[0]
-    before, after = (Counter(_contents(run, s)) for s in run.states[way.ended - 1 : way.ended + 1])
+    before, after = (
+        Counter(_contents(run, s)) for s in run.states[arrow.ended - 1 : arrow.ended + 1]
+    )
     has_effect = any(lane != sender or lane == receiver for lane in act.written) or after - before
     fate: Fate = "received" if has_effect else "ignored"
-    return evolve(way, sender=sender, receiver=receiver, fate=fate)
+    return evolve(arrow, sender=sender, receiver=receiver, fate=fate)
 
 
 def _contents(run: Run, state: State) -> Iterator[Content]:

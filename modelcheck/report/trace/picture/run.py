@@ -36,13 +36,13 @@ class Act:
     changed: tuple[str, ...]
     written: tuple[str, ...]
     evicted: tuple[str, ...]
-    asked: dict[str, list[Slot]]
+    guard_reads: dict[str, list[Slot]]
     used: dict[str, list[Slot]]
     observed: Observed
 
     def others(self, lane: str | None) -> list[str]:
         """Return the lanes other than `lane` that the step changes or reads."""
-        touched = (*self.changed, *self.used, *self.asked)
+        touched = (*self.changed, *self.used, *self.guard_reads)
         return [each for each in dict.fromkeys(touched) if each != lane]
 
 
@@ -89,10 +89,10 @@ class Run:
             for lane in self.owners
             if any(s.value(before) != s.value(after) for s in lane.slots)
         )
-        asked, used = self._read(seen.guards), self._read(seen.updates)
+        guard_reads, used = self._read(seen.guards), self._read(seen.updates)
         heads = (self._head(owner.name, member) for owner, member in seen.written.touched)
         written = tuple(head for head in dict.fromkeys([*heads, *changed]) if head in self.lanes)
-        act = Act(step.action.fault, "", changed, written, (), asked, used, seen)
+        act = Act(step.action.fault, "", changed, written, (), guard_reads, used, seen)
         if act.fault:
             act = self._with_victim(act, step, before, after)
         return evolve(act, actor=act.actor or self._actor(act, step, after))
@@ -105,15 +105,15 @@ class Run:
     def _read(self, notes: Notes) -> dict[str, list[Slot]]:
         """Group reads by lane, ignoring a variable that is read for all members of its group."""
         times = Counter(position for position, _ in notes.reads)
-        found: dict[str, list[Slot]] = {}
+        by_lane: dict[str, list[Slot]] = {}
         for position, member in sorted(notes.reads):
             variable = self.model.variables[position]
             key = variable.owner.key
             everybody = key is not None and times[position] == cardinality(key) > 1
             head = self._heads.get((variable.owner.name, member))
             if head and not everybody and not variable.ghost:
-                found.setdefault(head, []).append(Slot(variable, member))
-        return found
+                by_lane.setdefault(head, []).append(Slot(variable, member))
+        return by_lane
 
     def _with_victim(self, act: Act, step: Step, before: State, after: State) -> Act:
         """Set a fault's actor: the lane that crashes, is evicted, or is named and touched."""
@@ -130,7 +130,7 @@ class Run:
                 evicted += [each for each in old if each not in new]
                 if not isinstance(slot.variable.type, Set):  # `failed := s`
                     evicted += [each for each in named if each in new and each not in old]
-        victims = evicted + [each for each in named if act.changed or each in act.asked]
+        victims = evicted + [each for each in named if act.changed or each in act.guard_reads]
         return evolve(act, actor=next(iter(victims), ""), evicted=tuple(evicted))
 
     def _held(self, slot: Slot, state: State) -> list[str]:
@@ -153,19 +153,19 @@ class Run:
 
         def signs(head: str) -> tuple[bool, ...]:
             variables = [slot.variable for slot in self.lanes[head].slots]
-            asked = [slot.variable for slot in act.asked.get(head, ())]
+            guarded = [slot.variable for slot in act.guard_reads.get(head, ())]
             return (
                 self.lanes[head].is_up(after),
-                any(each.name == "up" for each in asked),
+                any(each.name == "up" for each in guarded),
                 head in choosers,
                 head == process and action.process is not None,
-                any(each.volatile for each in asked),
-                bool(asked) and (head in act.written or bool(act.observed.chosen)),
+                any(each.volatile for each in guarded),
+                bool(guarded) and (head in act.written or bool(act.observed.chosen)),
                 head in act.written and not self._tested.isdisjoint(variables),
-                bool(asked),
+                bool(guarded),
             )
 
-        return max([*act.written, *act.used, *act.asked], key=signs, default=process)
+        return max([*act.written, *act.used, *act.guard_reads], key=signs, default=process)
 
 
 def _is_key(type_: Type, key: Type) -> bool:

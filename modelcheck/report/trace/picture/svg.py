@@ -103,12 +103,14 @@ class _Drawing:
     # --- shapes ---
 
     def _add(self, tag: str, classes: str, inside: str = "", **values: float | str) -> None:
-        said = "".join(
+        attributes = "".join(
             f' {name.replace("_", "-")}="{v if isinstance(v, str) else round(v)}"'
             for name, v in {**values, "class": classes.strip()}.items()
             if v != ""
         )
-        self.out.append(f"<{tag}{said}>{escape(inside)}</{tag}>" if inside else f"<{tag}{said}/>")
+        self.out.append(
+            f"<{tag}{attributes}>{escape(inside)}</{tag}>" if inside else f"<{tag}{attributes}/>"
+        )
 
     def text(self, x: float, y: float, text: str, classes: str = "", size: float = 1) -> None:
         """Draw a text at (x, y), and widen the picture if the text does not fit."""
@@ -222,11 +224,11 @@ class _Drawing:
         crossed = [len(cells[n]) for n in cells if min(x, goal) <= at.x[n] < max(x, goal)]
         start = x, at.y[sent] + 9 + LINE * (max([1, *crossed]) - 1)
         colour = "bad" if message.late else "fault" if sent in self._faults else ""
-        said = f"{message.text}: sent in step {sent}, {message.fate}"
-        said += f" in step {ended}" if ended else ""
+        tooltip = f"{message.text}: sent in step {sent}, {message.fate}"
+        tooltip += f" in step {ended}" if ended else ""
         self.out.append(
             f'<g class="message" data-steps="{sent} {ended or sent}">'
-            f"<title>{escape(clipped(said, 200))}</title>"
+            f"<title>{escape(clipped(tooltip, 200))}</title>"
         )
         if ended and arrives:
             self._arrow(start, (goal, at.y[ended] - 9), colour, bar=message.fate == "ignored")

@@ -86,14 +86,14 @@ def unknown_lanes(outcome: Outcome, only: Sequence[str]) -> list[Diagnostic]:
     for each in model.properties:
         if isinstance(each, Refinement):
             known += [f"{each.name}:{name}" for name in lane_names(each.abstract)]
-    found = []
+    errors = []
     for name in only:
         if name in known:
             continue
         close = near(name, known)
         help = (f"did you mean {listing(close, 'or')}?",) if close else (there_are(known),)
-        found.append(Diagnostic("unknown-lane", f"no column or variable `{name}`", help=help))
-    return found
+        errors.append(Diagnostic("unknown-lane", f"no column or variable `{name}`", help=help))
+    return errors
 
 
 def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
