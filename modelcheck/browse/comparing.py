@@ -22,7 +22,8 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
     Returns None if nothing differs, or if the other check has other state types or no corresponding
     initial state.
     """
-    there, own = ManualStepper(other.model), len(here.variables)
+    there = ManualStepper(other.model)
+    own = len(here.variables)
     if [(v.type, v.owner) for v in here.variables] != [
         (v.type, v.owner) for v in there.model.variables
     ]:
@@ -30,9 +31,11 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
     start = there.semantics.initial_state(there.semantics.choices_in(trace.states[0]))
     if start is None:
         return None
-    run, sentences = Trace((start,), ()), list[str]()
+    run = Trace((start,), ())
+    sentences = list[str]()
     for number, (step, after) in enumerate(zip(trace.steps, trace.states[1:], strict=False), 1):
-        state, named = run.states[-1], f"Step {number}, `{step_name(step)}`,"
+        state = run.states[-1]
+        named = f"Step {number}, `{step_name(step)}`,"
         if not there.semantics.is_within_constraint(state):
             return [*sentences, f"{named} cannot be taken: {OUTSIDE_CONSTRAINT}."], run
         alike = [
@@ -78,7 +81,8 @@ def _loop_exits(
         known = {each.action.name for each in here.enabled(ours)}
         for action in (each.action for each in there.enabled(state) if not each.action.fault):
             if action.name not in known:
-                new[f"`{action.name}`{' (fair)' * bool(action.fairness)}"] = None
+                fair = " (fair)" if action.fairness else ""
+                new[f"`{action.name}`{fair}"] = None
     if new:
         yield f"The same steps can be taken there. At their end it also allows: {', '.join(new)}."
 

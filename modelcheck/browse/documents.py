@@ -45,7 +45,8 @@ def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -
 
     Cost: all steps from each state of the trace, in the reference engine.
     """
-    model, source = check.model, api.sources(file)[file.path]
+    model = check.model
+    source = api.sources(file)[file.path]
     offers: dict[str, int] = {}
     steps = list(_steps(ManualStepper(model), trace, picture, offers))
     finding = picture.finding
@@ -107,7 +108,9 @@ def _rule(action: Action, source: Source) -> list[tuple[int, int]]:
 
 
 def _declaration(name: Span) -> tuple[int, int]:
-    source, first, last = name.source, name.line, name.line
+    source = name.source
+    first = name.line
+    last = name.line
     while first > 1 and source.line(first - 1).startswith("##"):
         first -= 1
     for number in range(last + 1, source.line_count + 1):
@@ -119,13 +122,15 @@ def _declaration(name: Span) -> tuple[int, int]:
 
 def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
     """Yield the trace as replayed in the file's other checks, those expected to hold first."""
-    ours, rows = dict(check.model.settings), 0
+    ours = dict(check.model.settings)
+    rows = 0
     for info in sorted(file.checks, key=lambda each: each.expectations != (ExpectHolds(),)):
         with contextlib.suppress(SpecError):
             other = file[info.name]
             if (result := compared(check.model, trace, other)) is None:
                 continue
-            theirs, (sentences, run) = dict(other.model.settings), result
+            theirs = dict(other.model.settings)
+            (sentences, run) = result
             differing = [
                 words.settings([each]) for each in theirs.items() if each not in ours.items()
             ]
@@ -164,7 +169,8 @@ def matrix_document(file: api.File, matrix: Matrix) -> Document:
 
 def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
     entry: Document = {"place": cell.place, "verdict": tables.result_text(cell, outcome)}
-    result, here = tables.nearest(outcome), tables.at(matrix, cell)
+    result = tables.nearest(outcome)
+    here = tables.at(matrix, cell)
     if result is None:
         return entry
     holding = (tables.at(matrix, other) for other, o in matrix.cells if o.verdict == "holds")

@@ -26,7 +26,8 @@ class Server(ThreadingHTTPServer):
 
     def __init__(self, port: int = 0) -> None:
         super().__init__(("127.0.0.1", port), _Handler)
-        self.host, self.token = f"127.0.0.1:{self.server_port}", secrets.token_urlsafe(24)
+        self.host = f"127.0.0.1:{self.server_port}"
+        self.token = secrets.token_urlsafe(24)
         self.address = f"http://{self.host}/{self.token}/"
         self.requests: SimpleQueue[tuple[str, str, SimpleQueue[str | None]]] = SimpleQueue()
 
@@ -72,7 +73,8 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode(errors="replace"))
 
     def _is_ours(self, token: str) -> bool:
-        server, headers = self.server, self.headers
+        server = self.server
+        headers = self.headers
         return (
             secrets.compare_digest(token.encode(), server.token.encode())
             and headers["Host"] == server.host

@@ -43,7 +43,9 @@ class ManualStepper:
     """Lets a user step through a model: lists enabled steps, takes them, and checks properties."""
 
     def __init__(self, model: Model) -> None:
-        self.model, self.semantics, self.lanes = model, Semantics(model), lanes(model)
+        self.model = model
+        self.semantics = Semantics(model)
+        self.lanes = lanes(model)
 
     def enabled(self, state: State) -> Iterator[Instance]:
         """Yield the action instances that are enabled in a state; none outside the constraint."""
@@ -75,12 +77,14 @@ class ManualStepper:
         were left out.
         """
         steps = list(islice(self.enabled(state), most + 1))
-        more, moving = len(steps) > most, {each.action.name for each in steps}
+        more = len(steps) > most
+        moving = {each.action.name for each in steps}
         idle = [self._stopped(a, state) for a in self.model.actions if a.name not in moving]
         return [self._offered(state, e) for e in steps[:most]], list(filter(None, idle)), more
 
     def _offered(self, state: State, each: Instance) -> dict[str, Any]:
-        after, fault = state if each.after is None else each.after, each.action.fault
+        after = state if each.after is None else each.after
+        fault = each.action.fault
         changes = ((lane.head, lane.line(state, after, fault=fault)) for lane in self.lanes)
         before = {result.name for result in self.broken(Trace((state,), ()))}
         broken = self.broken(extended(Trace((state,), ()), each))
@@ -111,7 +115,8 @@ class ManualStepper:
 
         Lemmas are not checked.
         """
-        steps, last = len(trace.steps), trace.states[-1]
+        steps = len(trace.steps)
+        last = trace.states[-1]
         if steps == len(trace.states):
             for each in self.enabled(last):
                 if each.failure and step_name(step_of(each)) == step_name(trace.steps[-1]):
@@ -139,7 +144,8 @@ class ManualStepper:
 
     def guards(self, state: State, step: Step) -> dict[int, str]:
         """Map source lines to the values that a step's guards and `if` conditions compared."""
-        of, frame = self.semantics.evaluators.of, Frame(state, {})
+        of = self.semantics.evaluators.of
+        frame = Frame(state, {})
         by_line: dict[int, dict[str, None]] = {}
         with contextlib.suppress(Failed):
             for binder, value in zip(step.action.binders, step.arguments, strict=True):

@@ -174,7 +174,8 @@ class _Search:
         parts = tuple(dict.fromkeys(self._parts(term, frame)))
         if not parts and term.span is not None:
             parts = (Part(term.span, _word(value)),)
-        witnesses, calls = tuple(self.witnesses), tuple(self.calls)
+        witnesses = tuple(self.witnesses)
+        calls = tuple(self.calls)
         return Blame(term.span, value, parts, witnesses, calls, tuple(self.choices))
 
     def _go_through(self, term: Forall | Exists, frame: Frame, value: bool) -> Iterator[str]:

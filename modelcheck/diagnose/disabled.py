@@ -144,7 +144,8 @@ def _choose(semantics: Semantics, action: Action, frame: Frame, depth: int) -> I
     if depth == len(action.binders):
         yield _guards(semantics, action, frame, arguments)
         return
-    binder, of = action.binders[depth], semantics.evaluators.of
+    binder = action.binders[depth]
+    of = semantics.evaluators.of
     accept = acceptance(binder, of)
     offered = accepted = False
     try:
@@ -170,7 +171,8 @@ def _choose(semantics: Semantics, action: Action, frame: Frame, depth: int) -> I
 def _guards(
     semantics: Semantics, action: Action, frame: Frame, arguments: tuple[Value, ...]
 ) -> Attempt:
-    of, passed = semantics.evaluators.of, len(arguments)
+    of = semantics.evaluators.of
+    passed = len(arguments)
     try:
         for statement in action.guards:
             match statement:

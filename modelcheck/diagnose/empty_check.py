@@ -33,7 +33,8 @@ def no_step(outcome: Outcome) -> Diagnostic | None:
 
     Returns None if a deadlock or another violation was found, since that is reported already.
     """
-    model, stats = outcome.check.model, outcome.stats
+    model = outcome.check.model
+    stats = outcome.stats
     moves = any(count for _, count in stats.enabled)
     violated = any(result.verdict in VIOLATED for result in outcome.found)
     if moves or violated or not outcome.complete or not _may_move(model):

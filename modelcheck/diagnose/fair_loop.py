@@ -89,7 +89,8 @@ def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ..
     """
     assert trace.loop is not None, "the trace of a livelock has a loop"
     taken = {step.action.name for step in trace.steps[trace.loop :]}
-    changing, progressing = set[str](), set[str]()
+    changing = set[str]()
+    progressing = set[str]()
     for state in trace.states[trace.loop :]:
         for each in semantics.successors(state):
             if each.after is None or each.after == state or each.action.fault:

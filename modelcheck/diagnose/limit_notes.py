@@ -19,13 +19,17 @@ _MOST_STATES = 300
 
 def with_edge(outcome: Outcome) -> Outcome:
     """Add notes to an outcome on the states that reached a `limit`, and on affected verdicts."""
-    model, counts = outcome.check.model, outcome.stats.at_limits
+    model = outcome.check.model
+    counts = outcome.stats.at_limits
     if not any(counts):
         return outcome
     reached = {text: count for text, count in zip(model.limits, counts[1:], strict=True) if count}
     notes = []
     if outcome.complete:
-        parts = (f"`{text}`" + f" in {n:,}" * (len(reached) > 1) for text, n in reached.items())
+        if len(reached) > 1:
+            parts = [f"`{text}` in {count:,}" for text, count in reached.items()]
+        else:
+            parts = [f"`{text}`" for text in reached]
         states = "1 state lies" if counts[0] == 1 else f"{counts[0]:,} states lie"
         notes.append(f"{states} at a limit: {', '.join(parts)}")
     for result in outcome.found:

@@ -67,12 +67,15 @@ class Observer(Evaluators):
 
     def __init__(self) -> None:
         super().__init__()
-        self._plain, self._notes = Evaluators().of, Notes()
+        self._plain = Evaluators().of
+        self._notes = Notes()
         self._statements = Statements(self)
 
     def observe(self, state: State, step: Step) -> Observed:
         """Evaluate a step in a state and return its reads and writes, up to any runtime error."""
-        seen, frame, body = Observed(), Frame(state, {}), step.action.body
+        seen = Observed()
+        frame = Frame(state, {})
+        body = step.action.body
         asks = [isinstance(each, stmt.Guard | stmt.Bind) for each in body]
         first_update = [*asks, False].index(False)
         guards = len(step.action.guards)

@@ -164,7 +164,8 @@ def _arguments(action: Action, values: Sequence[Any]) -> dict[str, Any]:
 
 def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> str:
     """Describe how a state differs from the recorded one, variable by variable."""
-    before, now = recorded or {}, encode_state(model, state)
+    before = recorded or {}
+    now = encode_state(model, state)
     parts = [f"`{name}` is new" for name in now if name not in before]
     parts += [f"there is no `{name}` any more" for name in before if name not in now]
     parts += [
@@ -183,7 +184,8 @@ def _shows(
 
     Returns None for properties that cannot be decided from one state or step.
     """
-    safety, name = Safety(semantics), run.name
+    safety = Safety(semantics)
+    name = run.name
     if run.is_witness:
         if name not in safety.witnessed:
             return False

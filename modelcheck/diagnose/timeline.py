@@ -68,14 +68,18 @@ class Timeline:
 def timeline(model: Model, claim: Claim, trace: Trace) -> Timeline:
     """Extract from a trace the history of operations on the object of a consistency property."""
     assert model.history is not None, "a model with a claim has a history"
-    semantics, tracker = Semantics(model), tracker_of(model.history)
+    semantics = Semantics(model)
+    tracker = tracker_of(model.history)
     position = [each.name for each in tracker.claims].index(claim.name)
-    intervals, unplaced = list[Interval](), None
+    intervals = list[Interval]()
+    unplaced = None
     open_: dict[Caller, int] = {}
-    number, happened = BEGIN, 0
+    number = BEGIN
+    happened = 0
     for at, step in enumerate(trace.steps, start=1):
         for event in semantics.events(trace.states[at - 1], step):
-            before, number = number, tracker.after(number, event)
+            before = number
+            number = tracker.after(number, event)
             happened += 1
             if isinstance(event, Called):
                 if event.claim == position:

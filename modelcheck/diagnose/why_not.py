@@ -54,7 +54,8 @@ def attempts_with(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
     """
 
     def is_of_others(each: Attempt) -> bool:
-        at, answer = len(each.arguments), each.answer
+        at = len(each.arguments)
+        answer = each.answer
         named = at < len(wanted) and wanted[at] is not None
         return named and isinstance(answer, NothingToChoose) and answer.ruled_out
 

@@ -64,20 +64,24 @@ def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:
     """The marked lines, calls before what they call; a mark inside another one becomes a note."""
     by_line: dict[tuple[Source, int], list[Mark]] = {}
     for mark in sorted(marks, key=lambda each: each.primary):
-        source, first = mark.span.source, mark.span.line
+        source = mark.span.source
+        first = mark.span.line
         while source.line(first).lstrip().startswith(("and ", "or ", "implies ")):
             first -= 1
         for number in range(first, mark.span.line):
             by_line.setdefault((source, number), [])
         for number in range(mark.span.line, source.position(mark.span.end - 1)[0] + 1):
             by_line.setdefault((source, number), []).append(mark)
-    lines, notes = [], []
+    lines = []
+    notes = []
     for (source, number), here in by_line.items():
-        code, start = source.line(number), source.line_start(number)
+        code = source.line(number)
+        start = source.line_start(number)
         at = indent = len(code) - len(code.lstrip())
         pieces: list[tuple[str, str | None]] = []
         for mark in sorted(here, key=lambda each: each.span.start):
-            begin, end = max(indent, mark.span.start - start), mark.span.end - start
+            begin = max(indent, mark.span.start - start)
+            end = mark.span.end - start
             value = mark.text if mark.span.line == number else ""
             if begin >= at:
                 pieces += [(code[at:begin], None), (code[begin:end], value)]

@@ -92,7 +92,8 @@ def place(span: Span) -> dict[str, Any]:
 
 def check(outcome: Outcome) -> dict[str, Any]:
     """Convert the outcome of a check to JSON data."""
-    model, stats = outcome.check.model, outcome.stats
+    model = outcome.check.model
+    stats = outcome.stats
     return {
         "name": outcome.check.name,
         "verdict": outcome.verdict,
@@ -172,7 +173,8 @@ def _needs(needs: FairnessNeeded) -> dict[str, Any]:
 
 def _stats(outcome: Outcome) -> dict[str, Any]:
     """Convert the cost of a search to JSON data; null for what the engine does not measure."""
-    stats, cost = outcome.stats, outcome.stats.measured
+    stats = outcome.stats
+    cost = outcome.stats.measured
     seconds = stats.seconds
     return {
         "distinct": stats.distinct,
@@ -257,7 +259,8 @@ def _vacuous(model: Model, result: PropertyResult) -> list[dict[str, Any]]:
 
 def _loop_fairness(loop_fairness: LoopFairness) -> dict[str, Any]:
     """Convert a `LoopFairness` to JSON data; exactly one of `taken` and `disabled` is a number."""
-    action, how = loop_fairness.action, loop_fairness.how
+    action = loop_fairness.action
+    how = loop_fairness.how
     assert action.fairness is not None
     binders = [action.binders[position] for position in action.fairness.per]
     pairs = zip(binders, loop_fairness.arguments, strict=True)

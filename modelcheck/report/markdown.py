@@ -25,7 +25,8 @@ def pages(
     file: str, about: str, outcome: Outcome, findings: Sequence[PropertyResult]
 ) -> dict[str, str]:
     """Render a check's counterexamples as a Markdown page and SVG pictures, keyed by file name."""
-    check, made = outcome.check, dict[str, str]()
+    check = outcome.check
+    made = dict[str, str]()
     parts = [f"# {plain(file)}: {check.name}"]
     if check.doc:
         parts.append(paragraph(check.doc))
@@ -46,14 +47,16 @@ def pages(
 
 
 def _table(picture: Picture) -> str:
-    lanes, gaps = busy_lanes(picture), left_out(picture)
+    lanes = busy_lanes(picture)
+    gaps = left_out(picture)
     lines = [f"| | step | {' | '.join(_lines(heading(lane)) for lane in lanes)} |"]
     lines.append("|--:|---|" + "---|" * len(lanes))
     for row in picture.rows:
         if row.number in gaps:
             lines.append(f"| | {gaps[row.number]} |")
         cells = " | ".join(_lines(row.cells.get(lane.name, ())) for lane in lanes)
-        lines.append(f"| {row.number}{'!' * row.fault} | {_code(row.label)} | {cells} |")
+        fault = "!" if row.fault else ""
+        lines.append(f"| {row.number}{fault} | {_code(row.label)} | {cells} |")
     notes = [f"- {_code(note)}" for note in footnotes(picture, lanes, ())]
     return "\n".join([*lines, "", *notes]).rstrip()
 

@@ -23,9 +23,11 @@ _GAP = "  "
 
 def table(matrix: Matrix, width: int) -> str:
     """Format the verdicts of a matrix as a text table, without a trailing newline."""
-    rows, axes = _across(matrix), len(matrix.axes) - 1
+    rows = _across(matrix)
+    axes = len(matrix.axes) - 1
     if _natural(rows) > width:
-        rows, axes = [[axis.name for axis in matrix.axes] + ["verdict"]], len(matrix.axes)
+        rows = [[axis.name for axis in matrix.axes] + ["verdict"]]
+        axes = len(matrix.axes)
         rows += [[*cell.place, result_text(cell, outcome)] for cell, outcome in matrix.cells]
     return "\n".join(_lines(_thinned(rows, axes - 1)))
 

@@ -84,6 +84,7 @@ def _ghost_notes(semantics: Semantics, trace: Trace) -> tuple[str, ...]:
 
 def _undone(obligation: Obligation, trace: Trace, loop: int, names: dict[str, Value]) -> int | None:
     """The first step of the loop that leaves the goal; None if the loop never reaches it."""
+    # The goal of a refinement is about the abstract states.
     seen = trace.mapped or trace.states
     met = [_holds(obligation.goal, state, names) for state in seen[loop:]]
     changes = enumerate(pairwise(met), loop + 1)

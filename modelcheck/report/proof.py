@@ -296,8 +296,10 @@ def _advice(proved: ProofResult, width: int) -> Iterator[str]:
         if met is None or each.status is not ProofStatus.NOT_INDUCTIVE:
             continue
         if each.searched:
-            end = ": a lemma seems to be missing"
-            end = end if each.searched_larger else "; larger instances may have one"
+            if each.searched_larger:
+                end = ": a lemma seems to be missing"
+            else:
+                end = "; larger instances may have one"
             what = "has a runtime error" if met.failure else f"breaks `{met.name}`"
             head = f"the search found no run that {what}{end}"
             yield _noted(head, _searched(each), width)

@@ -90,8 +90,10 @@ def _rejected(of: RejectedInstance) -> dict[str, Any]:
 
 def _counterexample(met: Counterexample) -> dict[str, Any]:
     """Convert a counterexample to JSON data; `trace` begins anywhere, `run` in an initial state."""
-    at, failure = _place(met), met.failure
-    run, suggestion = run_of(met), met.suggestion
+    at = _place(met)
+    failure = met.failure
+    run = run_of(met)
+    suggestion = met.suggestion
     return {
         "name": met.name,
         "line": met.line + 1,

@@ -62,7 +62,8 @@ def explained(
     met: Counterexample, unmet: FailedCondition, notes: Sequence[str], command: str, width: int
 ) -> str:
     """Format the source excerpt for a failed ranking-function condition, with `notes` added."""
-    kind, ranking = unmet.condition.kind, unmet.ranking
+    kind = unmet.condition.kind
+    ranking = unmet.ranking
     ranks = [_shown(ranking, each) for each in unmet.ranks]
     values = ranks[0] if len(ranks) == 1 else f"{ranks[0]} before the step, {ranks[1]} after it"
     own = []
@@ -123,7 +124,8 @@ def _helper(unmet: FailedCondition) -> str:
 
 def _fair_steps(met: Counterexample) -> list[str]:
     """Return a note for each fair action on why it does not lower the rank."""
-    semantics, state = Semantics(met.model), met.trace.states[-1]
+    semantics = Semantics(met.model)
+    state = met.trace.states[-1]
     steps = [each for each in semantics.successors(state) if each.enabled]
     notes = []
     for action in (each for each in met.model.actions if each.fairness is not None):

@@ -60,7 +60,8 @@ def result_text(sampled: SimulationResult) -> str:
 
 def walked(sampled: SimulationResult) -> str:
     """Describe the extent of a simulation: `50 runs, 49,011 steps, at most 1,000 in a run`."""
-    runs, steps = plural(sampled.runs, "run"), plural(sampled.steps, "step")
+    runs = plural(sampled.runs, "run")
+    steps = plural(sampled.steps, "step")
     return f"{runs}, {steps}, at most {sampled.longest:,} in a run"
 
 

@@ -143,14 +143,16 @@ def _last_line(span: Span) -> int:
 
 
 def _lines_of(span: Span) -> list[int]:
-    first, last = span.line, _last_line(span)
+    first = span.line
+    last = _last_line(span)
     if last - first < _MOST_LINES:
         return list(range(first, last + 1))
     return [first, last]
 
 
 def _segment(mark: Mark, number: int, source: Source, line: ShownLine) -> _Segment:
-    first, last = mark.span.line, _last_line(mark.span)
+    first = mark.span.line
+    last = _last_line(mark.span)
     text = source.line(number)
     offset = source.line_start(number)
     start = mark.span.start - offset if number == first else len(text) - len(text.lstrip())
@@ -185,9 +187,11 @@ def _cut(line: ShownLine, segments: list[_Segment]) -> tuple[str, list[_Segment]
     shift = len(before) - start
     moved = []
     for s in segments:
-        from_, to = max(s.start, start), min(s.end, high)
+        from_ = max(s.start, start)
+        to = min(s.end, high)
         if from_ >= high:  # a mark beyond the cut: its text is shown at the cut
-            from_, to = high, high + 1
+            from_ = high
+            to = high + 1
         moved.append(_Segment(from_ + shift, max(to, from_ + 1) + shift, s.sign, s.text))
     return before + text + after, moved
 

@@ -102,10 +102,8 @@ def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
            wrapping
     """
     head = f"{outcome.verdict.ljust(_VERDICT_WIDTH)}  {outcome.check.name.ljust(columns.name)}"
-    finding, instance = (
-        visible(result_text(outcome)),
-        visible(settings(outcome.check.model.settings)),
-    )
+    finding = visible(result_text(outcome))
+    instance = visible(settings(outcome.check.model.settings))
     whole = f"{visible(head)}  {finding.ljust(columns.finding)}  {instance}".rstrip()
     if width is None or len(whole) <= width:
         return whole
@@ -208,11 +206,13 @@ def remarks(outcome: Outcome, known: Collection[str] = ()) -> list[str]:
 
 def measured(outcome: Outcome) -> list[str]:
     """Format the time and memory statistics of a search, to print below its summary line."""
-    stats, cost = outcome.stats, outcome.stats.measured
+    stats = outcome.stats
+    cost = outcome.stats.measured
+    cached = ", in an earlier run" if stats.cached else ""
     lines = [
         f"            {stats.generated:,} generated in {stats.seconds:.2f} s: "
         f"{stats.per_second(stats.distinct):,} states/s, "
-        f"{stats.per_second(stats.generated):,} steps/s{', in an earlier run' * stats.cached}"
+        f"{stats.per_second(stats.generated):,} steps/s{cached}"
     ]
     if cost is not None:
         each = cost.bytes / max(1, cost.stored)
@@ -248,7 +248,8 @@ def spent(outcomes: Sequence[Outcome]) -> str:
     The time to check properties after the searches is added, if there was any.
     """
     costs = [o.stats.measured for o in outcomes if o.stats.measured is not None]
-    compiled, checking = (sum(c.compile for c in costs), sum(c.checking for c in costs))
+    compiled = sum(c.compile for c in costs)
+    checking = sum(c.checking for c in costs)
     searched = sum(outcome.stats.seconds for outcome in outcomes)
     text = f"compiled in {compiled:.2f} s, searched in {searched:.2f} s"
     return f"{text}, judged in {checking:.2f} s" if checking else text
@@ -267,8 +268,10 @@ def closing(
     vacuous      the number of warnings that `--vacuity error` turned into errors
     interrupted  true if the remaining checks were not started because of an interruption
     """
-    met, unmet = results.count(True), results.count(False)
-    undecided, missing = results.count(None), total - len(results)
+    met = results.count(True)
+    unmet = results.count(False)
+    undecided = results.count(None)
+    missing = total - len(results)
     parts = [f"{met} of {plural(total, 'check')} as expected"]
     if unmet:
         parts.append(f"{unmet} not as expected")

@@ -309,7 +309,8 @@ def _with_values(
 
 def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation:
     """Convert the `Blame` of a predicate into the marks and notes of a source excerpt."""
-    marks, notes = [], []
+    marks = []
+    notes = []
     if why.witnesses:
         notes.append("with " + ", ".join(f"{name} = {value}" for name, value in why.witnesses))
     for part in sorted(why.parts, key=lambda p: (p.span.start, p.span.end)):

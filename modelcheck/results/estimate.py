@@ -14,7 +14,8 @@ from modelcheck.lazy_attrs import frozen
 WEIGHTS = (0.19, 0.67, 0.92)
 """Regression weights for `signs`. The weighted sum is the square root of log(`Estimate.factor`)."""
 LEAST_LEVELS = 5
-_LATE_FACTOR, _LATE_PACE = 3, 0.9
+_LATE_FACTOR = 3
+_LATE_PACE = 0.9
 _MOST_EXPONENT = 30
 
 
@@ -36,7 +37,7 @@ class Estimate:
         """
         total = so_far * round(100 * self.factor) // 100
         unit: int = 10 ** max(0, len(str(total)) - 2)
-        return -(-total // unit) * unit
+        return -(-total // unit) * unit  # rounds up
 
 
 def estimate(

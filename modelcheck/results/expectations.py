@@ -170,9 +170,8 @@ def _property(expected: ExpectProperty, result: PropertyResult) -> tuple[bool | 
     if not same or expected.steps is None:
         return same, result_message(result)
     if not result.shortest and result.steps is not None and result.steps >= expected.steps:
-        return None, result_message(
-            result
-        )  # the shortest trace may or may not have the expected length
+        # The shortest trace may or may not have the expected length.
+        return None, result_message(result)
     return expected.steps == result.steps, result_message(result)
 
 

@@ -94,7 +94,8 @@ def _starved_by(fair: Fair, entry: int, loop: Sequence[Taken]) -> int | None:
     visited = {entry, *(edge.target for edge, _ in loop)}
     taken = {instance for _, instance in loop}
     enabled = [fair.enabled_in(state) for state in visited]
-    always, sometimes = frozenset.intersection(*enabled), frozenset.union(*enabled)
+    always = frozenset.intersection(*enabled)
+    sometimes = frozenset.union(*enabled)
     starved = [
         number for number in sometimes - taken if fair.instances[number].strong or number in always
     ]

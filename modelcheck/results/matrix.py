@@ -64,7 +64,8 @@ class Matrix:
         by_place: dict[tuple[str, ...], list[tuple[Cell, Outcome]]] = {}
         for cell, outcome in searched:
             by_place.setdefault(cell.place, []).append((cell, outcome))
-        cells, further = [], list[Outcome]()
+        cells = []
+        further = list[Outcome]()
         for alike in by_place.values():
             worst, *rest = sorted(alike, key=lambda each: _WORST_FIRST.index(each[1].as_expected))
             cells.append(worst)

@@ -66,7 +66,8 @@ class LatestProgress:
     """A wrapper around a progress callback that remembers the latest report in `last`."""
 
     def __init__(self, progress: Progress) -> None:
-        self._progress, self.last = progress, NOTHING
+        self._progress = progress
+        self.last = NOTHING
 
     def __call__(self, so_far: Snapshot) -> bool | None:
         self.last = so_far
@@ -80,7 +81,8 @@ class Reports:
     """
 
     def __init__(self, progress: Progress | None) -> None:
-        self._progress, self.ended = progress, False
+        self._progress = progress
+        self.ended = False
         self._last = float("-inf")
 
     def report(self, snapshot: Callable[[], Snapshot]) -> bool:
@@ -118,7 +120,9 @@ class Watch:
         keep_going: bool = False,
         until: Sequence[str] = (),
     ) -> None:
-        self._check, self._keep_going, self._until = check, keep_going, until
+        self._check = check
+        self._keep_going = keep_going
+        self._until = until
         self._progress = progress
         safety = Invariant | StepProperty | Linearizable | SequentiallyConsistent
         self._kinds: dict[str, PropertyKind] = {

@@ -84,11 +84,13 @@ def plain(path: str, name: str, at: Span | None, status: Status, description: st
 
 def of_diagnostic(diagnostic: Diagnostic, status: Status) -> Case:
     """Build the CI case for a diagnostic; one about an option such as `-D` has no location."""
-    primary, id_ = diagnostic.primary, diagnostic.id
+    primary = diagnostic.primary
+    id_ = diagnostic.id
     at = primary.span if primary and os.path.isfile(primary.span.source.path) else None
     lines = [diagnostic.headline, *diagnostic.notes, *(f"help: {h}" for h in diagnostic.help)]
     problem = Problem(id_, id_.replace("-", " "), "\n".join(lines), at, diagnostic.labels)
-    path, text = at.source.path if at else "", snippet.diagnostic(diagnostic)
+    path = at.source.path if at else ""
+    text = snippet.diagnostic(diagnostic)
     return Case(path, id_, at, status, diagnostic.headline, text, (problem,))
 
 
@@ -97,10 +99,12 @@ def with_violations(case: Case, outcome: Outcome, command: Callable[[str], str])
 
     command  maps a property's name to the command line that shows its trace
     """
-    texts, problems = [], []
+    texts = []
+    problems = []
     for group in violation.by_trace(words.unexpected_violations(outcome)):
         for result in group:
-            first, again = result is group[0], command(result.name)
+            first = result is group[0]
+            again = command(result.name)
             texts.append(violation.report(outcome, result, command=again, with_trace=first))
             problems.append(_violated(case, outcome.check.model, result, again))
     if case.status == "failed" and problems:
@@ -131,10 +135,8 @@ def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: 
     problems = []
     for met in filter(None, (each.counterexample for each in proved.lines)):
         if met.failed_condition is not None:
-            title, place = (
-                rank.headline(met, met.failed_condition),
-                rank.place(met.failed_condition),
-            )
+            title = rank.headline(met, met.failed_condition)
+            place = rank.place(met.failed_condition)
         elif proof.run_of(met) is None:
             title = f"{met.name} is not inductive"
             if met.failure is not None:
@@ -147,7 +149,8 @@ def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: 
         rule = f"not-inductive/{met.name if met.failure is None else met.failure.kind}"
         problems.append(Problem(rule, title, message, _in_file(case, place)))
     if (rejected := proved.runtime_errors.rejected) is not None:
-        title, place = proof.rejected_headline(rejected), rejected.variable.span
+        title = proof.rejected_headline(rejected)
+        place = rejected.variable.span
         message = f"{case.name}: {title}\nreproduce: {command}"
         problems.append(Problem("initial-range", title, message, _in_file(case, place)))
     text = "" if status == "passed" else proof.report(proved, command)
@@ -157,7 +160,8 @@ def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: 
 
 
 def _violated(case: Case, model: Model, result: PropertyResult, command: str) -> Problem:
-    explanation, headline = violation.explained(model, result), words.finding(result)
+    explanation = violation.explained(model, result)
+    headline = words.finding(result)
     values = tuple(
         Label(m.span, f"{quoted(m.span)}: {m.text}") for m in explanation.marks if m.text
     )
@@ -170,7 +174,8 @@ def _violated(case: Case, model: Model, result: PropertyResult, command: str) ->
         *(each.text for each in values),
         *explanation.all_notes,
     ]
-    message, at = "\n".join([*lines, f"reproduce: {command}"]), _in_file(case, explanation.at)
+    message = "\n".join([*lines, f"reproduce: {command}"])
+    at = _in_file(case, explanation.at)
     title = result.name if result.kind == result.name else f"{result.name} is violated"
     problem = Problem(f"violated/{result.name}", title, message, at, values)
     if result.trace is None or at is None:
@@ -192,19 +197,22 @@ def _in_file(case: Case, span: Span | None) -> Span | None:
 
 def _head(action: Action) -> Span | None:
     """Return the span from the action's name to its last guard."""
-    head, last = action.span, action.guards[-1].span if action.guards else None
+    head = action.span
+    last = action.guards[-1].span if action.guards else None
     return head.to(last) if head and last and last.source is head.source else head
 
 
 def _flow(picture: Picture, places: list[Span]) -> Iterator[Label]:
     """Yield a label for each step and its changes; the middle of a long trace is only counted."""
-    kept, before = MOST_IN_A_FLOW // 2 - 1, 0
+    kept = MOST_IN_A_FLOW // 2 - 1
+    before = 0
     for row in picture.rows[1:]:
         if kept < row.number <= picture.last - kept:
             continue
         if row.number > before + 1:
             yield Label(places[before], f"{plural(row.number - before - 1, 'step')} left out")
-        description = [f"step {row.number}: {row.label}{' (fault)' * row.fault}"]
+        fault = " (fault)" if row.fault else ""
+        description = [f"step {row.number}: {row.label}{fault}"]
         description += [f"{lane}: {text}" for lane, text in row.named.items()]
         if picture.loop == row.number - 1:
             description.append("the steps from here on repeat for ever")

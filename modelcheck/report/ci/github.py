@@ -14,9 +14,12 @@ from modelcheck.text import clipped, plural, visible, visible_lines
 MOST_ANNOTATIONS = 10
 """GitHub's limit on the annotations of each kind in one step of a job."""
 
-COMMENT_BYTES, SUMMARY_BYTES = 65_536, 1 << 20
+COMMENT_BYTES = 65_536
+SUMMARY_BYTES = 1 << 20
 
-_LONGEST_MESSAGE, _LONGEST_TEXT, _LONGEST_LINE = 4000, 12_000, 500
+_LONGEST_MESSAGE = 4000
+_LONGEST_TEXT = 12_000
+_LONGEST_LINE = 500
 _MARKS: dict[Status, str] = {
     "failed": "❌",
     "error": "❌",
@@ -76,7 +79,8 @@ def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
     worst: Status = next((each for each in counts if each != "warning"), "warning")
     parts = [f"## {_MARKS[worst]} modelcheck: {', '.join(totals) or 'nothing to check'}\n"]
     rows: list[str] = []
-    free_bytes, left = most_bytes - 1000, 0  # the rest is for the lines around them
+    free_bytes = most_bytes - 1000  # the rest is for the lines around them
+    left = 0
     for case in cases:
         passed = case.status == "passed"
         part = _row(case) if passed else _section(case)

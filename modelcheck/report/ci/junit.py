@@ -17,12 +17,14 @@ def junit(cases: Sequence[Case]) -> str:
     tests = [each for each in cases if each.status != "warning"]
     root = Element("testsuites", _totals(tests), name="modelcheck")
     for path in dict.fromkeys(each.path for each in tests):
-        here, name = [each for each in tests if each.path == path], visible(path) or "modelcheck"
+        here = [each for each in tests if each.path == path]
+        name = visible(path) or "modelcheck"
         suite = SubElement(root, "testsuite", _totals(here), name=name)
         # Jenkins takes what stands before a dot for a package.
         classname = name.removesuffix(".model")
         for case in here:
-            time, description = f"{case.seconds:.3f}", visible(case.description)
+            time = f"{case.seconds:.3f}"
+            description = visible(case.description)
             test = SubElement(suite, "testcase", classname=classname, name=case.name, time=time)
             if case.status == "passed":
                 SubElement(test, "system-out").text = description

@@ -18,7 +18,9 @@ from modelcheck.report.ci.cases import Case, Problem, path_from
 from modelcheck.source import Span
 from modelcheck.text import plural, visible_lines
 
-MOST_RESULTS, MOST_RELATED, MOST_BYTES_ZIPPED = 5000, 100, 10_000_000
+MOST_RESULTS = 5000
+MOST_RELATED = 100
+MOST_BYTES_ZIPPED = 10_000_000
 
 
 def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
@@ -28,7 +30,9 @@ def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
     becomes a notification; if it is an error, the run is marked as unsuccessful.
     """
     rules: dict[str, Any] = {}
-    results, notifications, seen = [], [], Counter[str]()
+    results = []
+    notifications = []
+    seen = Counter[str]()
     for case in sorted(cases, key=lambda each: each.status == "warning"):
         for problem in case.problems:
             level = "warning" if case.status == "warning" else "error"
@@ -45,9 +49,12 @@ def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
     succeeded = all(each["level"] != "error" for each in notifications)
     driver = {"name": "modelcheck", "version": version, "rules": list(rules.values())}
     kept = MOST_RESULTS
+    # GitHub limits the compressed size, so halve the number of results until the document fits.
     while True:
         left = len(results) - kept
-        cut = [{"message": _message(f"{plural(left, 'result')} left out")}] * (left > 0)
+        cut = []
+        if left > 0:
+            cut.append({"message": _message(f"{plural(left, 'result')} left out")})
         call = {"executionSuccessful": succeeded, "toolExecutionNotifications": notifications + cut}
         run = {"tool": {"driver": driver}, "columnKind": "utf16CodeUnits", "invocations": [call]}
         document = {"version": "2.1.0", "runs": [run | {"results": results[:kept]}]}
@@ -66,7 +73,8 @@ def _identity(case: Case, problem: Problem, root: Path) -> str:
 
 
 def _rule(problem: Problem) -> dict[str, Any]:
-    title, page = {"text": problem.title}, explanations.page(problem.rule)
+    title = {"text": problem.title}
+    page = explanations.page(problem.rule)
     help = title if page is None else {"text": _escaped(page), "markdown": _escaped(page)}
     return {"id": problem.rule, "shortDescription": title, "fullDescription": title, "help": help}
 
@@ -83,7 +91,8 @@ def _places(at: Span, problem: Problem, root: Path) -> dict[str, Any]:
 
 
 def _location(label: Label, root: Path) -> dict[str, Any]:
-    source, region = label.span.source, dict[str, int]()
+    source = label.span.source
+    region = dict[str, int]()
     for end, offset in (("start", label.span.start), ("end", label.span.end)):
         line, _ = source.position(offset)
         before = source.text[source.line_start(line) : offset].encode("utf-16-le", "surrogatepass")

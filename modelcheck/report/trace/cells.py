@@ -55,7 +55,9 @@ class Slot:
 
     def named(self, after: State, before: State | None = None) -> str:
         """Format the variable as `term=3`; given the state before, only its change: `log + 4`."""
-        name, type_, new = self.variable.name, self.variable.type, self.value(after)
+        name = self.variable.name
+        type_ = self.variable.type
+        new = self.value(after)
         if before is None:
             return f"{name}={visible(show(type_, new))}"
         return _changed(name, type_, self.value(before), new)
@@ -159,9 +161,11 @@ class Lane:
         type_ = slot.variable.type
         if not isinstance(type_, Set | Bag):
             return [slot.named(after, before)]
-        old, new = slot.value(before), slot.value(after)
+        old = slot.value(before)
+        new = slot.value(after)
         assert isinstance(old, tuple) and isinstance(new, tuple)
-        left, entered = Counter(old) - Counter(new), Counter(new) - Counter(old)
+        left = Counter(old) - Counter(new)
+        entered = Counter(new) - Counter(old)
         prefix = f"{slot.variable.name} " if self._ambiguous(slot) else ""
         gone = "x" if fault else "-"
         return [
@@ -231,7 +235,8 @@ def _difference(type_: Set | Bag | Seq, before: Value, after: Value) -> str:
     if isinstance(type_, Seq):
         signed = [("+", x) for x in after[len(before) :] if after[: len(before)] == before]
     else:
-        old, new = Counter(before), Counter(after)
+        old = Counter(before)
+        new = Counter(after)
         signed = [("-", x) for x in (old - new).elements()]
         signed += [("+", x) for x in (new - old).elements()]
         if len(signed) >= len(after):
@@ -291,7 +296,8 @@ def lane_names(model: Model) -> list[str]:
 
 def _names(lane: Lane, slot: Slot) -> tuple[str, ...]:
     """The names by which one may ask for a variable in its lane, the widest first."""
-    owner, name = slot.variable.owner.name, slot.variable.name
+    owner = slot.variable.owner.name
+    name = slot.variable.name
     return lane.head, owner, f"{lane.head}.{name}", f"{owner}.{name}"
 
 

@@ -186,10 +186,12 @@ def _wrapped(cell: Cell, width: int) -> Cell:
 
 def _with_arrows(line: str, arrows: Sequence[Message], before: dict[str, int]) -> str:
     """Draw message arrows in the blanks of a table line, from an `o` at the sender to a tip."""
-    drawn, ends = list(line), dict[int, str]()
+    drawn = list(line)
+    ends = dict[int, str]()
     blanks = [blank.start() for blank in re.finditer(r"(?<= ) (?= )", line)]
     for message in sorted(arrows, key=lambda each: bool(each.late)):
-        begin, end = before[message.sender or ""], before[message.receiver or ""]
+        begin = before[message.sender or ""]
+        end = before[message.receiver or ""]
         for at in blanks:
             if min(begin, end) < at < max(begin, end):
                 drawn[at] = _stroke(message)

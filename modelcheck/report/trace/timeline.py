@@ -55,7 +55,7 @@ def why_unplaced(line: Timeline) -> list[str]:
 
 def record(line: Timeline) -> list[dict[str, Any]]:
     """Convert the operations of a history to JSON data."""
-    placed = None if line.unplaced is None else line.unplaced.interval
+    unplaced = None if line.unplaced is None else line.unplaced.interval
     return [
         {
             "caller": _caller(line, each.caller),
@@ -70,7 +70,7 @@ def record(line: Timeline) -> list[dict[str, Any]]:
             "return": None if each.abandoned else each.ended,
             "abandoned": each.ended if each.abandoned else None,
             "answer": _answer(each) if each.answer else None,
-            "placed": number != placed,
+            "placed": number != unplaced,
         }
         for number, each in enumerate(line.intervals)
     ]
@@ -123,7 +123,8 @@ def _drawn(line: Timeline) -> list[str]:
     rows = {caller: [" "] * edge for caller in callers}
     ends = dict.fromkeys(callers, "")
     for number, each in enumerate(line.intervals):
-        row, begin = rows[each.caller], columns[each.begin]
+        row = rows[each.caller]
+        begin = columns[each.begin]
         stop = edge if each.end is None else columns[each.end]
         row[begin:stop] = f"[ {_label(each)} ".ljust(stop - begin, "-")
         if each.end is None:
@@ -165,7 +166,8 @@ def _columns(line: Timeline) -> tuple[dict[int, int], int]:
 
 def _steps(line: Timeline, columns: dict[int, int], edge: int) -> str:
     """Format the row of step numbers above the events, with each number only once."""
-    row, last = "", None
+    row = ""
+    last = None
     for position, step, _, _ in _events(line):
         if step != last:
             row = row.ljust(columns[position]) + str(step)
@@ -179,7 +181,8 @@ def _steps(line: Timeline, columns: dict[int, int], edge: int) -> str:
 def _listed(line: Timeline) -> list[str]:
     lines = []
     for position, step, each, is_call in _events(line):
-        who, what = _caller(line, each.caller), _call(each)
+        who = _caller(line, each.caller)
+        what = _call(each)
         if is_call:
             text = f"{who} calls {what}"
         elif each.abandoned:

@@ -80,7 +80,8 @@ def _row(
         if (counter := step.action.counter) is not None:
             row = evolve(row, budget=f"{trace.states[number][counter]}/{step.action.at_most}")
     for lane, states in shown:
-        before, after = None if whole else states[number - 1], states[number]
+        before = None if whole else states[number - 1]
+        after = states[number]
         if cell := lane.cell(before, after, fault=row.fault):
             row.cells[lane.head] = cell
             row.named[lane.head] = lane.line(before, after, fault=row.fault)
@@ -90,7 +91,8 @@ def _row(
 def _add_term(
     rows: Sequence[Row], model: Model, trace: Trace, name: str, term: Term, full: bool
 ) -> None:
-    evaluator, before = Evaluators().of(term), None
+    evaluator = Evaluators().of(term)
+    before = None
     read = {each.variable for each in walk(term) if isinstance(each, Read)}
     is_known = read.issubset(model.visible_variables)
     for row in (each for each in rows if each.taken):
@@ -99,7 +101,8 @@ def _add_term(
             with suppress(Failed):
                 value = visible(show(term.type, evaluator(Frame(trace.states[row.number], {}))))
         if full or value != before:
-            row.cells[name], row.named[name] = (value,), value
+            row.cells[name] = (value,)
+            row.named[name] = value
         before = value
 
 

@@ -33,7 +33,8 @@ def epochs_of(
         courses = [[each[lane.head] for each in epochs if lane.head in each] for lane in lanes]
         falling = sum(course != sorted(course) for course in courses)
         held = any(lane.head in each for lane in members for each in epochs)
-        if held and falling <= 1 < sum(map(bool, courses)):
+        holders = sum(map(bool, courses))
+        if held and falling <= 1 and holders > 1:
             return name, epochs
     return None, [{} for _ in states]
 

@@ -106,7 +106,8 @@ def _superseded(run: Run, lane: str, number: int) -> int | None:
 
 def readings_of(run: Run, number: int, messages: Sequence[Message]) -> tuple[Reading, ...]:
     """Return what the updates of a step read from other lanes that the step does not change."""
-    act, state = run.acts[number], run.states[number]
+    act = run.acts[number]
+    state = run.states[number]
     return tuple(
         Reading(
             lane,
@@ -122,7 +123,8 @@ def _outdated(
     run: Run, number: int, lane: str, slots: Sequence[Slot], messages: Sequence[Message]
 ) -> tuple[int, int] | tuple[()]:
     """For a stale read, return the steps in which the value changes and is acted on; else ()."""
-    reader, changed = run.acts[number].actor, None
+    reader = run.acts[number].actor
+    changed = None
     ends = reader, lane, "received"
     back = {
         m.ended for m in messages if (m.sender, m.receiver, m.fate) == ends and m.sent >= number

@@ -12,12 +12,16 @@ from typing import TypeAlias
 from modelcheck.report.trace.picture.data import Column, Picture, Row
 from modelcheck.text import clipped, plural, wrap_values
 
-LETTER, LINE, PAD = 7.25, 15, 16
+LETTER = 7.25
+LINE = 15
+PAD = 16
 LABELS = PAD + 36
 """The x coordinate at which the names of the steps begin."""
 
 _MOST_LINES = 8  # of one text in a cell
-_FOLD_FROM, _QUIET, _CONTEXT = 40, 6, 2  # steps of a run, of a fold, and kept around an event
+_FOLD_FROM = 40  # a trace with more steps is folded
+_QUIET = 6  # the fewest steps in a fold
+_CONTEXT = 2  # steps that are kept on each side of an event
 
 Line: TypeAlias = tuple[str, str]
 """A line of text and its CSS classes."""
@@ -34,7 +38,8 @@ class Layout:
     """
 
     def __init__(self, picture: Picture, letters: int, *, fold: bool) -> None:
-        self.picture, self._letters = picture, letters
+        self.picture = picture
+        self._letters = letters
         self.lanes = picture.involved()
         hidden = _quiet(picture) if fold else set()
         self.rows = [row for row in picture.rows if row.number not in hidden]
@@ -53,7 +58,8 @@ class Layout:
     def _place_rows(self) -> float:
         pitch = 32 if len(self.rows) <= 15 else 28
         texts = {row.number: row.text.partition("(")[0] for row in self.picture.rows}
-        y, before = 16.0, -1
+        y = 16.0
+        before = -1
         for row in self.rows:
             if missing := range(before + 1, row.number):
                 actions = ", ".join(dict.fromkeys(texts[n] for n in missing if n in texts))
@@ -61,7 +67,8 @@ class Layout:
                 self.folds.append((y, clipped(label, 60)))
                 self.y |= dict.fromkeys(missing, y)
                 y += pitch
-            self.y[row.number], before = y, row.number
+            self.y[row.number] = y
+            before = row.number
             lines = map(len, self.cells[row.number].values())
             y += max(pitch, LINE * max([len(self.labels[row.number]), *lines]) + 13)
         return y - 14
@@ -83,7 +90,8 @@ class Layout:
 
     def _texts(self, row: Row) -> Iterator[tuple[str | None, str, str]]:
         """Yield the texts of a row as (lane, text, CSS classes)."""
-        picture, number = self.picture, row.number
+        picture = self.picture
+        number = row.number
         for each in picture.operations:
             if number == each.ended:
                 answer = f"{each.text}: {each.answer or 'done'}"
@@ -108,7 +116,12 @@ class Layout:
         late = {m.text for m in sent if m.late}
         by_sender: dict[tuple[str | None, str], dict[str, None]] = {}
         for m in sent:
-            classes = "bad" if m.text in late else "fault" if row.fault else "soft"
+            if m.text in late:
+                classes = "bad"
+            elif row.fault:
+                classes = "fault"
+            else:
+                classes = "soft"
             by_sender.setdefault((m.sender, classes), {})[m.text] = None
         yield from ((lane, "»" + ", »".join(texts), c) for (lane, c), texts in by_sender.items())
 

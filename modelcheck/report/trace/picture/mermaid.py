@@ -1,7 +1,7 @@
 """A picture as a Mermaid sequence diagram, which GitHub shows in pull requests.
 
 Mermaid has neither slanted nor coloured arrows: a message stands at the step that receives it, and
-that it is late is said in words.
+a late message is labelled as such.
 """
 
 from __future__ import annotations
@@ -15,7 +15,9 @@ from modelcheck.text import clipped, plural
 LONGEST = 50_000
 """GitHub shows no diagram with more characters."""
 
-_MOST_STEPS, _MOST_LANES, _MOST_IN_A_STEP = 40, 30, 5
+_MOST_STEPS = 40
+_MOST_LANES = 30
+_MOST_IN_A_STEP = 5
 
 
 def mermaid(picture: Picture) -> str:
@@ -32,13 +34,15 @@ def _lines(picture: Picture, kept: int) -> Iterator[str]:
     everybody = f"p0,p{len(names) - 1}"
     yield from ("```mermaid", "sequenceDiagram")
     yield from (f"  participant {short} as {_words(name)}" for name, short in lanes.items())
-    before, finding = 0, picture.finding
+    before = 0
+    finding = picture.finding
     for row in rows:
         if picture.loops and before <= (picture.loop or 0) < row.number:
             yield f"  loop from step {(picture.loop or 0) + 1}, for ever"
         if row.number > before + 1:
             yield f"  Note over {everybody}: {plural(row.number - before - 1, 'step')} left out"
-        lines, before = list(_step(picture, row, lanes, everybody)), row.number
+        lines = list(_step(picture, row, lanes, everybody))
+        before = row.number
         breaks = row.number == picture.last and finding and finding.violated and not picture.loops
         if breaks or any(m.late and m.ended == row.number for m in picture.messages):
             lines = ["rect rgba(220, 40, 60, 0.15)", *(f"  {line}" for line in lines), "end"]
@@ -64,7 +68,8 @@ def _step(picture: Picture, row: Row, lanes: dict[str, str], everybody: str) -> 
             yield f"{lanes[each.sender]}{arrow}{lanes[each.receiver]}: {_words(each.text)}{late}"
     was_down = next((each.down for each in picture.rows if each.number == row.number - 1), row.down)
     yield from (f"{p}-x{p}: down" for o, p in lanes.items() if o in row.down and o not in was_down)
-    notes = [f"{row.number} {row.label}{' (fault)' * row.fault}"]
+    fault = " (fault)" if row.fault else ""
+    notes = [f"{row.number} {row.label}{fault}"]
     notes += [f"{each.lane} is a zombie" for each in picture.zombies if each.since == row.number]
     notes += [
         f"{o.text}: {o.answer or 'done'}" for o in picture.operations if o.ended == row.number

@@ -77,7 +77,8 @@ def _arrows(run: Run) -> Iterator[tuple[Message, Content]]:
         now = Counter(_contents(run, state))
         sends = not now.keys() <= flying.keys()
         for content, flights in flying.items():
-            act, gone = run.acts[number], max(0, len(flights) - now[content])
+            act = run.acts[number]
+            gone = max(0, len(flights) - now[content])
             for flight in flights[: gone or 1]:
                 if fate := _fate(act, content, flight, gone > 0, sends):
                     flight.receivers.add(act.actor)
@@ -110,7 +111,8 @@ def _fate(act: Act, content: Content, flight: _Flight, gone: bool, sends: bool) 
 def _addressed(run: Run, arrow: Message, content: Content, on_behalf: bool) -> Message:
     """Correct an arrow's sender, receiver and fate, assuming that no process sends to itself."""
     named = content.members
-    sender, receiver = named[0] if on_behalf and named else arrow.sender, arrow.receiver
+    sender = named[0] if on_behalf and named else arrow.sender
+    receiver = arrow.receiver
     if arrow.fate != "received" or arrow.ended is None:
         return evolve(arrow, sender=sender, receiver=next((n for n in named if n != sender), None))
     act = run.acts[arrow.ended]

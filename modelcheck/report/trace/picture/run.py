@@ -56,7 +56,8 @@ class Run:
     """
 
     def __init__(self, model: Model, trace: Trace) -> None:
-        self.model, self.states = model, trace.states
+        self.model = model
+        self.states = trace.states
         self.owners = [lane for lane in lanes(model) if not lane.channel]
         self.epoch, self.epochs = epochs_of(model, self.owners, trace.states)
         self._heads = {
@@ -89,7 +90,8 @@ class Run:
             for lane in self.owners
             if any(s.value(before) != s.value(after) for s in lane.slots)
         )
-        guard_reads, used = self._read(seen.guards), self._read(seen.updates)
+        guard_reads = self._read(seen.guards)
+        used = self._read(seen.updates)
         heads = (self._head(owner.name, member) for owner, member in seen.written.touched)
         written = tuple(head for head in dict.fromkeys([*heads, *changed]) if head in self.lanes)
         act = Act(step.action.fault, "", changed, written, (), guard_reads, used, seen)
@@ -126,7 +128,8 @@ class Run:
         evicted: list[str] = []
         for head in (each for each in act.changed if each not in self.groups):
             for slot in self.lanes[head].slots:
-                old, new = self._held(slot, before), self._held(slot, after)
+                old = self._held(slot, before)
+                new = self._held(slot, after)
                 evicted += [each for each in old if each not in new]
                 if not isinstance(slot.variable.type, Set):  # `failed := s`
                     evicted += [each for each in named if each in new and each not in old]
@@ -135,7 +138,8 @@ class Run:
 
     def _held(self, slot: Slot, state: State) -> list[str]:
         """The members that a variable names."""
-        type_, value = slot.variable.type, slot.value(state)
+        type_ = slot.variable.type
+        value = slot.value(state)
         if isinstance(type_, Set) and isinstance(value, tuple):
             bare = (
                 each
@@ -147,7 +151,8 @@ class Run:
 
     def _actor(self, act: Act, step: Step, after: State) -> str:
         """Guess which of the lanes that a step touches is its actor; earlier signs weigh more."""
-        action, process = step.action, self._head(step.process.owner, step.process.member)
+        action = step.action
+        process = self._head(step.process.owner, step.process.member)
         domain = () if action.process is None else action.binders[action.process].domain
         choosers = {each.variable.owner.name for each in walk(domain) if isinstance(each, Read)}
 

@@ -44,7 +44,8 @@ def style(theme: Theme = "auto") -> str:
     )
     both = f"{light}@media(prefers-color-scheme:dark){{{dark}}}"
     rules = files(__package__).joinpath("svg.css").read_text("utf-8")
-    return f"{light if theme == 'light' else dark if theme == 'dark' else both}\n{rules}"
+    colours = {"light": light, "dark": dark}.get(theme, both)
+    return f"{colours}\n{rules}"
 
 
 def svg(picture: Picture, subtitle: str, theme: Theme | None = "auto", *, fold: bool = True) -> str:
@@ -84,8 +85,10 @@ class _Drawing:
             self.at = Layout(picture, letters, fold=fold)
             if self.at.right <= widest:
                 break
-        self.picture, self.out = picture, list[str]()
-        self.width = max(self.at.right + PAD + 34 * picture.loops, 520)
+        self.picture = picture
+        self.out = list[str]()
+        loop_arrow = 34 if picture.loops else 0
+        self.width = max(self.at.right + PAD + loop_arrow, 520)
         self._epochs = sorted({epoch for row in picture.rows for epoch in row.epochs.values()})
         self._faults = {row.number for row in picture.rows if row.fault}
         self._breaks = picture.finding and picture.finding.violated and not picture.loops
@@ -97,7 +100,8 @@ class _Drawing:
         head = (
             f'<svg xmlns="http://www.w3.org/2000/svg" class="run" role="img" {box} {size}>{first}'
         )
-        drawn, self.out = self.out, []
+        drawn = self.out
+        self.out = []
         return "\n".join([head, f'<rect y="{top:.0f}" {size} class="paper"/>', *drawn, "</svg>\n"])
 
     # --- shapes ---
@@ -128,9 +132,12 @@ class _Drawing:
     def _arrow(
         self, start: tuple[float, float], end: tuple[float, float], colour: str, bar: bool = False
     ) -> None:
-        (x, y), length = end, hypot(end[0] - start[0], end[1] - start[1])
+        (x, y) = end
+        length = hypot(end[0] - start[0], end[1] - start[1])
         dx, dy = (x - start[0]) / length, (y - start[1]) / length
-        base_x, base_y, half = x - 9 * dx, y - 9 * dy, 7 if bar else 4
+        base_x = x - 9 * dx
+        base_y = y - 9 * dy
+        half = 7 if bar else 4
         sides = (base_x - half * dy, base_y + half * dx), (base_x + half * dy, base_y - half * dx)
         self._path(f"line {colour}", start, (base_x, base_y))
         if bar:
@@ -165,7 +172,8 @@ class _Drawing:
 
     def run(self) -> None:
         """Draw the body of the picture: lanes, messages, rows, folds and the loop arrow."""
-        at, picture = self.at, self.picture
+        at = self.at
+        picture = self.picture
         derived = [at.x[lane.name] - 14 for lane in at.lanes if lane.kind in ("abstract", "term")]
         if derived:
             self._add(
@@ -185,14 +193,17 @@ class _Drawing:
             self._add("rect", "level", y=y - 10, width="100%", height=20)
             self.text(LABELS, y + 4, text, "soft")
         if picture.loops:
-            x, top, end = at.right + 20, at.y[(picture.loop or 0) + 1] - 10, at.y[picture.last] + 8
+            x = at.right + 20
+            top = at.y[(picture.loop or 0) + 1] - 10
+            end = at.y[picture.last] + 8
             self._path("line bad loop", (x - 14, end), (x, end), (x, top))
             self._arrow((x, top), (x - 16, top), "bad")
             turned = f"translate({x + 15:.0f} {(top + end) / 2 + 29:.0f}) rotate(-90)"
             self._add("text", "bad", "for ever", transform=turned)
 
     def _lane(self, name: str) -> None:
-        at, x = self.at, self.at.x[name]
+        at = self.at
+        x = self.at.x[name]
         stretches = groupby(at.rows, lambda row: (name in row.down, row.epochs.get(name)))
         starts = [(at.y[next(rows).number], *how) for how, rows in stretches]
         ends = [*(y for y, _, _ in starts[1:]), at.bottom]
@@ -208,13 +219,18 @@ class _Drawing:
                 self._path("line bad dashed", (x, at.y[zombie.since]), (x, at.y[zombie.until]))
         for each in self.picture.operations:
             if each.lane == name:
-                top, end = at.y[each.called] - 4, at.y[each.ended] + 4 if each.ended else at.bottom
+                top = at.y[each.called] - 4
+                end = at.y[each.ended] + 4 if each.ended else at.bottom
                 bracket = (x - 7, top), (x - 13, top), (x - 13, end), (x - 7, end)
-                self._path("line" if each.placed else "line bad", *bracket[: 3 + bool(each.ended)])
+                # The bracket of a pending operation stays open at the bottom.
+                points = bracket if each.ended else bracket[:3]
+                self._path("line" if each.placed else "line bad", *points)
 
     def _message(self, message: Message, x: float) -> None:
         """Draw a message arrow, from below the sending row's text to above the receiving row's."""
-        at, sent, ended = self.at, message.sent, message.ended
+        at = self.at
+        sent = message.sent
+        ended = message.ended
         goal = at.x.get(message.receiver or "", x + 60)
         arrives = message.arrives and message.receiver in at.x
         hidden = sent not in at.cells and (not arrives or ended not in at.cells)
@@ -223,7 +239,12 @@ class _Drawing:
         cells = at.cells.get(sent, {})
         crossed = [len(cells[n]) for n in cells if min(x, goal) <= at.x[n] < max(x, goal)]
         start = x, at.y[sent] + 9 + LINE * (max([1, *crossed]) - 1)
-        colour = "bad" if message.late else "fault" if sent in self._faults else ""
+        if message.late:
+            colour = "bad"
+        elif sent in self._faults:
+            colour = "fault"
+        else:
+            colour = ""
         tooltip = f"{message.text}: sent in step {sent}, {message.fate}"
         tooltip += f" in step {ended}" if ended else ""
         self.out.append(
@@ -243,7 +264,9 @@ class _Drawing:
         self.out.append("</g>")
 
     def _row(self, row: Row, before: dict[str, int]) -> None:
-        at, number, y = self.at, row.number, self.at.y[row.number]
+        at = self.at
+        number = row.number
+        y = self.at.y[row.number]
         halo = " tinted" if self._breaks and number == self.picture.last else ""
         colour = "fault" if row.fault else ""
         self.out.append('<g class="row">')
@@ -305,7 +328,8 @@ class _Drawing:
         return y + 4
 
     def _source(self, y: float, line: SourceLine) -> float:
-        x, filled = float(LABELS), list[float]()  # how far each line of values is written
+        x = float(LABELS)
+        filled = list[float]()  # how far each line of values is written
         for whole, value in line.pieces:
             text = clipped(whole, 100)
             end = x + LETTER * len(text)
@@ -328,12 +352,14 @@ class _Drawing:
 
     def legend(self, y: float) -> float:
         """Draw the legend of the symbols that occur in the picture; return the bottom y."""
-        picture, x = self.picture, self.width
+        picture = self.picture
+        x = self.width
         reads = {bool(read.outdated) for row in picture.rows for read in row.reads}
         fates = {m.fate for m in picture.messages if m.arrives or m.sent}
 
         def arrow(colour: str, bar: bool = False) -> None:
-            self._arrow((x - 9, y), (x + 10 + 6 * bar, y), colour, bar)
+            tip = 16 if bar else 10
+            self._arrow((x - 9, y), (x + tip, y), colour, bar)
 
         marks: list[tuple[object, str, Callable[[], None]]] = [
             (
