@@ -14,6 +14,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
+from modelcheck.model.deadline import Deadline
 from modelcheck.results.proof import Interrupted, ProofStatus
 from modelcheck.results.query_subject import BaseCase
 from modelcheck.solver import queries
@@ -103,7 +104,7 @@ def test_an_interruption_of_a_native_call_is_no_bug(
     call = ctypes.CFUNCTYPE(None, ctypes.c_int)(print)
     monkeypatch.setattr(f"modelcheck.{place}", lambda *_: call(Argument()))
     code, shown = prove("tokens.model")
-    assert code == 130 and ("it was interrupted" in shown) == place.startswith("combine")
+    assert code == 130 and ("it was interrupted" in shown) == place.startswith("driver")
 
 
 def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
@@ -134,7 +135,8 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
             return asked[-1]
 
         monkeypatch.setattr(queries, "ask", counted)
-        monkeypatch.setattr(Settings, "late", property(lambda _, a=asked, n=most: len(a) >= n))
+        is_over = property(lambda _, a=asked, n=most: len(a) >= n)
+        monkeypatch.setattr(Deadline, "has_expired", is_over)
         (proved,) = file.prove()
         if proved.goal_results[0].status is not ProofStatus.UNKNOWN:
             break

@@ -98,7 +98,10 @@ def proved(file: api.File, standing: ProofStatus = ProofStatus.PROVED, **how: An
 
     proof = open_proof(file.resolved, "AnySize")
     argument: Argument = proof.arguments[0]
-    return ProofResult(proof, (GoalResult(argument, standing, (), **how),), (("Node", "1"),))
+    errors = GoalResult(proof.runtime_errors, ProofStatus.PROVED, ())
+    return ProofResult(
+        proof, (GoalResult(argument, standing, (), **how),), errors, (("Node", "1"),)
+    )
 
 
 # --- agreement -------------------------------------------------------------------------

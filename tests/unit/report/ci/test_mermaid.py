@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.commands import replay
+from modelcheck.diagnose import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report import recorded
 from modelcheck.report.finding_picture import picture_of_finding
