@@ -33,7 +33,7 @@ from modelcheck.solver.counterexample import scopes
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings
-from modelcheck.solver.rank.prover import STUCK, Example, Prover, query
+from modelcheck.solver.rank.prover import STUCK, Example, Prover, query_result
 
 _BY_REFEREE = 3_000
 """So many states are searched sooner than they are compiled."""
@@ -60,7 +60,7 @@ def by_rank(
         except Unsupported as unsupported:
             unmet = f"the encoding has no formula for {unsupported.what}"
         for asked, answer in prover.proved():
-            each = evolve(each, queries=(*each.queries, query(asked, answer)))
+            each = evolve(each, queries=(*each.queries, query_result(asked, answer)))
             if certificate is not None:
                 certificate.add(asked, "unsat")
         if unmet is not None:
@@ -88,7 +88,9 @@ def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> Goal
     if isinstance(unmet, str):
         return evolve(each, status=ProofStatus.UNKNOWN, reason=unmet)
     (asked, answer), example = prover.answers[unmet], prover.example(unmet)
-    queried = evolve(each, queries=(*each.queries, query(asked, answer, refuted=bool(example))))
+    queried = evolve(
+        each, queries=(*each.queries, query_result(asked, answer, refuted=bool(example)))
+    )
     if example is None:
         reason = f"the solver does not know {asked.about}"
         if answer.status == "sat":

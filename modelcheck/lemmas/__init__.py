@@ -65,12 +65,12 @@ def prove_by_pdr(
     earlier = sum(each.method == "pdr" for each in before)
     lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)
     whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
-    judged = prove_by_induction(
+    result = prove_by_induction(
         proof, whole, known, lambda sizes: None, settings, certificate, on_progress
     )
-    if not (lines and judged.proved):
-        return evolve(judged, argument=argument)
-    return evolve(judged, argument=argument, found=declaration(lemma, proof), lemma=lemma)
+    if not (lines and result.proved):
+        return evolve(result, argument=argument)
+    return evolve(result, argument=argument, found=declaration(lemma, proof), lemma=lemma)
 
 
 def suggest_lemma(

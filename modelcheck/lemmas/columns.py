@@ -195,8 +195,8 @@ class Columns:
                 operands.append(part)
                 return Name(len(operands) - 1, type=part.type)  # type: ignore[arg-type]
 
-            meaning = self._evaluators.of(rebuilt(term, hole))
-            self._operators[id(term)] = operands, lambda values: meaning(Frame((), values))
+            evaluator = self._evaluators.of(rebuilt(term, hole))
+            self._operators[id(term)] = operands, lambda values: evaluator(Frame((), values))
         return self._operators[id(term)]
 
     def _applied(self, operator: Callable[[Any], Any], operands: Sequence[Column]) -> Column:

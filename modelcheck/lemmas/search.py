@@ -73,7 +73,7 @@ class Search:
         earlier: Search | None = None,
     ) -> None:
         self._proof, self._argument, self._known = proof, argument, known
-        self._instances, self._settings, self._told = instances, settings, on_progress
+        self._instances, self._settings, self._on_progress = instances, settings, on_progress
         self._goals: list[Goal] = [*argument.goals, *(e for e in argument.lemmas if e not in known)]
         self._vocabulary: Vocabulary = earlier._vocabulary if earlier else Vocabulary(proof)
         self._vocabulary.check_time = self._check_time
@@ -102,8 +102,8 @@ class Search:
             found = tuple(evolve(self._lemmas[e], name=f"#{n}") for n, e in enumerate(chosen))
             argument = evolve(self._argument, lemmas=(*self._argument.lemmas, *found), k=1)
             solvers = len(self._solvers)
-            asked = self._unproved(argument)
-            if asked is None:
+            query = self._unproved(argument)
+            if query is None:
                 return [each.parts[0] for each in found]
             if len(self._solvers) > solvers or any(self._solve_in(self._sized(n)) for n in (3, 4)):
                 continue
@@ -111,7 +111,7 @@ class Search:
             if not chosen:
                 break
             # The solver cannot decide, or all instances are too small: drop the likeliest cause.
-            suspect = chosen[int(asked.name[1:]) if asked.name.startswith("#") else -1]
+            suspect = chosen[int(query.name[1:]) if query.name.startswith("#") else -1]
             self._dropped.add(suspect)
             self._keep([each for each in self._alive if each != suspect])
         return None
@@ -148,7 +148,7 @@ class Search:
             if each.instance.sizes == sizes:
                 return each.instance
         self._check_time()
-        self._told("looking for lemmas: running small instances")
+        self._on_progress("looking for lemmas: running small instances")
         proof = self._instances(sizes)
         if proof is None:
             return None
@@ -181,19 +181,19 @@ class Search:
 
         An instance that is likely to have a counterexample to it is added to the solvers.
         """
-        self._told("looking for lemmas: trying them for any size")
-        questions = Induction(self._proof, argument, self._known).questions()
-        with closing(ask_all(questions, self._settings.each_within(_QUICK))) as answers:
-            for asked, answer in (each for each in answers if each[1].status != "unsat"):
+        self._on_progress("looking for lemmas: trying them for any size")
+        queries = Induction(self._proof, argument, self._known).queries()
+        with closing(ask_all(queries, self._settings.each_within(_QUICK))) as answers:
+            for query, answer in (each for each in answers if each[1].status != "unsat"):
                 false = answer.status == "sat"
-                if (false and self._solve_in(self._sized(3))) or self._has_example(argument, asked):
-                    return asked
-                if false or ask(asked, self._settings).status != "unsat":
-                    return asked
+                if (false and self._solve_in(self._sized(3))) or self._has_example(argument, query):
+                    return query
+                if false or ask(query, self._settings).status != "unsat":
+                    return query
         self._check_time()  # past the deadline, queries are left out
         return None
 
-    def _has_example(self, argument: Argument, asked: Query) -> bool:
+    def _has_example(self, argument: Argument, query: Query) -> bool:
         """Add a new instance that has a counterexample to the query; false if none is found."""
 
         def with_lemmas(sizes: Mapping[str, int]) -> Proof | None:
@@ -205,7 +205,7 @@ class Search:
 
         induction = Induction(self._proof, argument, self._known)
         quick = self._settings.within(_QUICK)
-        found = example(induction, asked, with_lemmas, quick)
+        found = example(induction, query, with_lemmas, quick)
         return found is not None and self._solve_in(dict(found.sizes))
 
     # --- in the instances ---
@@ -220,7 +220,9 @@ class Search:
             claim = next((each for each in wanted if each not in self._needs), None)
             if claim is None:
                 return self._without_spare(chosen)
-            self._told(f"looking for lemmas: {len(chosen)} of {len(self._lemmas)} seem needed")
+            self._on_progress(
+                f"looking for lemmas: {len(chosen)} of {len(self._lemmas)} seem needed"
+            )
             if not self._support(claim, chosen):
                 return None
 

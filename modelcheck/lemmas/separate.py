@@ -151,9 +151,9 @@ class Rows:
 
     def _bits(self, block: Block, frame: Frame) -> int:
         bits = 0
-        for number, meaning in enumerate(self.instance.evaluators_of(block.atoms)):
+        for number, evaluator in enumerate(self.instance.evaluators_of(block.atoms)):
             try:
-                if meaning(frame):
+                if evaluator(frame):
                     bits |= 1 << number
             except Failed:
                 continue

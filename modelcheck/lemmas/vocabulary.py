@@ -221,8 +221,8 @@ class Vocabulary:
                     yield Operand(Read(variable, None, type=variable.type))
             yield from (Operand(Parameter(name, type=BOOL)) for name in self._truths)
             for let in self._lets:
-                ways = product(*(list(_forms(type_)) for _, type_ in let.parameters))
-                for forms in islice(ways, _MOST_ARGUMENTS):
+                argument_lists = product(*(list(_forms(type_)) for _, type_ in let.parameters))
+                for forms in islice(argument_lists, _MOST_ARGUMENTS):
                     yield Operand(Call(let, tuple(each.term for each in forms), type=let.result))
         elif len(places) == 1:
             for binder in self.binders(places[0]):
@@ -292,24 +292,24 @@ class Vocabulary:
         term, of = operand.term, (operand,)
         match operand.type:
             case Bool():
-                yield from _both_ways(term, of, link=operand.uses.bit_count() > 1)
+                yield from _both_polarities(term, of, link=operand.uses.bit_count() > 1)
             case Union(_, forms) as union if len(forms) > 1:
                 for form in range(1 if len(forms) == 2 else len(forms)):
                     if union.is_enum:
                         yield from _equal(operand, Operand(Make(form, (), type=union)))
                     else:
-                        yield from _both_ways(IsForm(term, form), of)
+                        yield from _both_polarities(IsForm(term, form), of)
                 if len(forms) == 2 and operand.guards and isinstance(term, Item) and union.is_enum:
                     yield from _equal(operand, Operand(Make(1, (), type=union)))
             case Option():
-                yield from _both_ways(Equal(term, Absent(type=operand.type)), of)
+                yield from _both_polarities(Equal(term, Absent(type=operand.type)), of)
             case Int() | Range():
                 for value in _constants(operand.type):
                     yield from _equal(operand, Operand(_number(value)))
             case Set(element) | Bag(element) | Seq(element):
-                yield from _both_ways(IsEmpty(term), of)
+                yield from _both_polarities(IsEmpty(term), of)
                 if isinstance(operand.type, Set) and self._has_majority(element):
-                    yield from _both_ways(Majority(term, element), of)
+                    yield from _both_polarities(Majority(term, element), of)
 
     def _has_majority(self, type_: Type) -> bool:
         """Return true if the file uses `majority` over the type. An unnamed range never counts."""
@@ -324,17 +324,17 @@ class Vocabulary:
                 holder.type.element, element.type
             ):
                 weight = _apart(holder.type.element, element.type)
-                yield from _both_ways(In(element.term, holder.term), of, weight, link=True)
+                yield from _both_polarities(In(element.term, holder.term), of, weight, link=True)
         if not agree(left.type, right.type):
             return
         match left.type:
             case Int() | Range():
                 yield from self._numbers(left, right)
             case Set(member) if not _is_record(member):
-                yield from _both_ways(Subset(left.term, right.term), of)
-                yield from _both_ways(Subset(right.term, left.term), of)
+                yield from _both_polarities(Subset(left.term, right.term), of)
+                yield from _both_polarities(Subset(right.term, left.term), of)
                 common = Combine("intersect", left.term, right.term, type=left.type)
-                yield from _both_ways(IsEmpty(common), of, 1)
+                yield from _both_polarities(IsEmpty(common), of, 1)
             case Sort() | Union() | Option() | Seq():
                 yield from _equal(left, right, link=True)
 
@@ -342,12 +342,12 @@ class Vocabulary:
         of, weight = (left, right), _apart(left.type, right.type)
         yield from _equal(left, right, weight, link=True)
         for low, high in ((left.term, right.term), (right.term, left.term)):
-            yield from _both_ways(Compare("<=", (low,), (high,)), of, weight)
+            yield from _both_polarities(Compare("<=", (low,), (high,)), of, weight)
             for offset in self._offsets:
                 more = Arithmetic("+", high, offset, type=INT)
-                yield from _both_ways(Compare("<=", (low,), (more,)), of, 1 + weight)
+                yield from _both_polarities(Compare("<=", (low,), (more,)), of, 1 + weight)
                 if isinstance(offset, Number):
-                    yield from _both_ways(Equal(low, more), of, 1 + weight)
+                    yield from _both_polarities(Equal(low, more), of, 1 + weight)
 
     def _relations(self, pool: list[Operand], uses: int) -> Iterator[Atom]:
         """Yield membership tests of constructed records, and calls of the file's predicates."""
@@ -359,12 +359,14 @@ class Vocabulary:
                     types = [each.type for each in form.fields]
                     for chosen in _arguments(types, light, uses, holder.uses):
                         made = Make(number, tuple(each.term for each in chosen), type=union)
-                        yield from _both_ways(In(made, holder.term), (holder, *chosen), link=True)
+                        yield from _both_polarities(
+                            In(made, holder.term), (holder, *chosen), link=True
+                        )
         for let in self._lets:
             if len(let.parameters) > 1 and isinstance(let.result, Bool):
                 for chosen in _arguments([type_ for _, type_ in let.parameters], light, uses):
                     call = Call(let, tuple(each.term for each in chosen), type=let.result)
-                    yield from _both_ways(call, chosen, link=True)
+                    yield from _both_polarities(call, chosen, link=True)
 
     def _quantified(self, places: tuple[Place, ...], inner: Place, weight: int) -> Iterator[Atom]:
         """Yield the `exists` and `majority` atoms that relate an inner element to `places`."""
@@ -424,7 +426,7 @@ def _parts(operand: Operand) -> Iterator[Operand]:
             yield evolve(operand, term=Size(term, type=INT), far=True)
 
 
-def _both_ways(
+def _both_polarities(
     term: Term, of: Sequence[Operand], weight: int = 0, link: bool = False
 ) -> Iterator[Atom]:
     """Yield the atom and, if it has guards, its guarded opposite, which is not its negation."""
@@ -448,7 +450,7 @@ def _equal(left: Operand, right: Operand, weight: int = 0, link: bool = False) -
         option = left.term.option
         left = evolve(left, term=option, guards=left.guards[:-1])
         right = evolve(right, term=Present(right.term, type=Option(right.type)))
-    return _both_ways(Equal(left.term, right.term), (left, right), weight, link)
+    return _both_polarities(Equal(left.term, right.term), (left, right), weight, link)
 
 
 def _sides(term: Term) -> tuple[Term, ...]:
@@ -472,8 +474,12 @@ def _arguments(
         return bits == uses
 
     choices = [[*(each for each in pool if _is_key(each.type, t)), *_forms(t)] for t in types]
-    ways = filter(complete, islice(product(*choices), 50 * _MOST_ARGUMENTS))
-    return iter(sorted(ways, key=lambda way: sum(each.far for each in way))[:_MOST_ARGUMENTS])
+    argument_lists = filter(complete, islice(product(*choices), 50 * _MOST_ARGUMENTS))
+    return iter(
+        sorted(argument_lists, key=lambda arguments: sum(each.far for each in arguments))[
+            :_MOST_ARGUMENTS
+        ]
+    )
 
 
 def _forms(type_: Type) -> Iterator[Operand]:

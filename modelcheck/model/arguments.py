@@ -13,4 +13,4 @@ Wanted = Sequence["Value | None"]
 def fits(arguments: Sequence[Value], wanted: Wanted) -> bool:
     """Return true if the arguments chosen so far match the pattern `wanted`."""
     pairs = zip(arguments, wanted, strict=False)
-    return all(asked is None or asked == value for value, asked in pairs)
+    return all(expected is None or expected == value for value, expected in pairs)

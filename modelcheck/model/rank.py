@@ -114,7 +114,7 @@ class Ranking(Spanned):
         return core.Truth(False) if for_good else self.obligation.goal
 
     @property
-    def owed(self) -> Term:
+    def pending(self) -> Term:
         """The condition that holds in all states in which the liveness goal is pending."""
         return core.And((core.Not(self.reached), self.lasting or self.obligation.premise or _TRUE))
 
@@ -124,8 +124,8 @@ class Ranking(Spanned):
 
         Each may assume those before it.
         """
-        line, owed = self.obligation, self.owed
-        asked = [
+        line, pending = self.obligation, self.pending
+        demands = [
             Demand("undefined", each, _TRUE, _has_value(each))
             for each in (line.premise, line.goal)
             if each is not None
@@ -133,11 +133,11 @@ class Ranking(Spanned):
         if self.lasting is not None:
             begins = core.And((line.premise or _TRUE, core.Not(self.reached)))
             once = line.kind == "eventually"
-            asked.append(Demand("uncovered", self.lasting, begins, self.lasting, once))
+            demands.append(Demand("uncovered", self.lasting, begins, self.lasting, once))
         for part in self.parts:
-            asked.append(Demand("undefined", part, owed, _has_value(part)))
-            asked.append(Demand("negative", part, owed, _not_negative(part)))
-        return tuple(asked)
+            demands.append(Demand("undefined", part, pending, _has_value(part)))
+            demands.append(Demand("negative", part, pending, _not_negative(part)))
+        return tuple(demands)
 
     @property
     def changes(self) -> tuple[tuple[Term, Term], ...]:

@@ -49,7 +49,7 @@ class RankChecker:
         self.names: dict[str, Value] = {}
         self.choices = choices(ranking.obligation.binders, semantics.evaluators.of)
         # Evaluators are cached by the identity of an expression, so build each expression once.
-        self.pending = ranking.owed
+        self.pending = ranking.pending
         self.reached = ranking.reached
         self.changes = ranking.changes
         self.demands = ranking.demands

@@ -187,7 +187,7 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
     for proof in proofs:
         for goal in proof.goals:
             for ranking in rankings(protocol, goal):
-                protocol.alone += (*ranking.parts, ranking.owed)
+                protocol.alone += (*ranking.parts, ranking.pending)
     if any(each.for_proofs for each in module.variables):
         initial = (*protocol.init, *protocol.computed)
         parts = [*protocol.actions, *protocol.properties, *initial, *protocol.alone]

@@ -162,7 +162,7 @@ class Formulas:
         before, after = system.state("s"), system.state("t")
         initial, failed = system.initial(before)
         formulas = cls(model, before, after, initial, at_first=dict[str, Expr](failed.items()))
-        formulas._judge_state(system)
+        formulas._encode_state_checks(system)
         instances = list(system.steps(before))
         formulas.step = some(
             both(each.taken, _same(after, each.after))
@@ -170,17 +170,17 @@ class Formulas:
             if each.taken is not False
         )
         for each in instances:
-            formulas._judge_instance(each)
+            formulas._encode_step_errors(each)
         for one in model.properties:
             if isinstance(one, StepProperty):
                 for each in instances:
-                    formulas._judge_step(system, one, each)
-        formulas._judge_rest(system, instances)
+                    formulas._encode_step_property(system, one, each)
+        formulas._encode_deadlock(system, instances)
         at_rest = formulas.at_rest.items()
         formulas.at_rest = {name: both(formulas.inside, each) for name, each in at_rest}
         return formulas
 
-    def _judge_state(self, system: System) -> None:
+    def _encode_state_checks(self, system: System) -> None:
         if self.model.constraint is not None:
             frame = system.frame(self.before)
             self.inside = both(frame.truth(self.model.constraint), frame.reach.fine())
@@ -193,12 +193,14 @@ class Formulas:
                 self.in_state[each.name] = both(frame.reach.fine(), wanted)
                 _add_errors(self.in_state, frame)
 
-    def _judge_instance(self, instance: Transition) -> None:
+    def _encode_step_errors(self, instance: Transition) -> None:
         for kind, condition in instance.errors.items():
             _add(self.at_rest, kind, both(condition, negated(instance.enabled)))
             _add(self.in_step, kind, both(condition, instance.enabled))
 
-    def _judge_step(self, system: System, each: StepProperty, instance: Transition) -> None:
+    def _encode_step_property(
+        self, system: System, each: StepProperty, instance: Transition
+    ) -> None:
         for event in (None,) if each.events is None else each.events:
             if event is not None and event.action != instance.action.name:
                 continue
@@ -215,7 +217,7 @@ class Formulas:
             _add(self.in_step, each.name, broken)
             _add_errors(self.in_step, frame)
 
-    def _judge_rest(self, system: System, instances: Iterable[Transition]) -> None:
+    def _encode_deadlock(self, system: System, instances: Iterable[Transition]) -> None:
         """Encode deadlock: a state in which no action, faults aside, changes more than ghosts."""
         rests = every(self._stays(each) for each in instances if not each.action.fault)
         if self.model.stops is None:
@@ -361,22 +363,22 @@ class _Unrolling:
             self.late = True
             return None, "the time was up"
         set_timeout(self._solver, self.deadline.remaining(self.settings.seconds))
-        asked = z3.FreshConst(z3.BoolSort(), "asked")
-        self._solver.add(z3.Implies(asked, z3.Or(list(conditions))))
-        status = interruptible.check(self._solver, asked)
+        switch = z3.FreshConst(z3.BoolSort(), "asked")
+        self._solver.add(z3.Implies(switch, z3.Or(list(conditions))))
+        status = interruptible.check(self._solver, switch)
         if status == z3.unknown:
             self.late = self.deadline.has_expired
             return None, words(self._solver.reason_unknown())
         return status == z3.sat, ""
 
-    def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, asked: str | None) -> bool:
+    def _see(self, here: dict[str, z3.BoolRef], steps: int, last: int, only: str | None) -> bool:
         """Record the run just found for every condition that it satisfies; true if there is one.
 
-        asked  the condition, if only one was asked for. It is known to hold, which matters because
+        only   the condition, if only one was asked for. It is known to hold, which matters because
                a solver model does not evaluate quantifiers
         """
         decoder = Decoder(self._solver.model())
-        hit = [n for n in here if n in self.open and (n == asked or decoder.truth(here[n]))]
+        hit = [n for n in here if n in self.open and (n == only or decoder.truth(here[n]))]
         states = tuple(self._names.state(decoder, self.formulas.model, i) for i in range(last + 1))
         for name in hit:
             self.met[name] = Witness(steps, states)

@@ -34,21 +34,21 @@ class Certificate:
     proof: str
     files: list[dict[str, Any]] = Factory(list)
 
-    def add(self, asked: Query, answer: Literal["unsat", "sat"]) -> None:
+    def add(self, query: Query, answer: Literal["unsat", "sat"]) -> None:
         """Write one query as an SMT-LIB file with its expected answer. Raises OSError."""
         self.directory.mkdir(parents=True, exist_ok=True)
-        words = f"{asked.about} {asked.name} {asked.line + 1}" if asked.name else str(asked.about)
+        words = f"{query.about} {query.name} {query.line + 1}" if query.name else str(query.about)
         name = f"{len(self.files) + 1:03}-{_plain(words)}.smt2"
-        text = f"; {words}\n(set-logic ALL)\n(set-info :status {answer})\n{_body(asked)}"
+        text = f"; {words}\n(set-logic ALL)\n(set-info :status {answer})\n{_body(query)}"
         (self.directory / name).write_text(text, encoding="utf-8")
         self.files.append(
             {
                 "file": name,
-                "about": str(asked.about),
-                "name": asked.name,
-                "line": asked.line + 1,
+                "about": str(query.about),
+                "name": query.name,
+                "line": query.line + 1,
                 "answer": answer,
-                "quantifiers": any(_has_quantifier(each) for each in asked.assertions),
+                "quantifiers": any(_has_quantifier(each) for each in query.assertions),
             }
         )
 
@@ -64,9 +64,9 @@ def _plain(words: str) -> str:
     return re.sub(r"[^A-Za-z0-9]+", "-", words).strip("-").lower()
 
 
-def _body(asked: Query) -> str:
+def _body(query: Query) -> str:
     """Return the query's SMT-LIB text without the header lines that Z3 adds."""
-    lines = asked.text().splitlines()
+    lines = query.text().splitlines()
     kept = (each for each in lines if not each.startswith((";", "(set-info", "(set-logic")))
     return "\n".join(kept) + "\n"
 

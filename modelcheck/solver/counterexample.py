@@ -151,7 +151,7 @@ def _sized(
 
 def example(
     induction: Induction,
-    asked: Query,
+    query: Query,
     instances: Instances,
     settings: Settings,
     seconds: float | None = None,
@@ -164,7 +164,7 @@ def example(
 
     def wanted() -> Iterator[Mapping[str, int]]:
         yield from _wanted(proof, SMALL)
-        if not trying.deadline.has_expired and (own := solvers_sizes(proof, asked, trying)):
+        if not trying.deadline.has_expired and (own := solvers_sizes(proof, query, trying)):
             yield own
         yield from _wanted(proof)
 
@@ -181,24 +181,24 @@ def example(
     for sizes, instance in candidates():
         if trying.deadline.has_expired:
             break
-        found = _in_instance(sizes, instance, induction, asked, settings)
+        found = _in_instance(sizes, instance, induction, query, settings)
         if found is not None:
-            found = _smaller(found, induction, asked, instances, settings)
+            found = _smaller(found, induction, query, instances, settings)
             ready = searchable(found.proof, found.states[0])
             assert ready is not None
             return evolve(found, proof=ready)
     return None
 
 
-def solvers_sizes(proof: Proof, asked: Query, settings: Settings) -> dict[str, int] | None:
+def solvers_sizes(proof: Proof, query: Query, settings: Settings) -> dict[str, int] | None:
     """Return small sizes at which the solver can satisfy a query about any size, or None."""
     if not sizable(proof):
         return None
-    return nearest_sizes(proof, asked.assertions, _wanted(proof, 1)[0], settings)
+    return nearest_sizes(proof, query.assertions, _wanted(proof, 1)[0], settings)
 
 
 def _smaller(
-    found: Example, induction: Induction, asked: Query, instances: Instances, settings: Settings
+    found: Example, induction: Induction, query: Query, instances: Instances, settings: Settings
 ) -> Example:
     """Shrink a counterexample by lowering each of its sizes in turn."""
     for name, size in found.sizes:
@@ -207,7 +207,7 @@ def _smaller(
             instance = instances(sizes)
             if instance is None or settings.deadline.has_expired:
                 continue
-            again = _in_instance(sizes, instance, induction, asked, settings)
+            again = _in_instance(sizes, instance, induction, query, settings)
             if again is not None:
                 found = again
                 break
@@ -241,7 +241,7 @@ def _in_instance(
     sizes: Mapping[str, int],
     instance: Proof,
     general: Induction,
-    asked: Query,
+    query: Query,
     settings: Settings,
 ) -> Example | None:
     known = tuple(_invariant(instance, each.name) for each in general.known)
@@ -249,7 +249,7 @@ def _in_instance(
     try:
         # Building the query gets as much time as answering it.
         with settings.within(settings.seconds).stopping():
-            situation = induction.situation_of(asked.about, asked.name, asked.line)
+            situation = induction.situation_of(query.about, query.name, query.line)
         solution = None if situation is None else smallest(situation, settings)
     except (Unsupported, OutOfTime):
         return None
@@ -264,13 +264,13 @@ def _in_instance(
 def _decoded(
     sizes: Mapping[str, int], instance: Proof, situation: Situation, decoder: Decoder
 ) -> Example:
-    asked, model = situation.question, instance.model
+    query, model = situation.query, instance.model
     states = tuple(decoder.state(model, state) for state in situation.states)
-    initial = not isinstance(asked.about, InductiveStep)
-    found = Example(tuple(sizes.items()), instance, asked.name, asked.line, states, initial)
+    initial = not isinstance(query.about, InductiveStep)
+    found = Example(tuple(sizes.items()), instance, query.name, query.line, states, initial)
     for condition, step in situation.ends:
         if decoder.truth(condition):
-            if asked.name == NO_RUNTIME_ERRORS.name:  # it may fail before all arguments are chosen
+            if query.name == NO_RUNTIME_ERRORS.name:  # it may fail before all arguments are chosen
                 return evolve(found, action=step.action.name)
             types: list[Type] = [binder.type for binder in step.action.binders]
             arguments = tuple(
@@ -284,5 +284,5 @@ def _decoded(
 def smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:
     """Find a solver model of the query with few elements and small numbers, or None."""
     solver = Incremental(settings)
-    solver.add(*situation.question.assertions)
+    solver.add(*situation.query.assertions)
     return lightest(solver, total(weight(e) for state in situation.states for e in leaves(state)))

@@ -36,7 +36,7 @@ from modelcheck.solver.queries import (
     ask,
     ask_all,
     ask_briefly,
-    question,
+    build_query,
 )
 
 _QUICK = 3.0
@@ -87,43 +87,43 @@ def prove_by_induction(
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
-    tell = on_progress or (lambda _: None)
+    report = on_progress or (lambda _: None)
     quick = settings.each_within(_QUICK)
-    queries: list[QueryResult] = []
+    results: list[QueryResult] = []
     open_: dict[Query, Answer] = {}
 
-    def keep(asked: Query, answer: Answer) -> None:
-        queries.append(_query(asked, answer, "proved"))
+    def keep(query: Query, answer: Answer) -> None:
+        results.append(_query_result(query, answer, "proved"))
         if certificate is not None:
-            certificate.add(asked, "unsat")
+            certificate.add(query, "unsat")
 
-    def refuted(questions: Iterable[Query], how: Settings) -> Example | None:
+    def refuted(queries: Iterable[Query], how: Settings) -> Example | None:
         """Run the queries and return the first counterexample. Undecided ones go to `open_`."""
-        with closing(ask_all(questions, how)) as answers:
-            for asked, answer in answers:
-                open_.pop(asked, None)
+        with closing(ask_all(queries, how)) as answers:
+            for query, answer in answers:
+                open_.pop(query, None)
                 if answer.status == "unsat":
-                    keep(asked, answer)
+                    keep(query, answer)
                 else:
-                    tell(f"looking for a counterexample to {asked.name} and {asked.about}")
+                    report(f"looking for a counterexample to {query.name} and {query.about}")
                     seconds = None if answer.status == "sat" else how.seconds
-                    found = example(induction, asked, instances, settings, seconds)
+                    found = example(induction, query, instances, settings, seconds)
                     if found is not None:
-                        queries.append(_query(asked, answer, "counterexample"))
+                        results.append(_query_result(query, answer, "counterexample"))
                         return found
-                    open_[asked] = answer
+                    open_[query] = answer
                 if settings.deadline.has_expired:
                     break
-                tell(f"{len(queries)} queries proved, {len(open_)} open, at {asked.about}")
+                report(f"{len(results)} queries proved, {len(open_)} open, at {query.about}")
         return None
 
     try:
-        for asked, answer in ask_all(induction.plain_questions(), quick):
+        for query, answer in ask_all(induction.consequence_queries(), quick):
             if answer.status == "unsat":
-                keep(asked, answer)
-        done = {(each.name, each.line) for each in queries}
+                keep(query, answer)
+        done = {(each.name, each.line) for each in results}
         # Hard queries are postponed, so that they do not delay a counterexample to a later one.
-        found = refuted(induction.questions(done), quick)
+        found = refuted(induction.queries(done), quick)
     except Unsupported as unsupported:
         reason = f"the encoding has no formula for {unsupported.what}"
         return InductionResult(argument, (), unknown=reason)
@@ -132,14 +132,14 @@ def prove_by_induction(
     if found is None and unknown is None:
         found = refuted([each for each in open_ if open_[each].status == "unknown"], settings)
     if found is not None:
-        return InductionResult(argument, tuple(queries), found)
-    queries += [_query(asked, answer, "unknown") for asked, answer in open_.items()]
-    reasons = (_why(asked, answer) for asked, answer in open_.items())
-    satisfiable = (asked for asked, answer in open_.items() if answer.status == "sat")
-    sizes = (solvers_sizes(proof, asked, settings) for asked in islice(satisfiable, 1))
+        return InductionResult(argument, tuple(results), found)
+    results += [_query_result(query, answer, "unknown") for query, answer in open_.items()]
+    reasons = (_why(query, answer) for query, answer in open_.items())
+    satisfiable = (query for query, answer in open_.items() if answer.status == "sat")
+    sizes = (solvers_sizes(proof, query, settings) for query in islice(satisfiable, 1))
     suspects = tuple(filter(None, sizes))
     return InductionResult(
-        argument, tuple(queries), None, unknown or next(reasons, None), None, suspects
+        argument, tuple(results), None, unknown or next(reasons, None), None, suspects
     )
 
 
@@ -149,12 +149,14 @@ def prove_initial_values(
     """Prove that the constant initial values fit their types; see `solver.initial_values`."""
     result = InductionResult(proof.runtime_errors, ())
     try:
-        for asked, answer in ask_all(initial_values.questions(proof), settings):
+        for query, answer in ask_all(initial_values.queries(proof), settings):
             if answer.status != "unsat":
-                return _misfit(result, proof, asked, answer, instances, settings)
-            result = evolve(result, queries=(*result.queries, _query(asked, answer, "proved")))
+                return _misfit(result, proof, query, answer, instances, settings)
+            result = evolve(
+                result, queries=(*result.queries, _query_result(query, answer, "proved"))
+            )
             if certificate is not None:
-                certificate.add(asked, "unsat")
+                certificate.add(query, "unsat")
     except Unsupported as unsupported:
         return evolve(result, unknown=f"the encoding has no formula for {unsupported.what}")
     return result
@@ -163,25 +165,25 @@ def prove_initial_values(
 def _misfit(
     so_far: InductionResult,
     proof: Proof,
-    asked: Query,
+    query: Query,
     answer: Answer,
     instances: Instances,
     settings: Settings,
 ) -> InductionResult:
     """The result for an initial value that was not proved to fit."""
-    assert isinstance(asked.about, InitialValue)
-    sizes = solvers_sizes(proof, asked, settings)
+    assert isinstance(query.about, InitialValue)
+    sizes = solvers_sizes(proof, query, settings)
     if sizes is None or instances(sizes) is not None:  # the resolver must confirm it
-        queries = (*so_far.queries, _query(asked, answer, "unknown"))
-        return evolve(so_far, queries=queries, unknown=_why(asked, answer))
-    queries = (*so_far.queries, _query(asked, answer, "counterexample"))
-    rejected = RejectedInstance(proof.shown(sizes), asked.about.variable)
-    return evolve(so_far, queries=queries, rejected=rejected)
+        results = (*so_far.queries, _query_result(query, answer, "unknown"))
+        return evolve(so_far, queries=results, unknown=_why(query, answer))
+    results = (*so_far.queries, _query_result(query, answer, "counterexample"))
+    rejected = RejectedInstance(proof.shown(sizes), query.about.variable)
+    return evolve(so_far, queries=results, rejected=rejected)
 
 
-def _query(asked: Query, answer: Answer, word: str) -> QueryResult:
+def _query_result(query: Query, answer: Answer, word: str) -> QueryResult:
     reason = answer.reason if word == "unknown" else None
-    return QueryResult(asked.about, asked.name, asked.line, word, answer.seconds, reason)  # type: ignore[arg-type]
+    return QueryResult(query.about, query.name, query.line, word, answer.seconds, reason)  # type: ignore[arg-type]
 
 
 def _why(query: Query, answer: Answer) -> str:
@@ -216,10 +218,10 @@ def alive(
                 steps = some(step.taken for step in system.steps(state))
             except Unsupported:
                 continue
-            asked = question(NonVacuity(), "", 0, (system.typed(state), initial, steps))
-            if ask(asked, settings).status == "sat":
+            query = build_query(NonVacuity(), "", 0, (system.typed(state), initial, steps))
+            if ask(query, settings).status == "sat":
                 if certificate is not None:
-                    certificate.add(asked, "sat")
+                    certificate.add(query, "sat")
                 return sizes
     return None
 
@@ -237,5 +239,5 @@ def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: Sett
     except Unsupported:
         return False
     assertions += [equal(value_of(each), sizes[each.name]) for each in proof.numbers]
-    asked = question(BaseCase(), "", 0, [*assertions, *system.space.facts()])
-    return ask_briefly(asked, settings).status == "unsat"
+    query = build_query(BaseCase(), "", 0, [*assertions, *system.space.facts()])
+    return ask_briefly(query, settings).status == "unsat"

@@ -23,7 +23,7 @@ from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.formulas.system import System, Transition, runtime_error
 from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Query, question
+from modelcheck.solver.queries import Query, build_query
 
 
 @frozen(eq=False)
@@ -34,7 +34,7 @@ class Situation:
     ends    the possible last steps, each with the condition under which it violates the line
     """
 
-    question: Query
+    query: Query
     states: tuple[tuple[Sym, ...], ...]
     ends: tuple[tuple[Expr, Transition], ...]
 
@@ -105,7 +105,7 @@ class Induction:
         """The goals and lemmas that the file declares, without the implicit `NoRuntimeErrors`."""
         return tuple(each for each in self.to_prove if not isinstance(each, NoRuntimeErrors))
 
-    def questions(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
+    def queries(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
         """Yield the base-case queries, then the inductive-step queries of each action, lazily.
 
         done  the (name, line) pairs that are already proved and need no query
@@ -113,9 +113,9 @@ class Induction:
         if not self.to_prove:
             return
         for k in range(self.argument.k):
-            for asked in self.base_questions(k):
-                if (asked.name, asked.line) not in done:
-                    yield asked
+            for query in self.base_queries(k):
+                if (query.name, query.line) not in done:
+                    yield query
         supposed, states, assertions = self.supposed()
         for action in self.proof.model.actions:
             system = supposed.copy()
@@ -123,14 +123,14 @@ class Induction:
             if NO_RUNTIME_ERRORS in self.to_prove:
                 found = self._failing_step(supposed.copy(), states, assertions, action)
                 if found is not None:
-                    yield found.question
+                    yield found.query
             for each in self.properties:
                 own = system.copy()
                 for line in range(len(each.parts)):
                     if (each.name, line) not in done:
                         found = self._situation(own, states, assertions, steps, each, line)
                         if found is not None:
-                            yield found.question
+                            yield found.query
 
     def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
         """Rebuild one query with its symbolic states; None if the line trivially holds there."""
@@ -149,7 +149,7 @@ class Induction:
             case _:
                 raise ValueError(f"an induction has no counterexample about {about}")
 
-    def plain_questions(self) -> Iterator[Query]:
+    def consequence_queries(self) -> Iterator[Query]:
         """Yield queries that try to derive each line directly from the proved invariants.
 
         A line that follows from them needs no induction.
@@ -157,40 +157,40 @@ class Induction:
         if self.known and self.invariants:
             system, state, assertions = self.start()
             assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
-            yield from self._questions_of_state(Consequence(), system, state, assertions)
+            yield from self._queries_of_state(Consequence(), system, state, assertions)
 
-    def _questions_of_state(
+    def _queries_of_state(
         self, about: Subject, system: Shared, state: Sequence[Sym], assertions: Sequence[Expr]
     ) -> Iterator[Query]:
         for each in self.invariants:
             own = system.copy()
             for line in range(len(each.parts)):
                 fails = broken(own, each.parts, line, state)
-                yield question(about, each.name, line, [*assertions, fails, *own.space.facts()])
+                yield build_query(about, each.name, line, [*assertions, fails, *own.space.facts()])
 
     # --- from the initial states ---
 
-    def base_questions(self, steps: int) -> Iterator[Query]:
+    def base_queries(self, steps: int) -> Iterator[Query]:
         """Yield the base-case queries: every line holds `steps` steps after an initial state."""
         if self.invariants:
             system, state, assertions = self.start()
             last = self.walk(system, state, steps, assertions)[-1]
-            yield from self._questions_of_state(BaseCase(steps), system, last, assertions)
+            yield from self._queries_of_state(BaseCase(steps), system, last, assertions)
         if steps == 0 and NO_RUNTIME_ERRORS in self.to_prove and (found := self._failing_init()):
-            yield found.question
+            yield found.query
         if steps + 1 < self.argument.k:
             for goal in self.argument.goals:
                 if not isinstance(goal, Invariant):
                     for line in range(line_count(goal)):
-                        yield self.base_step_situation(goal, line, steps).question
+                        yield self.base_step_situation(goal, line, steps).query
 
     def base_situation(self, each: Invariant, line: int, steps: int) -> Situation:
         """Build the query for a run of `steps` steps that ends in a state violating the line."""
         system, state, assertions = self.start()
         states = self.walk(system, state, steps, assertions)
         assertions.append(broken(system, each.parts, line, states[-1]))
-        asked = question(BaseCase(steps), each.name, line, [*assertions, *system.space.facts()])
-        return Situation(asked, tuple(tuple(s) for s in states), ())
+        query = build_query(BaseCase(steps), each.name, line, [*assertions, *system.space.facts()])
+        return Situation(query, tuple(tuple(s) for s in states), ())
 
     def base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
         """Build the query for a run of `steps` steps followed by a step that violates the line."""
@@ -203,8 +203,8 @@ class Induction:
             last = system.steps(states[-1])
             ends = [(self.breaks(system, each, line, step, states[-1]), step) for step in last]
         assertions.append(some(condition for condition, _ in ends))
-        asked = question(BaseStep(steps), each.name, line, [*assertions, *system.space.facts()])
-        return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
+        query = build_query(BaseStep(steps), each.name, line, [*assertions, *system.space.facts()])
+        return Situation(query, tuple(tuple(s) for s in states), tuple(ends))
 
     def walk(
         self, system: System, state: list[Sym], steps: int, assertions: list[Expr]
@@ -281,8 +281,8 @@ class Induction:
         if not ends:
             return None
         all_ = [*assertions, some(condition for condition, _ in ends), *system.space.facts()]
-        asked = question(InductiveStep(steps[0].action.name), each.name, line, all_)
-        return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
+        query = build_query(InductiveStep(steps[0].action.name), each.name, line, all_)
+        return Situation(query, tuple(tuple(s) for s in states), tuple(ends))
 
     def breaks(
         self,
@@ -329,10 +329,10 @@ class Induction:
         if error is False:
             return None
         assertions += [system.within_capacities(state), error]
-        asked = question(
+        query = build_query(
             BaseCase(), NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()]
         )
-        return Situation(asked, (tuple(state),), ())
+        return Situation(query, (tuple(state),), ())
 
     def _failing_step(
         self,
@@ -347,8 +347,8 @@ class Induction:
             return None
         error = both(system.within_capacities(states[-1]), some(each for each, _ in ends))
         all_ = [*assertions, error, *system.space.facts()]
-        asked = question(InductiveStep(action.name), NO_RUNTIME_ERRORS.name, 0, all_)
-        return Situation(asked, tuple(tuple(s) for s in states), tuple(ends))
+        query = build_query(InductiveStep(action.name), NO_RUNTIME_ERRORS.name, 0, all_)
+        return Situation(query, tuple(tuple(s) for s in states), tuple(ends))
 
 
 def _errors(

@@ -27,26 +27,26 @@ from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.system import System, runtime_error
 from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Query, question
+from modelcheck.solver.queries import Query, build_query
 
 
-def questions(proof: Proof) -> Iterator[Query]:
+def queries(proof: Proof) -> Iterator[Query]:
     """Yield a query for each initial value that may not fit its type. Raises Unsupported."""
-    asked: list[Expr] = []
+    queried: list[Expr] = []
     for variable, first in zip(proof.model.variables, proof.model.initial, strict=True):
         system = System(proof.model)
         state = system.state("s")
         frame = system.frame(state)
         _evaluate(variable, first, frame)
         misfit = runtime_error(frame.reach.failed)
-        if misfit is False or any(equal(misfit, each) is True for each in asked):
+        if misfit is False or any(equal(misfit, each) is True for each in queried):
             continue  # many variables are `0..MAX = 0`, and one query does for all
-        asked.append(misfit)
+        queried.append(misfit)
         used = dependencies((variable.type, first))
         positive = [at_most(1, value_of(each)) for each in proof.numbers if each.name in used]
         assertions = [*allowed_state(system, proof, state), *positive, misfit]
         subject = InitialValue(variable)
-        yield question(subject, NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()])
+        yield build_query(subject, NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()])
 
 
 def _evaluate(variable: Variable, first: Initial, frame: Frame) -> None:

@@ -121,12 +121,12 @@ class Answer:
     reason: str | None = None
 
 
-def question(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Query:
+def build_query(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Query:
     """Build a `Query` from assertions, converting Python Booleans to Z3 formulas."""
     return Query(about, name, line, tuple(formula(each) for each in assertions))
 
 
-class _Way(NamedTuple):
+class _Strategy(NamedTuple):
     """A solver configuration for one attempt at a query.
 
     share    the fraction of the query's time limit that the attempt gets
@@ -159,17 +159,17 @@ _DEPTHS = (
 )
 
 # Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
-_WAYS = (
-    *(_Way(0.1, {**each, "rlimit": 100_000}) for each in ({}, *_DEPTHS)),
-    _Way(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
-    _Way(0.2, {}, order=True, at_most=0.3),
-    *(_Way(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
-    _Way(0.2, {}, order=True),
-    _Way(0.05, _shallow(2.0, 2.0, mbqi=True)),
-    _Way(0.15, {"random_seed": 17}, costly=True),
-    _Way(0.15, {"random_seed": 17}, order=True, costly=True),
-    _Way(0.15, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
-    _Way(0.2, {"random_seed": 101, "phase_selection": 5}, costly=True),
+_STRATEGIES = (
+    *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in ({}, *_DEPTHS)),
+    _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
+    _Strategy(0.2, {}, order=True, at_most=0.3),
+    *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
+    _Strategy(0.2, {}, order=True),
+    _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
+    _Strategy(0.15, {"random_seed": 17}, costly=True),
+    _Strategy(0.15, {"random_seed": 17}, order=True, costly=True),
+    _Strategy(0.15, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
+    _Strategy(0.2, {"random_seed": 101, "phase_selection": 5}, costly=True),
 )
 
 
@@ -233,39 +233,43 @@ _COPYING = Lock()
 """Guards copying from the main Z3 context, which is not thread-safe."""
 
 
-def ask(asked: Query, settings: Settings, dropped: Event | None = None) -> Answer:
+def ask(query: Query, settings: Settings, dropped: Event | None = None) -> Answer:
     """Solve a query, trying several solver strategies in turn.
 
     The answer is "unknown" when the time is up, or soon after `dropped` is set.
     """
-    return _ask(asked, settings, _WAYS, dropped)
+    return _ask(query, settings, _STRATEGIES, dropped)
 
 
-def ask_briefly(asked: Query, settings: Settings) -> Answer:
+def ask_briefly(query: Query, settings: Settings) -> Answer:
     """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
-    return _ask(asked, settings, _WAYS[:1], None)
+    return _ask(query, settings, _STRATEGIES[:1], None)
 
 
-def _ask(asked: Query, settings: Settings, ways: Sequence[_Way], dropped: Event | None) -> Answer:
+def _ask(
+    query: Query, settings: Settings, strategies: Sequence[_Strategy], dropped: Event | None
+) -> Answer:
     started, reason = time.monotonic(), "no way to ask it was tried"
-    too_weak: list[_Way] = []
-    for way in ways:
+    too_weak: list[_Strategy] = []
+    for strategy in strategies:
         if settings.deadline.has_expired or (dropped is not None and dropped.is_set()):
             reason = TIME_UP
             break
-        if any(way.order >= each.order and way.costly <= each.costly for each in too_weak):
+        if any(
+            strategy.order >= each.order and strategy.costly <= each.costly for each in too_weak
+        ):
             continue
         context = _shared(z3.Context())
         with _COPYING:
-            copies = [assertion.translate(context) for assertion in asked.assertions]
-        kept = [each for each in copies if way.costly or not is_costly(each)]
-        rewritten = ordered(kept) if way.order else None
+            copies = [assertion.translate(context) for assertion in query.assertions]
+        kept = [each for each in copies if strategy.costly or not is_costly(each)]
+        rewritten = ordered(kept) if strategy.order else None
         solver = z3.Solver(ctx=context)
-        share = None if settings.seconds is None else way.share * settings.seconds
-        limit = min((each for each in (share, way.at_most) if each is not None), default=None)
+        share = None if settings.seconds is None else strategy.share * settings.seconds
+        limit = min((each for each in (share, strategy.at_most) if each is not None), default=None)
         set_timeout(solver, settings.deadline.remaining(limit))
-        solver.set("random_seed", settings.seed + way.options.get("random_seed", 0))
-        for name, value in way.options.items():
+        solver.set("random_seed", settings.seed + strategy.options.get("random_seed", 0))
+        for name, value in strategy.options.items():
             if name != "random_seed":
                 solver.set(name, value)
         solver.add(*(rewritten or kept))
@@ -275,7 +279,7 @@ def _ask(asked: Query, settings: Settings, ways: Sequence[_Way], dropped: Event 
             return Answer("unsat", seconds)
         if status == z3.sat and (rewritten is not None or len(kept) < len(copies)):
             # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
-            too_weak.append(way._replace(costly=len(kept) == len(copies)))
+            too_weak.append(strategy._replace(costly=len(kept) == len(copies)))
             continue
         if status == z3.sat:
             return Answer("sat", seconds)
@@ -293,7 +297,7 @@ def words(reason: str) -> str:
 
 
 def ask_all(
-    questions: Iterable[Query], settings: Settings
+    queries: Iterable[Query], settings: Settings
 ) -> Generator[tuple[Query, Answer], None, None]:
     """Solve queries in parallel, and yield each with its answer in the original order.
 
@@ -301,13 +305,13 @@ def ask_all(
     Z3 terms meanwhile, because the other threads work on copies.
     """
     if settings.threads <= 1:
-        yield from ((each, ask(each, settings)) for each in questions)
+        yield from ((each, ask(each, settings)) for each in queries)
         return
     dropped = Event()
     ahead: deque[tuple[Query, Future[Answer]]] = deque()
     with ThreadPoolExecutor(settings.threads) as pool:
         try:
-            for each in questions:
+            for each in queries:
                 apart = _shared(z3.Context())  # only the thread that asks works in it
                 with _COPYING:
                     copies = tuple(assertion.translate(apart) for assertion in each.assertions)
@@ -315,8 +319,8 @@ def ask_all(
                     (each, pool.submit(ask, evolve(each, assertions=copies), settings, dropped))
                 )
                 while ahead and (ahead[0][1].done() or len(ahead) > 4 * settings.threads):
-                    asked, answer = ahead.popleft()
-                    yield asked, answer.result()
-            yield from ((asked, answer.result()) for asked, answer in ahead)
+                    query, answer = ahead.popleft()
+                    yield query, answer.result()
+            yield from ((query, answer.result()) for query, answer in ahead)
         finally:
             dropped.set()

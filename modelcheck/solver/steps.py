@@ -86,8 +86,8 @@ class Steps:
         Raises NoAnswer, Unsupported.
         """
         switches = [self._switch(each, False) for each in assumed]
-        self._asked = [self._switch(goal, True), *switches]
-        status = self._solver.check(*self._asked)
+        self._assumptions = [self._switch(goal, True), *switches]
+        status = self._solver.check(*self._assumptions)
         if status == z3.sat:
             return None
         if status != z3.unsat:
@@ -102,7 +102,7 @@ class Steps:
         """
         self._found = Decoder(self._solver.model())
         for few in self._few:
-            if self._solver.check(few, *self._asked) == z3.sat:
+            if self._solver.check(few, *self._assumptions) == z3.sat:
                 self._found = Decoder(self._solver.model())
                 break
         decoder = self._found

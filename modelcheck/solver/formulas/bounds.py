@@ -54,7 +54,7 @@ def check_bounds(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
     """
     if not covers(type_, source):
         with storing_into(type_, frame):
-            _judge(type_, sym, source, frame)
+            _check_parts(type_, sym, source, frame)
 
 
 def storing_into(type_: Type, frame: Frame) -> AbstractContextManager[None]:
@@ -66,7 +66,7 @@ def storing_into(type_: Type, frame: Frame) -> AbstractContextManager[None]:
     return frame.reach.reporting({k: reported_kind(k, type_, frame.space.probed) for k in kinds})
 
 
-def _judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
+def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
     reach = frame.reach
     match type_:
         case Bool() | Sort() | Nothing():
@@ -77,10 +77,10 @@ def _judge(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             assert isinstance(sym, Tagged) and isinstance(source, Union)
             types = [[f.type for f in form.fields] for form in forms]
             sources = [[f.type for f in form.fields] for form in source.forms]
-            _judge_forms(types, sources, sym, frame)
+            _check_variants(types, sources, sym, frame)
         case Option(item):
             assert isinstance(sym, Tagged) and isinstance(source, Option)
-            _judge_forms([[], [item]], [[], [source.item]], sym, frame)
+            _check_variants([[], [item]], [[], [source.item]], sym, frame)
         case Set(element) | Bag(element):
             assert isinstance(sym, Members | Counts) and isinstance(source, Set | Bag)
             check_element_bounds(element, sym, source.element, frame)
@@ -161,7 +161,7 @@ def _as_set(bag: Counts) -> Members:
     return Members(bag.element, lambda value: less(0, bag.count(value)))
 
 
-def _judge_forms(
+def _check_variants(
     types: list[list[Type]], sources: list[list[Type]], sym: Tagged, frame: Frame
 ) -> None:
     for number, (form, other) in enumerate(zip(types, sources, strict=True)):

@@ -75,17 +75,17 @@ from modelcheck.solver.formulas.symbols import (
 from modelcheck.solver.formulas.unknowns import anything, typed
 
 _Literal: TypeAlias = Universe | SetOf | BagOf | AsBag | SeqOf | MapOf
-_Question: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
+_Operation: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
 _Part: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
 
 
-def container(term: _Literal | _Question | _Part, frame: Frame) -> Sym:
+def container(term: _Literal | _Operation | _Part, frame: Frame) -> Sym:
     """Encode an expression that builds, queries or takes apart a collection."""
     match term:
         case Universe() | SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
             return _literal(term, frame)
         case In() | Subset() | Combine() | Size() | IsEmpty() | Extreme() | Majority():
-            return _question(term, frame)
+            return _operation(term, frame)
         case At() | Slice() | End() | Rest() | Concat() | Lookup() | Multiplicity():
             return _part(term, frame)
         case _:
@@ -160,7 +160,7 @@ def _map(term: MapOf, frame: Frame) -> Sym:
 # --- queries ---------------------------------------------------------------------
 
 
-def _question(term: _Question, frame: Frame) -> Sym:
+def _operation(term: _Operation, frame: Frame) -> Sym:
     match term:
         case In():
             element = frame.value(term.element)

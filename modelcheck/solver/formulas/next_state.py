@@ -69,7 +69,7 @@ def state_after(model: Model, frame: Frame, written: Written) -> list[Sym]:
     for condition, owner, member in written.lost:
         _forget(model, base, condition, owner, member, frame)
     for i, write in enumerate(written.writes):
-        _judge_place(base, write, written.writes[:i], frame)
+        _check_place(base, write, written.writes[:i], frame)
     after = list(base)
     removals = [w for w in written.writes if w.operator == "-=" and not _is_number(w)]
     others = [w for w in written.writes if w.operator != "-=" or _is_number(w)]
@@ -77,7 +77,7 @@ def state_after(model: Model, frame: Frame, written: Written) -> list[Sym]:
         position = write.place.variable.position
         after[position] = _put(after[position], write, frame)
     for write in written.writes:
-        _judge(after, write, frame)
+        _check_write(after, write, frame)
     return after
 
 
@@ -127,7 +127,7 @@ def _start(state: Sequence[Sym], write: Write) -> Sym:
     return value.at(write.member)
 
 
-def _judge_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], frame: Frame) -> None:
+def _check_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], frame: Frame) -> None:
     """Record that the place of a write does not exist, or that another write conflicts with it."""
     reach = frame.reach
     if write.variables and not reach.strict:
@@ -269,9 +269,7 @@ def _into(
 ) -> Sym:
     """Return `old` with the write applied at the end of `path`, under the condition `hit`."""
     if not path:
-        return _leaf(
-            old if write.operator != "+=" else _with_room(old, type_), write, renaming, hit
-        )
+        return _leaf(old if write.operator != "+=" else _widened(old, type_), write, renaming, hit)
     step, rest = path[0], path[1:]
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(old, Tagged)
@@ -302,7 +300,7 @@ def _into(
     return Slots(old.element, old.length, slots)
 
 
-def _with_room(old: Sym, type_: Type) -> Sym:
+def _widened(old: Sym, type_: Type) -> Sym:
     """Widen a set or bag to the element type of its place. After `lose` it has a literal's type."""
     if isinstance(old, Members | Counts):
         assert isinstance(type_, Set | Bag)
@@ -404,7 +402,7 @@ def _leaf_of_many(
 def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -> Members:
     if is_small(old.element):
         table: dict[Any, Expr] = dict(old.table)
-        changes = value.table if is_small(value.element) else _asked(old.element, value)
+        changes = value.table if is_small(value.element) else _membership_table(old.element, value)
         for element, bit in changes.items():
             happens = both(condition, bit)
             if operator == "+=":
@@ -422,7 +420,7 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
     return Members(old.element, has)
 
 
-def _asked(element: Type, value: Members) -> dict[Any, Expr]:
+def _membership_table(element: Type, value: Members) -> dict[Any, Expr]:
     return {v: value.has(lift(element, v)) for v in universe(element)}
 
 
@@ -445,7 +443,7 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
 # --- bounds checks -----------------------------------------------------------------
 
 
-def _judge(after: Sequence[Sym], write: Write, frame: Frame) -> None:
+def _check_write(after: Sequence[Sym], write: Write, frame: Frame) -> None:
     """Record that the value at the place of a write does not fit there after the step."""
     if write.operator == "-=" and not _is_number(write):
         return  # a collection that fits still does when it loses elements
@@ -457,10 +455,10 @@ def _judge(after: Sequence[Sym], write: Write, frame: Frame) -> None:
         for condition, type_, value in _leaves(after, write):
             if condition is not False:
                 with frame.reach.under(condition), storing_into(type_, frame):
-                    _judge_value(type_, value, write, frame)
+                    _check_value(type_, value, write, frame)
 
 
-def _judge_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
+def _check_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
     """`value` is at the place of the write after the step, and `type_` is the type there."""
     if write.operator == ":=":
         check_bounds(type_, value, write.source, frame)

@@ -91,9 +91,9 @@ def whole_of(of: Type) -> Whole | None:
 
 def _more_than_half(bits: list[Expr]) -> Expr:
     needed = len(bits) // 2 + 1
-    ways = 1
+    majorities = 1
     for i in range(needed):
-        ways = ways * (len(bits) - i) // (i + 1)
-    if ways <= _MOST_MAJORITIES:
+        majorities = majorities * (len(bits) - i) // (i + 1)
+    if majorities <= _MOST_MAJORITIES:
         return some(every(chosen) for chosen in combinations(bits, needed))
     return less(len(bits) // 2, counted(bits))

@@ -287,8 +287,8 @@ def typed(type_: Type, sym: Sym) -> Expr:
             if is_small(element):
                 counts = list(sym.table.values())
                 outside = (equal(n, 0) for v, n in sym.table.items() if misfit(element, v))
-                room = within_capacity(type_, total(counts))
-                return both(*outside, *(n >= 0 for n in counts), room)
+                fits = within_capacity(type_, total(counts))
+                return both(*outside, *(n >= 0 for n in counts), fits)
             return every(
                 for_all(
                     s.variables,

@@ -31,7 +31,7 @@ from modelcheck.solver.formulas.system import System, Transition
 from modelcheck.solver.formulas.unknowns import unknown
 from modelcheck.solver.induction import equals
 from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Query, question
+from modelcheck.solver.queries import Query, build_query
 
 State: TypeAlias = Sequence[Sym]
 
@@ -87,9 +87,9 @@ class Conditions:
         self.steps = cache(self._steps)
         self.start = [*self._allowed(self.state), *self._chosen()]
         self.start += allowed_state(self.system, proof, self.state)[1:]
-        self.owed = self._holds(ranking.owed, self.state)
+        self.pending = self._holds(ranking.pending, self.state)
 
-    def question(self, condition: Condition, reliable: Reliable) -> Query | None:
+    def query(self, condition: Condition, reliable: Reliable) -> Query | None:
         """Build the query for a violation of the condition. Raises Unsupported.
 
         Return None if the condition holds trivially.
@@ -99,7 +99,7 @@ class Conditions:
             return None
         assertions = [*self.start, *fails, *self.system.space.facts()]
         subject = RankCondition(condition)
-        return question(subject, self.ranking.name, self.ranking.line, assertions)
+        return build_query(subject, self.ranking.name, self.ranking.line, assertions)
 
     def _fails(self, condition: Condition, reliable: Reliable) -> list[Expr]:
         ranking, state = self.ranking, self.state
@@ -115,7 +115,7 @@ class Conditions:
                 return self._some_step(condition, lambda step: self._raises(step.after, reliable))
             case "stuck":
                 false = self._holds(Not(ranking.obligation.goal), state)
-                return [self.owed, false, negated(self._due(reliable))]
+                return [self.pending, false, negated(self._due(reliable))]
             case "disabled":
                 return self._disabled(condition)
             case "in vain":
@@ -150,7 +150,7 @@ class Conditions:
         """
         fresh = enumerate(self.system.state("t"))
         other = tuple(self.state[i] if i in self.proof.fixed else each for i, each in fresh)
-        return other, both(*self._allowed(other), self._holds(self.ranking.owed, other))
+        return other, both(*self._allowed(other), self._holds(self.ranking.pending, other))
 
     def _holds(
         self, term: Term, state: State, after: State | None = None, bound: Sequence[Expr] = ()
@@ -183,23 +183,25 @@ class Conditions:
 
     def _some_step(self, condition: Condition, fails: Callable[[Transition], Expr]) -> list[Expr]:
         failing = ((step, fails(step)) for step in self.steps(condition.action))
-        ways = (
+        cases = (
             both(step.taken, wrong, *self._allowed(step.after)[1:])
             for step, wrong in failing
             if wrong is not False
         )
-        return [self.owed, some(ways)]
+        return [self.pending, some(cases)]
 
     def _drops(self, after: State) -> Expr:
-        reached, owed = (self._holds(e, after) for e in (self.ranking.reached, self.ranking.owed))
-        return both(negated(reached), negated(owed))
+        reached, pending = (
+            self._holds(e, after) for e in (self.ranking.reached, self.ranking.pending)
+        )
+        return both(negated(reached), negated(pending))
 
     def _raises(self, after: State, reliable: Reliable) -> Expr:
-        ways = (
+        cases = (
             both(raised, negated(self._due([each for each in reliable if each[1] <= part])))
             for part, raised in enumerate(self._change(self.state, after).raised)
         )
-        return both(some(ways), self._holds(self.ranking.owed, after))
+        return both(some(cases), self._holds(self.ranking.pending, after))
 
     # --- fair steps ---
 
@@ -270,7 +272,7 @@ class Conditions:
 
     def _disabled(self, condition: Condition) -> list[Expr]:
         assert condition.fair is not None
-        (after, owed), level = self._other, condition.level
+        (after, pending), level = self._other, condition.level
         later = self.helping(condition.fair, True)
 
         def goes_on(one: _Fair) -> Expr:
@@ -282,17 +284,17 @@ class Conditions:
         helping = self.helping(condition.fair, False)
         ends = some(both(each.helps[level], negated(goes_on(each))) for each in helping)
         steps = some(both(e.taken, equals(e.after, after)) for e in self.steps(condition.action))
-        return [self.owed, steps, owed, self._change(self.state, after).kept[level], ends]
+        return [self.pending, steps, pending, self._change(self.state, after).kept[level], ends]
 
     def _in_vain(self, condition: Condition) -> list[Expr]:
         assert condition.fair is not None
-        (other, owed), level = self._other, condition.level
+        (other, pending), level = self._other, condition.level
         steps = list(self._fair_steps(self.possible, condition.fair, other))
         in_vain = some(
             both(each.helps[level], negated(self._all_help(each, steps, level, other)))
             for each in self.helping(condition.fair, False)
         )
-        return [self.owed, owed, self._change(self.state, other).kept[level], in_vain]
+        return [self.pending, pending, self._change(self.state, other).kept[level], in_vain]
 
 
 def _is_one_step(action: Action) -> bool:

@@ -78,35 +78,37 @@ class Prover:
         self._conditions[None] = Conditions(self.proof, self.ranking, self.assumed)
         first = [Condition(each.kind, i) for i, each in enumerate(self.ranking.demands)]
         first += [Condition("dropped", action=each.name) for each in actions]
-        if (unmet := self._first_unmet(first)) is not None:
-            return unmet
+        if (unproved := self._first_unproved(first)) is not None:
+            return unproved
         # Most ranks need no level but the last.
         self._rely(parts)
         last = [*(Condition("raised", action=each) for each in self._unbounded()), STUCK]
-        last = [each for each in last if self._first_unmet([each], quickly=True)]
+        last = [each for each in last if self._first_unproved([each], quickly=True)]
         for level in range(parts) if last else ():
             self._rely(level)
-        return self._first_unmet(last)
+        return self._first_unproved(last)
 
     def _unbounded(self) -> list[str]:
         return [each.name for each in self.proof.model.actions if each.at_most is None]
 
-    def _first_unmet(self, all_: Sequence[Condition], *, quickly: bool = False) -> Condition | None:
+    def _first_unproved(
+        self, all_: Sequence[Condition], *, quickly: bool = False
+    ) -> Condition | None:
         """Return the first unproved condition. If there is none, record all of them as needed."""
-        unmet = next((each for each in all_ if not self._is_met(each, quickly)), None)
-        self.needed += all_ if unmet is None else ()
-        return unmet
+        unproved = next((each for each in all_ if not self._is_proved(each, quickly)), None)
+        self.needed += all_ if unproved is None else ()
+        return unproved
 
-    def _is_met(self, condition: Condition, quickly: bool) -> bool:
-        asked = self._conditions[None].question(condition, self.reliable)
-        if asked is None:
+    def _is_proved(self, condition: Condition, quickly: bool) -> bool:
+        query = self._conditions[None].query(condition, self.reliable)
+        if query is None:
             self.answers.pop(condition, None)
             return True
-        self.on_progress(f"{self.ranking.name}: {asked.about}")
-        answer = ask(asked, self.settings.each_within(_QUICK))
+        self.on_progress(f"{self.ranking.name}: {query.about}")
+        answer = ask(query, self.settings.each_within(_QUICK))
         if answer.status == "unknown" and not quickly and self.example(condition) is None:
-            answer = ask(asked, self.settings)
-        self.answers[condition] = asked, answer
+            answer = ask(query, self.settings)
+        self.answers[condition] = query, answer
         return answer.status == "unsat"
 
     def _rely(self, level: int) -> None:
@@ -128,10 +130,10 @@ class Prover:
         sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
         in_vain = Condition("in vain", fair=fair, level=level)
         is_strong = action.fairness.strong and all(map(self._has_finitely_many_instances, sharing))
-        if is_strong and self._first_unmet([in_vain]) is None:
+        if is_strong and self._first_unproved([in_vain]) is None:
             return None
         steps = [Condition("disabled", 0, each, fair, level) for each in self._unbounded()]
-        return self._first_unmet(steps)
+        return self._first_unproved(steps)
 
     def _has_finitely_many_instances(self, action: Action) -> bool:
         """Return true if a run has finitely many choices of the arguments after `per`.
@@ -185,8 +187,8 @@ class Prover:
             if key not in self._conditions:
                 self._conditions[key] = self._conditions_in(proof)
             there = self._conditions[key]
-            asked = there.question(condition, self.reliable)
-            solution = asked and smallest(Situation(asked, (there.state,), ()), self.settings)
+            query = there.query(condition, self.reliable)
+            solution = query and smallest(Situation(query, (there.state,), ()), self.settings)
             if solution is None:
                 return None
             state = Decoder(solution).state(there.proof.model, there.state)
@@ -207,19 +209,19 @@ class Prover:
         return Conditions(instance, ranking, [each for each in invariants if each.name in names])
 
 
-def query(asked: Query, answer: Answer, *, refuted: bool = False) -> QueryResult:
+def query_result(query: Query, answer: Answer, *, refuted: bool = False) -> QueryResult:
     """Convert a query and its answer into a `QueryResult` for the report.
 
     An answer other than "unsat" counts as a counterexample if `refuted`, and otherwise as unknown.
     """
     if answer.status == "unsat" or refuted:
         return QueryResult(
-            asked.about,
-            asked.name,
-            asked.line,
+            query.about,
+            query.name,
+            query.line,
             "counterexample" if refuted else "proved",
             answer.seconds,
         )
     return QueryResult(
-        asked.about, asked.name, asked.line, "unknown", answer.seconds, answer.reason
+        query.about, query.name, query.line, "unknown", answer.seconds, answer.reason
     )

@@ -291,7 +291,7 @@ MUTANTS = [
     Mutant(bounds, "covers", _always(True), "rest"),
     Mutant(subtypes, "_holds_as_many", _always(True), "sets"),
     Mutant(bounds, "check_bounds", _nothing, "rest"),
-    Mutant(bounds, "_judge_forms", _nothing, "values"),
+    Mutant(bounds, "_check_variants", _nothing, "values"),
     Mutant(bounds, "check_element_bounds", _nothing, "sets"),
     Mutant(bounds, "check_size", _nothing, "sets"),
     # Where an evaluation is
@@ -407,9 +407,9 @@ MUTANTS = [
     Mutant(next_state, "_changed_set", _operand(3, lambda condition: True), "mixed", "always"),
     Mutant(next_state, "_changed_bag", _operand(1, _instead(_SIGN)), "bags"),
     Mutant(next_state, "_changed_bag", _operand(3, lambda condition: True), "around", "always"),
-    Mutant(next_state, "_judge", _nothing, "rest"),
+    Mutant(next_state, "_check_write", _nothing, "rest"),
     Mutant(next_state, "_leaves", _result(_without_last), "rest"),
-    Mutant(next_state, "_judge_value", _attribute(2, "operator", lambda operator: ":="), "rest"),
+    Mutant(next_state, "_check_value", _attribute(2, "operator", lambda operator: ":="), "rest"),
     # Steps
     Mutant(system, "_begins", _always(True), "rest"),
     Mutant(system, "in_domain", _always(True), "mixed"),

@@ -15,9 +15,9 @@ from modelcheck.solver.rank import prover
 
 from .protocols import PROOF, Drawn
 
-_WAYS = (
-    queries._Way(1.0, {"rlimit": 20_000}, costly=True),
-    queries._Way(1.0, {"rlimit": 20_000}, order=True),
+_STRATEGIES = (
+    queries._Strategy(1.0, {"rlimit": 20_000}, costly=True),
+    queries._Strategy(1.0, {"rlimit": 20_000}, order=True),
 )
 """Limited by the solver's count of its work, so that the load of the machine does not matter."""
 
@@ -46,7 +46,7 @@ def _prove(file: api.File, drawn: Drawn, settings: Settings) -> ProofResult:
 @contextmanager
 def _without_instances() -> Iterator[None]:
     with ExitStack() as stack:
-        stack.enter_context(patch.object(queries, "_WAYS", _WAYS))
+        stack.enter_context(patch.object(queries, "_STRATEGIES", _STRATEGIES))
         for module in (prove, rank, engine, prover):
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
         for module in (engine, prover):

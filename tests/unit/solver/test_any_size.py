@@ -127,7 +127,7 @@ def text_of(line: str, true: bool) -> str:
 
 
 def questions(proof: Proof) -> list[Query]:
-    return list(Induction(proof, proof.arguments[0]).questions())
+    return list(Induction(proof, proof.arguments[0]).queries())
 
 
 def answers(proof: Proof) -> set[str]:

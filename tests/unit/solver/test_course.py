@@ -19,7 +19,7 @@ from modelcheck.results.proof import Interrupted, ProofStatus
 from modelcheck.results.query_subject import BaseCase
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Query, Settings, ask_all, question
+from modelcheck.solver.queries import Query, Settings, ask_all, build_query
 
 from .test_instances import LATE
 from .tokens import PROOF, TOKENS, fencing, tokens
@@ -150,7 +150,7 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
 
     def endless() -> Iterator[Query]:
         while True:
-            yield question("a step", "Line", next(made), [True])
+            yield build_query("a step", "Line", next(made), [True])
 
     answers = ask_all(endless(), Settings(threads=threads))
     assert [next(answers)[0].line for _ in range(3)] == [0, 1, 2]
@@ -160,6 +160,6 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
 
 def test_a_line_is_asked_about_after_the_actions_that_write_what_it_reads() -> None:
     proof = fencing()
-    asked = Induction(proof, proof.arguments[0]).questions()
+    asked = Induction(proof, proof.arguments[0]).queries()
     steps = [(str(each.about), each.line) for each in asked if each.about != BaseCase()]
     assert steps == [("grant", 1), ("write", 0), ("write", 1)]

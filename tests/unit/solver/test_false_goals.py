@@ -172,9 +172,9 @@ def induction(proof: Proof) -> Induction:
 def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
     sizes = {"N": 2, "Int": 1} if "sort Int" in body else {"N": 2}
     file = opened(FILE.format(body=body, open=", ".join(sizes))).resolved
-    finite = induction(proof_instance(file, "Any", sizes)).questions()
+    finite = induction(proof_instance(file, "Any", sizes)).queries()
     assert any(ask(each, Settings()).status == "sat" for each in finite)
-    questions = induction(open_proof(file, "Any")).questions()
+    questions = induction(open_proof(file, "Any")).queries()
     with suppress(Unsupported):  # the verdict is `unknown` then
         assert not all(is_refuted(each.assertions) for each in questions)
 
@@ -197,7 +197,7 @@ invariant Goal
   forall some in Few: size(some) <= N
 """
     proof = open_proof(opened(FILE.format(body=body, open="N")).resolved, "Any")
-    assert all(is_refuted(each.assertions) for each in induction(proof).questions())
+    assert all(is_refuted(each.assertions) for each in induction(proof).queries())
 
 
 @pytest.mark.parametrize("capacity", ["2", "N + 2"])
@@ -217,7 +217,7 @@ invariant Goal
   forall a in v.few: has(v.few, a)
 """
     proof = open_proof(opened(FILE.format(body=body, open="N, Node")).resolved, "Any")
-    assert all(is_refuted(each.assertions) for each in induction(proof).questions())
+    assert all(is_refuted(each.assertions) for each in induction(proof).queries())
 
 
 @pytest.mark.parametrize(
@@ -247,5 +247,5 @@ def test_an_update_of_a_proof_variable_must_keep_its_open_bound(
 ) -> None:
     text = FILE.format(body=COUNTER.format(variable=variable, update=update), open="N, M")
     proof = open_proof(opened(text).resolved, "Any")
-    questions = Induction(proof, proof.runtime_errors).questions()
+    questions = Induction(proof, proof.runtime_errors).queries()
     assert all(is_refuted(each.assertions) for each in questions) != may_fail

@@ -11,7 +11,7 @@ import pytest
 
 HARD = """
 import z3
-from modelcheck.solver.queries import Incremental, Settings, ask, question
+from modelcheck.solver.queries import Incremental, Settings, ask, build_query
 left, right = z3.BitVecs("left right", 96)
 small = [z3.And(z3.ULT(1, each), z3.ULT(each, 1 << 50)) for each in (left, right)]
 factors = z3.And(left * right == 0xFEDCBA9876543210ABCDEF12345, *small)
@@ -25,7 +25,7 @@ print("ready", flush=True)
 @pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
 @pytest.mark.parametrize(
     "asks",
-    ["solver.check()", "ask(question('a step', 'Small', 1, [factors]), Settings(seconds=300))"],
+    ["solver.check()", "ask(build_query('a step', 'Small', 1, [factors]), Settings(seconds=300))"],
     ids=["incremental", "whole"],
 )
 def test_an_interruption_of_the_solver_is_one_of_the_program(

@@ -147,7 +147,7 @@ def last_step_is_proved(broken: Broken, seconds: float = 1) -> bool:
     proof = open_proof(broken.file.resolved, broken.file.proofs[0].name)
     argument = evolve(proof.arguments[0], goals=claims_of(proof), lemmas=(), k=1)
     lines = {(each.name, line) for each in argument.goals for line in range(len(each.parts))}
-    questions = Induction(proof, argument).questions(done=lines - {(broken.claim, broken.line)})
+    questions = Induction(proof, argument).queries(done=lines - {(broken.claim, broken.line)})
     about = InductiveStep(broken.action)
     asked = next((each for each in questions if each.about == about), None)
     return asked is None or ask(asked, SETTINGS.each_within(seconds)).status == "unsat"

@@ -14,7 +14,7 @@ from modelcheck.results.proof import ProofStatus
 from modelcheck.solver import queries
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, applied, exists, for_all
 from modelcheck.solver.order import ordered
-from modelcheck.solver.queries import Settings, ask, question
+from modelcheck.solver.queries import Settings, ask, build_query
 
 X, Y, TOP = z3.Ints("x y TOP")
 EFFORT = 200_000
@@ -33,7 +33,7 @@ def answer(assertions: Any) -> Any:
 
 
 def sorts(assertions: list[Any]) -> int:
-    return question("", "", 0, ordered(assertions) or []).text().count("declare-sort")
+    return build_query("", "", 0, ordered(assertions) or []).text().count("declare-sort")
 
 
 def test_numbers_that_never_meet_are_two_sorts() -> None:
@@ -56,8 +56,10 @@ def test_nothing_lies_between_a_number_and_the_next(step: int, expected: Any) ->
 def test_an_example_that_lacks_numbers_is_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     holes = [for_all([X], z3.And(has(X), X <= 7))]
     assert answer(ordered(holes)) == z3.sat
-    monkeypatch.setattr(queries, "_WAYS", sorted(queries._WAYS, key=lambda way: not way.order))
-    assert ask(question("", "", 0, holes), Settings()).status == "unsat"
+    monkeypatch.setattr(
+        queries, "_STRATEGIES", sorted(queries._STRATEGIES, key=lambda strategy: not strategy.order)
+    )
+    assert ask(build_query("", "", 0, holes), Settings()).status == "unsat"
 
 
 def test_a_quantifier_said_twice_is_one_term_and_is_printed_rightly() -> None:
@@ -66,7 +68,7 @@ def test_a_quantifier_said_twice_is_one_term_and_is_printed_rightly() -> None:
         return for_all([x], exists([y], x < y))
 
     assert said().eq(said())
-    (read,) = z3.parse_smt2_string(question("", "", 0, [said()]).text())
+    (read,) = z3.parse_smt2_string(build_query("", "", 0, [said()]).text())
     assert not z3.eq(*read.body().body().children())
 
 

@@ -68,7 +68,7 @@ def test_a_violation_beyond_the_reference_engine_is_noticed(
 
 
 def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(next_state, "_judge", lambda *_: None)
+    monkeypatch.setattr(next_state, "_check_write", lambda *_: None)
     text = FILE.format(guard="<=", goal="invariant Goal\n  true", method="induction")
     assert_only_the_self_check_notices(text, "runtime error `range`")
 
