@@ -60,7 +60,8 @@ class Columns:
     """
 
     def __init__(self, states: Sequence[State], evaluators: Evaluators) -> None:
-        self.states, self._evaluators = states, evaluators
+        self.states = states
+        self._evaluators = evaluators
         self.all = (1 << len(states)) - 1
         self._known: dict[tuple[Any, ...], Any] = {}
         self._free: dict[int, tuple[object, tuple[str, ...]]] = {}
@@ -93,7 +94,9 @@ class Columns:
                 there &= self.true(binder.where, inner)
             for name, term in binder.lets:
                 inner[name] = self.of(term, inner)
-            for also, innermost in self.choices(binders[1:], inner) if there else ():
+            if not there:
+                continue
+            for also, innermost in self.choices(binders[1:], inner):
                 if there & also:
                     yield there & also, innermost
 
@@ -118,7 +121,8 @@ class Columns:
             case Read(variable, None):
                 return _grouped(state[variable.position] for state in self.states)
             case Read(variable, index) if index is not None and variable.owner.key is not None:
-                positions, keys = key_positions(variable.owner.key), self.of(index, names)
+                positions = key_positions(variable.owner.key)
+                keys = self.of(index, names)
                 return _merged(
                     (value, there & where)
                     for key, there in keys.items()
@@ -128,7 +132,9 @@ class Columns:
             case Not(operand):
                 return {not value: where for value, where in self.of(operand, names).items()}
             case And(operands) | Or(operands):
-                decisive, undecided, decided = isinstance(term, Or), self.all, 0
+                decisive = isinstance(term, Or)
+                undecided = self.all
+                decided = 0
                 for each in operands:
                     column = self.of(each, names)
                     decided |= undecided & column.get(decisive, 0)
@@ -146,7 +152,8 @@ class Columns:
                 return self.of(function.body, {p: self.of(a, names) for (p, _), a in given})
             case In(element, collection):
                 whole = self.of(collection, names)
-                holding, there = self._holding(whole), 0
+                holding = self._holding(whole)
+                there = 0
                 for value, where in self.of(element, names).items():
                     there |= where & holding.get(value, 0)
                 return {True: there, False: self.all ^ there}
@@ -245,7 +252,8 @@ class Columns:
     ) -> Column:
         match term:
             case Forall(binders, body) | Exists(binders, body):
-                decisive, decided = isinstance(term, Exists), 0
+                decisive = isinstance(term, Exists)
+                decided = 0
                 for there, inner in self.choices(binders, names):
                     true = self.true(body, inner)
                     decided |= there & (true if decisive else ~true)

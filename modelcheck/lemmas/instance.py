@@ -29,7 +29,8 @@ from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings
 
 _MOST_STATES = 4000
-_RUNS, _RUN_STEPS = 2000, 100
+_RUNS = 2000
+_RUN_STEPS = 100
 
 _SEARCHED_SIZE, _MOST_SEARCHED = 2, 100_000
 """Random runs miss rare states, so the smallest instances are searched."""
@@ -51,7 +52,8 @@ class Instance:
     """
 
     def __init__(self, sizes: Mapping[str, int], proof: Proof) -> None:
-        self.sizes, self.proof = dict(sizes), proof
+        self.sizes = dict(sizes)
+        self.proof = proof
         self.evaluators = Evaluators()
         self._closed: dict[int, tuple[Any, Any]] = {}
         self._evaluators: dict[int, list[Evaluator]] = {}
@@ -109,7 +111,8 @@ class Instance:
                 states, complete = _searched(model, self.sizes, not proof.sampled, settings)
                 if complete:
                     return states
-            states += [] if settings.deadline.has_expired else _walked(model, self.sizes, settings)
+            if not settings.deadline.has_expired:
+                states += _walked(model, self.sizes, settings)
         return states
 
 
@@ -134,14 +137,17 @@ def _walked(model: Model, sizes: Mapping[str, int], settings: Settings) -> list[
     walks = compile_walks(model, 0)
     if walks.tables is None:
         return []
-    walker, last_new = Walker(walks, 0, _RUN_STEPS), 0
+    walker = Walker(walks, 0, _RUN_STEPS)
+    last_new = 0
     seen: dict[bytes, None] = {}
     for run in _in_time(range(_RUNS), settings):
-        states, before = walker.states_of(run), len(seen)
+        states = walker.states_of(run)
+        before = len(seen)
         if any(walker.hits[: len(model.properties)]):
             raise Violated(sizes)
         seen.update(dict.fromkeys(states))
-        last_new = run if len(seen) > before else last_new
+        if len(seen) > before:
+            last_new = run
         if not states or run > 2 * last_new + 30 or len(seen) > 5 * _MOST_STATES:
             break
     codes = [int.from_bytes(each, "little") for each in seen]

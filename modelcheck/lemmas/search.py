@@ -72,8 +72,12 @@ class Search:
         on_progress: Callable[[str], None],
         earlier: Search | None = None,
     ) -> None:
-        self._proof, self._argument, self._known = proof, argument, known
-        self._instances, self._settings, self._on_progress = instances, settings, on_progress
+        self._proof = proof
+        self._argument = argument
+        self._known = known
+        self._instances = instances
+        self._settings = settings
+        self._on_progress = on_progress
         self._goals: list[Goal] = [*argument.goals, *(e for e in argument.lemmas if e not in known)]
         self._vocabulary: Vocabulary = earlier._vocabulary if earlier else Vocabulary(proof)
         self._vocabulary.check_time = self._check_time
@@ -166,7 +170,8 @@ class Search:
             return False
         given = [instance.closed(each) for each in self._goals if isinstance(each, Invariant)]
         try:
-            known, errors = instance.closed(self._known), NO_RUNTIME_ERRORS in self._goals
+            known = instance.closed(self._known)
+            errors = NO_RUNTIME_ERRORS in self._goals
             steps = Steps(instance.proof, given, known, self._settings, errors=errors)
         except Unsupported:
             return False
@@ -245,7 +250,8 @@ class Search:
             if spare in core:
                 rest = [e for e in self._alive if e != spare and (e in core or e in chosen)]
                 smaller = self._prevented(claim, rest)
-                core = core if smaller is None else smaller
+                if smaller is not None:
+                    core = smaller
         self._needs[claim] = core
         return True
 
@@ -287,7 +293,8 @@ class Search:
 
     def _keep(self, clauses: list[Clause]) -> None:
         """Drop all candidates but these, and the conclusions that relied on dropped ones."""
-        self._alive, left = clauses, set(clauses)
+        self._alive = clauses
+        left = set(clauses)
         self._needs = {each: some for each, some in self._needs.items() if left.issuperset(some)}
 
     def _without_spare(self, chosen: list[Clause]) -> list[Clause]:

@@ -72,7 +72,8 @@ class Shape:
     """
 
     def __init__(self, vocabulary: Vocabulary, kinds: tuple[int, ...], weight: int) -> None:
-        self.kinds, self.blocks = kinds, []
+        self.kinds = kinds
+        self.blocks = []
         for each, size in product(range(weight + 1), range(len(kinds) + 1)):
             for positions in combinations(range(len(kinds)), size):
                 places = tuple(enumerate(kinds[position] for position in positions))
@@ -113,7 +114,8 @@ class Rows:
     """Evaluates atoms in one state, giving a bit vector (row) per choice of quantified elements."""
 
     def __init__(self, vocabulary: Vocabulary, instance: Instance, state: State) -> None:
-        self.instance, self.state = instance, state
+        self.instance = instance
+        self.state = state
         self._blocks: dict[tuple[Any, ...], int] = {}
         self._rows: dict[Shape, list[int]] = {}
         self._vocabulary = vocabulary
@@ -168,7 +170,8 @@ class Sample:
     """A sample of an instance's reachable states, against which candidate clauses are tested."""
 
     def __init__(self, vocabulary: Vocabulary, instance: Instance, states: Sequence[State]) -> None:
-        self.instance, self.columns = instance, Columns(states, instance.evaluators)
+        self.instance = instance
+        self.columns = Columns(states, instance.evaluators)
         self._vocabulary = vocabulary
         self._elements: dict[int, list[tuple[int, Choice]]] = {}
         self._blocks: dict[tuple[int, ...], list[int]] = {}
@@ -198,7 +201,9 @@ class Sample:
         light = (block for block in shape.blocks if not block.atoms[0].weight)
         columns = (each for block in light for each in self._block(block, chosen))
         for true, bit in zip(columns, reversed(f"{row:0{len(shape.atoms)}b}"), strict=False):
-            there = (there & true if bit == "1" else there ^ there & true) or there
+            agreeing = there & true if bit == "1" else there ^ there & true
+            if agreeing:
+                there = agreeing
         number = next(_numbers(there))
         if number not in self._rows:
             self._rows[number] = Rows(self._vocabulary, self.instance, self.columns.states[number])
@@ -240,7 +245,8 @@ class Sample:
     def _block(self, block: Block, chosen: Sequence[Choice]) -> list[int]:
         key = (id(block.atoms), *[id(chosen[position]) for position in block.positions])
         if key not in self._blocks:
-            names, closed = block.bound(chosen), self.instance.closed
+            names = block.bound(chosen)
+            closed = self.instance.closed
             self._blocks[key] = [self.columns.true(closed(a.term), names) for a in block.atoms]
         return self._blocks[key]
 
@@ -255,7 +261,9 @@ class Separator:
     def __init__(
         self, vocabulary: Vocabulary, samples: list[Sample], check_time: Callable[[], None]
     ) -> None:
-        self.vocabulary, self.samples, self._check_time = vocabulary, samples, check_time
+        self.vocabulary = vocabulary
+        self.samples = samples
+        self._check_time = check_time
         self.assumed: list[Rows] = []
         self._shapes: dict[tuple[tuple[int, ...], int], Shape] = {}
         self._assumed: dict[Shape, tuple[int, set[int]]] = {}
@@ -311,11 +319,14 @@ class Separator:
                 yield 0
                 return
             choice = left[0] & ~barred & shape.within[min(budget - 1, HEAVIEST)]
-            for each in left if budget == 1 else ():
-                if not (choice := choice & each):
-                    return
+            if budget == 1:  # the last atom must hit all remaining differences
+                for each in left:
+                    choice &= each
+                    if not choice:
+                        return
             for number in _numbers(choice):
-                bit, rest = 1 << number, budget - 1 - shape.atoms[number][0].weight
+                bit = 1 << number
+                rest = budget - 1 - shape.atoms[number][0].weight
                 if next(work, None) is None:
                     return
                 if rest:
@@ -331,11 +342,12 @@ class Separator:
                 if part in found:
                     continue
                 missed = min((d for d in known if not d & part), key=int.bit_count, default=None)
-                for sample in self.samples if missed is None else ():
-                    if (other := sample.nearest(shape, row, part)) is not None:
-                        shape.allowed.add(other)
-                        missed = (row ^ other) & usable
-                        break
+                if missed is None:
+                    for sample in self.samples:
+                        if (other := sample.nearest(shape, row, part)) is not None:
+                            shape.allowed.add(other)
+                            missed = (row ^ other) & usable
+                            break
                 if missed is None:
                     found.append(part)
                 else:

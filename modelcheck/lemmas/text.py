@@ -125,7 +125,8 @@ def _type_name(type_: Type) -> str | None:
 
 def declaration(lemma: Invariant, proof: Proof) -> str:
     """Format a lemma whose lines come from `term_of` as source text for the proof's file."""
-    lines, words = [f"lemma {lemma.name}"], _Words(proof)
+    lines = [f"lemma {lemma.name}"]
+    words = _Words(proof)
     for part in lemma.parts:
         lines.append("  ")
         for piece in re.split(r"(?<=:) | (?=implies |and |or )", words.line(part, lemma)):
@@ -145,7 +146,8 @@ class _Words:
     """
 
     def __init__(self, proof: Proof) -> None:
-        self._names, self._parameters = set(proof.names), proof.fixed
+        self._names = set(proof.names)
+        self._parameters = proof.fixed
         self.items: dict[Term, str] = {}
         self.declared: set[str] = set()
 
@@ -250,7 +252,8 @@ class _Words:
                 return f"{self.at_least(_SUM, option)} {'!=' if positive else '=='} none"
             case IsForm(Typed(type=Union(_, forms)) as subject, form):
                 name = self._declared(forms[form].name)
-                return f"{self.at_least(_SUM, subject)} is {'not ' * (not positive)}{name}"
+                test = "is" if positive else "is not"
+                return f"{self.at_least(_SUM, subject)} {test} {name}"
             case Equal(left, right):
                 operator = "==" if positive else "!="
             case In(left, right):

@@ -200,10 +200,12 @@ class Vocabulary:
         if places not in self._operands:
             found = [part for root in self._roots(places) for part in _parts(root)]
             below = [each for some in _proper(places) for each in self.operands(some)]
-            uses, done = _bits(places), 0
+            uses = _bits(places)
+            done = 0
             for _ in range(2):
                 pool = [*below, *found]
-                maps, new = ([e for e in s if isinstance(e.type, Map)] for s in (pool, pool[done:]))
+                maps = [each for each in pool if isinstance(each.type, Map)]
+                new = [each for each in pool[done:] if isinstance(each.type, Map)]
                 for number, key in enumerate(pool):
                     self.check_time()
                     holders = maps if number >= done else new
@@ -239,12 +241,13 @@ class Vocabulary:
         if _is_collection(key.type):
             return
         far = evolve(key, weight=key.weight + key.far, far=True)
-        for variable in self.model.variables if own else ():
-            if self._is_member(key.type, variable):
-                yield evolve(far, term=Read(variable, key.term, type=variable.type))
-        for let in self._lets if own else ():
-            if len(let.parameters) == 1 and _is_key(key.type, let.parameters[0][1]):
-                yield evolve(far, term=Call(let, (key.term,), type=let.result))
+        if own:
+            for variable in self.model.variables:
+                if self._is_member(key.type, variable):
+                    yield evolve(far, term=Read(variable, key.term, type=variable.type))
+            for let in self._lets:
+                if len(let.parameters) == 1 and _is_key(key.type, let.parameters[0][1]):
+                    yield evolve(far, term=Call(let, (key.term,), type=let.result))
         for each in holders:
             if isinstance(each.type, Map) and _is_key(key.type, each.type.key):
                 entry = Lookup(each.term, key.term, type=each.type.value)
@@ -276,7 +279,8 @@ class Vocabulary:
 
     def _unquantified(self, places: tuple[Place, ...]) -> list[Atom]:
         if places not in self._plain:
-            own, uses = self.operands(places), _bits(places)
+            own = self.operands(places)
+            uses = _bits(places)
             pool = [*(each for some in _proper(places) for each in self.operands(some)), *own]
             found = [atom for each in own for atom in self._about(each)]
             for left, right in combinations(pool, 2):
@@ -289,7 +293,8 @@ class Vocabulary:
         return self._plain[places]
 
     def _about(self, operand: Operand) -> Iterator[Atom]:
-        term, of = operand.term, (operand,)
+        term = operand.term
+        of = (operand,)
         match operand.type:
             case Bool():
                 yield from _both_polarities(term, of, link=operand.uses.bit_count() > 1)
@@ -339,7 +344,8 @@ class Vocabulary:
                 yield from _equal(left, right, link=True)
 
     def _numbers(self, left: Operand, right: Operand) -> Iterator[Atom]:
-        of, weight = (left, right), _apart(left.type, right.type)
+        of = (left, right)
+        weight = _apart(left.type, right.type)
         yield from _equal(left, right, weight, link=True)
         for low, high in ((left.term, right.term), (right.term, left.term)):
             yield from _both_polarities(Compare("<=", (low,), (high,)), of, weight)
@@ -371,7 +377,8 @@ class Vocabulary:
     def _quantified(self, places: tuple[Place, ...], inner: Place, weight: int) -> Iterator[Atom]:
         """Yield the `exists` and `majority` atoms that relate an inner element to `places`."""
         binders = self.binders(inner)
-        first, type_ = binders[0], binders[0].type
+        first = binders[0]
+        type_ = binders[0].type
         bodies = self._bodies(places, inner, weight)
         for body, linked in bodies:
             if linked:
@@ -408,7 +415,8 @@ class Vocabulary:
 def _parts(operand: Operand) -> Iterator[Operand]:
     """Yield the operand and its components: option items, fields and lengths."""
     yield operand
-    term, guards = operand.term, operand.guards
+    term = operand.term
+    guards = operand.guards
     match operand.type:
         case Option(item):
             guarded = (*guards, IsPresent(term))
@@ -511,7 +519,8 @@ def _member_types(proof: Proof) -> list[Type]:
             case Range() | Int() if key and None not in (type_.low, type_.high):
                 found.append(type_)
             case Union(_, forms):
-                found.extend([type_] if key and type_.is_enum else [])
+                if key and type_.is_enum:
+                    found.append(type_)
                 for field in (field for form in forms for field in form.fields):
                     visit(field.type, False)
             case Option(inner) | Seq(inner):

@@ -124,7 +124,8 @@ class Ranking(Spanned):
 
         Each may assume those before it.
         """
-        line, pending = self.obligation, self.pending
+        line = self.obligation
+        pending = self.pending
         demands = [
             Demand("undefined", each, _TRUE, _has_value(each))
             for each in (line.premise, line.goal)

@@ -39,7 +39,8 @@ class StopCondition:
     """
 
     def __init__(self, is_over: Callable[[], object], grace: float = 0.0) -> None:
-        self.is_over, self._grace = is_over, grace
+        self.is_over = is_over
+        self._grace = grace
         self._was_over = False
         self.next_check = time.monotonic() + _BETWEEN_CHECKS_SECONDS
 

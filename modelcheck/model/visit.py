@@ -31,7 +31,8 @@ def _inner_fields(kind: Any, called: bool) -> list[str] | None:
 
 def walk(part: Any, *, called: bool = True) -> Iterator[Any]:
     """Yield every expression, statement and binder in `part` once, outer ones first."""
-    seen, waiting = set[int](), [part]
+    seen: set[int] = set()
+    waiting = [part]
     while waiting:
         node = waiting.pop()
         if isinstance(node, tuple):

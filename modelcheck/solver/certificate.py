@@ -72,7 +72,8 @@ def _body(query: Query) -> str:
 
 
 def _has_quantifier(formula: Any) -> bool:
-    seen, todo = set(), [formula]
+    seen = set()
+    todo = [formula]
     while todo:
         each = todo.pop()
         if z3.is_quantifier(each):

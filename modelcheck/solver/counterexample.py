@@ -160,7 +160,8 @@ def example(
 
     seconds  after this time, no further instance is tried
     """
-    proof, trying = induction.proof, settings.within(seconds)
+    proof = induction.proof
+    trying = settings.within(seconds)
 
     def wanted() -> Iterator[Mapping[str, int]]:
         yield from _wanted(proof, SMALL)
@@ -264,7 +265,8 @@ def _in_instance(
 def _decoded(
     sizes: Mapping[str, int], instance: Proof, situation: Situation, decoder: Decoder
 ) -> Example:
-    query, model = situation.query, instance.model
+    query = situation.query
+    model = instance.model
     states = tuple(decoder.state(model, state) for state in situation.states)
     initial = not isinstance(query.about, InductiveStep)
     found = Example(tuple(sizes.items()), instance, query.name, query.line, states, initial)

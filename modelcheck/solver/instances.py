@@ -169,7 +169,8 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     solver = Incremental(Settings(_SECONDS))
     solver.add(*map(formula, (*assertions, system.initial(state)[0])))
     scalars = list(leaves([state[position] for position in instance.fixed]))
-    random, samples = Random(0), []
+    random = Random(0)
+    samples = []
     for _ in range(_SAMPLES):
         wishes = [_wish(each, random) for each in scalars]
         while (status := solver.check(*wishes)) == z3.unsat and (core := solver.core()):
@@ -177,7 +178,8 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
             wishes = [each for each in wishes if each.get_id() not in unfit]
         if status != z3.sat:
             break
-        decoder, variables = Decoder(solver.model()), instance.model.variables
+        decoder = Decoder(solver.model())
+        variables = instance.model.variables
         samples.append(tuple(decoder.value(variables[p].type, state[p]) for p in instance.fixed))
     return samples
 

@@ -24,7 +24,9 @@ from attrs import Factory
 
 from modelcheck.lazy_attrs import define
 
-_UNKNOWN, _IF, _EQUAL = z3.Z3_OP_UNINTERPRETED, z3.Z3_OP_ITE, z3.Z3_OP_EQ
+_UNKNOWN = z3.Z3_OP_UNINTERPRETED
+_IF = z3.Z3_OP_ITE
+_EQUAL = z3.Z3_OP_EQ
 _COMPARISONS = (_EQUAL, z3.Z3_OP_LE, z3.Z3_OP_LT, z3.Z3_OP_GE, z3.Z3_OP_GT)
 _QUANTIFIER = -1
 _INTEGERS = "the places that stay integers"
@@ -143,7 +145,8 @@ class _Places:
             self._nodes.get(z3.Z3_get_app_arg(c, term.ast, i).value) or self.read(term.arg(i))
             for i in range(z3.Z3_get_app_num_args(c, term.ast))
         ]
-        kind, is_number = z3.Z3_get_decl_kind(c, function), isinstance(term, z3.ArithRef)
+        kind = z3.Z3_get_decl_kind(c, function)
+        is_number = isinstance(term, z3.ArithRef)
         node = _Node(term, kind, function.value, parts, is_number, any(p.bound for p in parts))
         if kind == _UNKNOWN:
             node.places = [(node.function, None)] if is_number else []
@@ -204,7 +207,8 @@ class _Rewriter:
         parts = [self.term(each) for each in node.parts]
         if all(new is old.term for new, old in zip(parts, node.parts, strict=True)):
             return node.term
-        context, array = node.term.ctx, (z3.Ast * len(parts))(*[each.ast for each in parts])
+        context = node.term.ctx
+        array = (z3.Ast * len(parts))(*[each.ast for each in parts])
         made = z3.Z3_update_term(context.ref(), node.term.ast, len(parts), array)
         return type(node.term)(made, context)
 

@@ -249,7 +249,8 @@ def ask_briefly(query: Query, settings: Settings) -> Answer:
 def _ask(
     query: Query, settings: Settings, strategies: Sequence[_Strategy], dropped: Event | None
 ) -> Answer:
-    started, reason = time.monotonic(), "no way to ask it was tried"
+    started = time.monotonic()
+    reason = "no way to ask it was tried"
     too_weak: list[_Strategy] = []
     for strategy in strategies:
         if settings.deadline.has_expired or (dropped is not None and dropped.is_set()):

@@ -48,7 +48,8 @@ class Steps:
         *,
         errors: bool = False,
     ) -> None:
-        self._model, self._settings = proof.model, settings
+        self._model = proof.model
+        self._settings = settings
         system = self._system = System(proof.model)
         system.space.inferred_apart = True
         before, after = self._before, self._after = system.state("s"), system.state("t")

@@ -125,7 +125,8 @@ def _excludes(premise: Any, condition: Any) -> bool:
     def part(ast: Any, index: int) -> Any:
         return z3.Z3_get_app_arg(_C, ast, index)
 
-    kind, other = _kind(premise), _kind(condition)
+    kind = _kind(premise)
+    other = _kind(condition)
     if other == z3.Z3_OP_NOT and part(condition, 0).value == premise.value:
         return True
     if kind == z3.Z3_OP_NOT:
@@ -171,9 +172,13 @@ def choose(condition: Expr, then: Expr, otherwise: Expr) -> Any:
     if isinstance(otherwise, bool):
         return either(negated(condition), then) if otherwise else both(condition, then)
     first = term_of(then)
-    kind = z3.BoolRef if isinstance(first, z3.BoolRef) else z3.ExprRef
+    kind = z3.ExprRef
+    if isinstance(first, z3.BoolRef):
+        kind = z3.BoolRef
+    elif isinstance(first, z3.ArithRef):
+        kind = z3.ArithRef
     made = z3.Z3_mk_ite(_C, condition.ast, first.ast, term_of(otherwise).ast)  # type: ignore[union-attr]
-    return (z3.ArithRef if isinstance(first, z3.ArithRef) else kind)(made, _CONTEXT)
+    return kind(made, _CONTEXT)
 
 
 def _is_same(left: Expr, right: Expr) -> bool:
@@ -196,7 +201,8 @@ def minus(left: Expr, right: Expr) -> Any:
 
 def total(numbers: Iterable[Expr]) -> Any:
     """Build the sum of integer terms, adding up the constants in advance."""
-    known, open_ = 0, []
+    known = 0
+    open_ = []
     for each in numbers:
         if isinstance(each, int):
             known += each
@@ -249,7 +255,8 @@ def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
     """
     if isinstance(body, bool) or not variables:
         return body
-    count, depth = len(variables), z3.Z3_get_depth(_C, body.ast)
+    count = len(variables)
+    depth = z3.Z3_get_depth(_C, body.ast)
     made = z3.Z3_mk_quantifier_const(_C, universal, 1, count, _array(variables), 0, None, body.ast)
     named = z3.QuantifierRef(made, _CONTEXT)
     sorts = (z3.Sort * count)(*[z3.Z3_get_sort(_C, each.ast) for each in variables])
@@ -263,7 +270,8 @@ def occurs(variable: Any, body: Any) -> bool:
     """Return true if the Z3 variable occurs in the formula."""
     if isinstance(body, bool):
         return False
-    seen, todo = set(), [body]
+    seen = set()
+    todo = [body]
     while todo:
         each = todo.pop()
         if each.get_id() in seen:

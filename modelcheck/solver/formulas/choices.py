@@ -205,8 +205,13 @@ def _first_only(options: list[Alternative]) -> list[Alternative]:
 
 
 def _of_interval(first: Any, last: Any, low: Type, high: Type) -> list[Alternative]:
-    lowest = first if isinstance(first, int) else low.low if isinstance(low, Range) else None
-    highest = last if isinstance(last, int) else high.high if isinstance(high, Range) else None
+    # An end that is not a constant is bounded by its type, if that is a range.
+    lowest = low.low if isinstance(low, Range) else None
+    if isinstance(first, int):
+        lowest = first
+    highest = high.high if isinstance(high, Range) else None
+    if isinstance(last, int):
+        highest = last
     if lowest is not None and highest is not None:
         numbers = []
         for i in range(lowest, highest + 1):
@@ -278,14 +283,16 @@ def quantified(term: Collect | Forall | Exists | Count | Sum | The, frame: Frame
 def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bool) -> Any:
     if not binders:
         return frame.truth(body)
-    parts, reach = [], frame.reach
+    parts = []
+    reach = frame.reach
     options = [each for each in alternatives(binders[0], frame) if each.condition is not False]
     lacks_order = any(each.variables or not each.ordered for each in options)
     if is_unordered(binders[0]) or (reach.assumed and lacks_order):
         return _quantify_members(options, binders, body, frame, universal)
     with reach.going_on():
         for option in options:
-            parts.append(part := _for_option(option, binders, body, frame, universal, []))
+            part = _for_option(option, binders, body, frame, universal, [])
+            parts.append(part)
             if not option.ordered:
                 continue  # a later one may come first
             if part is (not universal):
@@ -298,7 +305,9 @@ def _quantify_members(
     options: list[Alternative], binders: Sequence[Binder], body: Term, frame: Frame, universal: bool
 ) -> Any:
     """Encode an unordered quantifier: an undefined case is an error only if no other decides."""
-    parts, failures, deciding = [], [], list[Callable[[], Expr]]()
+    parts = []
+    failures = []
+    deciding: list[Callable[[], Expr]] = []
     for option in options:
         with frame.reach.held_back() as failed:
             parts.append(_for_option(option, binders, body, frame, universal, deciding))
@@ -323,7 +332,8 @@ def _for_option(
     deciding  receives a function that builds the condition that one of its values decides the
               quantifier without an error; a function, because the condition is seldom needed
     """
-    first, reach = binders[0], frame.reach
+    first = binders[0]
+    reach = frame.reach
     frame.names[first.name] = option.value
     with reach.quantified(option.variables, option.condition, ordered=option.ordered):
         fits = accepted(first, frame)
@@ -363,7 +373,8 @@ def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choic
         if not _is_one(so_far.weight):
             raise Unsupported("counting in a bag, with values of any number")
         return [frame.space.sets.size(so_far.variables, holds, so_far.whole, frame.reach.bound)]
-    first, numbers = binders[0], []
+    first = binders[0]
+    numbers = []
     over = first.domain.term.type if isinstance(first.domain, Values) else None
     for option in alternatives(first, frame, once=isinstance(over, Set)):
         if option.condition is False:
@@ -486,8 +497,10 @@ def _collect(term: Collect, frame: Frame) -> Members:
 
 def _heads(term: Collect, apart: Frame, record: Frame) -> Iterator[tuple[Expr, Sym]]:
     """(condition, head) of every choice. Failures go to `record` once all could be listed."""
-    apart.reach.path, apart.reach.failed = list(record.reach.path), dict(record.reach.failed)
-    apart.reach.strict, apart.reach.assumed = record.reach.strict, record.reach.assumed
+    apart.reach.path = list(record.reach.path)
+    apart.reach.failed = dict(record.reach.failed)
+    apart.reach.strict = record.reach.strict
+    apart.reach.assumed = record.reach.assumed
     found = [(condition, apart.value(term.head)) for condition, _ in walk(term.binders, apart)]
     record.reach.failed = apart.reach.failed
     yield from found
@@ -510,7 +523,8 @@ def _somewhere(binders: Sequence[Binder], frame: Frame, body: Callable[[], Any])
     """Build the formula that some choice of the binders satisfies the body."""
     if not binders:
         return body()
-    first, parts = binders[0], []
+    first = binders[0]
+    parts = []
     for option in alternatives(first, frame):
         frame.names[first.name] = option.value
         with frame.reach.quantified(option.variables, option.condition):
@@ -554,7 +568,8 @@ def _conjuncts(body: Any) -> list[Any]:
 
 
 def _the(term: The, frame: Frame) -> Sym:
-    binder, reach = term.binder, frame.reach
+    binder = term.binder
+    reach = frame.reach
     found: list[tuple[Expr, Sym]] = []
     for option in alternatives(binder, frame):
         if option.condition is False:

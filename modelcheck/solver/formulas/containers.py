@@ -310,7 +310,8 @@ def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
         if condition is False:
             continue
         if result is None:
-            result, found = value, condition
+            result = value
+            found = condition
             continue
         better = less(value, result) if term.which == "min" else less(result, value)
         result = choose(both(condition, either(negated(found), better)), value, result)
@@ -324,7 +325,8 @@ def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
 def _part(term: _Part, frame: Frame) -> Sym:
     match term:
         case At():
-            sequence, index = _slots(frame.value(term.sequence)), frame.value(term.index)
+            sequence = _slots(frame.value(term.sequence))
+            index = frame.value(term.index)
             return element_at(sequence, scalar(index), frame)
         case Slice():
             return _slice(term, frame)
@@ -414,7 +416,8 @@ def _slice(term: Slice, frame: Frame) -> Sym:
 
 def concat(left: Slots | Indexed, right: Slots | Indexed) -> Slots | Indexed:
     """Build the concatenation of two symbolic sequences."""
-    element, length = wider(left.element, right.element), plus(left.length, right.length)
+    element = wider(left.element, right.element)
+    length = plus(left.length, right.length)
     if isinstance(left, Indexed) or isinstance(right, Indexed):
         return Indexed(element, length, lambda i: _in_either(left, right, i))
     slots: list[Sym] = []

@@ -113,7 +113,8 @@ class Decoder:
             raise Unsupported("a collection inside an element, among so many values")
         values: list[Value] = []
         for variable in model.variables:
-            sym, key = state[variable.position], variable.owner.key
+            sym = state[variable.position]
+            key = variable.owner.key
             if key is None:
                 values.append(self.value(variable.type, sym))
             else:

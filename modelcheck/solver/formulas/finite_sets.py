@@ -199,7 +199,9 @@ class FiniteSets:
         return chosen(schema.arguments)
 
     def _used(self, schema: _Schema, bound: Sequence[Any]) -> Any:
-        members, free, arguments = self._defined(schema), dict[int, Any](), list(schema.arguments)
+        members = self._defined(schema)
+        free: dict[int, Any] = {}
+        arguments = list(schema.arguments)
         for variable in bound:
             for i, each in enumerate(schema.arguments):
                 if occurs(variable, each):
@@ -261,7 +263,8 @@ def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
             seen[key] = stays or (bool(parts) and z3.is_bool(term)), made_up
         return seen[key]
 
-    todo, done = list(formulas)[::-1], set()
+    todo = list(formulas)[::-1]
+    done = set()
     while todo:
         term = todo.pop()
         stays, made_up = look(term)
@@ -353,7 +356,8 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
 
     two = both(_is_in(x, s), _is_in(y, s), differ)
     one_lost = exists(y, both(_is_in(y, t), negated(_is_in(y, s))))
-    one_gained, two_gained = exists(x, only(x)), exists([*x, *y], both(only(x), only(y), differ))
+    one_gained = exists(x, only(x))
+    two_gained = exists([*x, *y], both(only(x), only(y), differ))
     return [
         _always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s)),
         _always([s], (n(s) > 1) == exists([*x, *y], two), n(s)),

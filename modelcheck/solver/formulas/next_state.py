@@ -171,7 +171,8 @@ def _resolve(base: Sequence[Sym], write: Write, frame: Frame) -> None:
     """Record the runtime error of a write whose access path does not exist."""
     if not write.path:
         return
-    value, type_ = _start(base, write), write.place.variable.type
+    value = _start(base, write)
+    type_ = write.place.variable.type
     for at, step in zip(write.place.path, write.path, strict=True):
         value, type_ = _enter(value, type_, at, step, frame)
 
@@ -240,7 +241,9 @@ def _clash(first: Write, second: Write, frame: Frame) -> Expr:
 
 def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
     """Build the formula that the outer assignment agrees with the inner one at the inner place."""
-    value, type_, apart = outer.value, outer.place.type, frame.apart()
+    value = outer.value
+    type_ = outer.place.type
+    apart = frame.apart()
     for at, step in list(zip(inner.place.path, inner.path, strict=True))[len(outer.path) :]:
         value, type_ = _enter(value, type_, at, step, apart)
     return both(apart.reach.fine(), same(value, inner.value))
@@ -270,7 +273,8 @@ def _into(
     """Return `old` with the write applied at the end of `path`, under the condition `hit`."""
     if not path:
         return _leaf(old if write.operator != "+=" else _widened(old, type_), write, renaming, hit)
-    step, rest = path[0], path[1:]
+    step = path[0]
+    rest = path[1:]
     if isinstance(step, str):
         assert isinstance(type_, Union) and isinstance(old, Tagged)
         forms: list[tuple[Sym, ...] | None] = []
@@ -363,7 +367,8 @@ def _leaf(old: Sym, write: Write, renaming: Renaming, hit: Expr) -> Sym:
             assert isinstance(value, Counts)
             return _changed_bag(old, operator, value, condition)
         case _, Indexed():
-            end, before = plus(old.length, 1), old.at
+            end = plus(old.length, 1)
+            before = old.at
             return Indexed(
                 wider(old.element, write.source),
                 choose(condition, end, old.length),
@@ -412,7 +417,8 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
         return members_by(old.element, table)
 
     def has(element: Sym) -> Expr:
-        before, changed = old.has(element), both(condition, value.has(element))
+        before = old.has(element)
+        changed = both(condition, value.has(element))
         if operator == "+=":
             return either(before, changed)
         return both(before, negated(changed))

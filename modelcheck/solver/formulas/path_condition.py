@@ -115,7 +115,8 @@ class PathCondition:
 
         The block starts with an empty path. The yielded dict is filled when the block ends.
         """
-        path, failed, inside = self.path, self.failed, dict[FailureKind, Expr]()
+        path, failed = self.path, self.failed
+        inside: dict[FailureKind, Expr] = {}
         self.path, self.failed = [], {}
         try:
             yield inside

@@ -29,7 +29,11 @@ def value_of(term: Term) -> Any:
             return applied(name, TRUTH if isinstance(term.type, Bool) else NUMBER, ())
         case Arithmetic(operator, left, right) if operator in ("+", "-", "*"):
             a, b = value_of(left), value_of(right)
-            return a + b if operator == "+" else a - b if operator == "-" else a * b
+            if operator == "+":
+                return a + b
+            if operator == "-":
+                return a - b
+            return a * b
         case Size(Universe(Sort(_, None) as of)):
             return size_of_sort(of.name)
         case _:

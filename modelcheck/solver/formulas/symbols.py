@@ -286,10 +286,12 @@ def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
             return False
         types: Sequence[Type]
         if isinstance(type_, Union):
-            types, values = [f.type for f in type_.forms[form].fields], value[1:]
+            types = [f.type for f in type_.forms[form].fields]
+            values = value[1:]
         else:
             assert isinstance(type_, Option)
-            types, values = [type_.item] * form, value
+            types = [type_.item] * form
+            values = value
         parts = (is_value(t, f, v) for t, f, v in zip(types, fields, values, strict=True))
         return both(sym.is_form(form), *parts)
     if isinstance(sym, Collection):
@@ -363,6 +365,7 @@ def element_or(sequence: Slots | Indexed, position: Expr, other: Sym) -> Sym:
     if isinstance(sequence, Indexed):
         return sequence.at(position)
     for i, each in enumerate(sequence.slots):
+        # The first slot needs no test: it also serves for positions out of bounds.
         other = merge(equal(position, i + 1), each, other) if i else each
     return other
 

@@ -113,7 +113,8 @@ class System:
         """Create an unconstrained symbolic state whose constants' names begin with `name`."""
         values: list[Sym] = []
         for variable in self.model.variables:
-            label, key = f"{name}.{variable.full_name}", variable.owner.key
+            label = f"{name}.{variable.full_name}"
+            key = variable.owner.key
             if key is None:
                 values.append(unknown(variable.type, label))
             else:
@@ -126,7 +127,8 @@ class System:
         """Build the formula that every variable of the state is within the bounds of its type."""
         parts = []
         for variable in self.model.variables:
-            value, key = state[variable.position], variable.owner.key
+            value = state[variable.position]
+            key = variable.owner.key
             if key is None:
                 parts.append(typed(variable.type, value))
             else:
@@ -318,7 +320,8 @@ class System:
         after = state_after(self.model, frame, written)
         if action.counter is not None:
             after[action.counter] = plus(after[action.counter], 1)
-        failed, variables = dict(reach.failed), tuple(reach.bound)
+        failed = dict(reach.failed)
+        variables = tuple(reach.bound)
         return Transition(action, arguments, enabled, failed, after, written.returned, variables)
 
 

@@ -175,7 +175,8 @@ def _read(term: Read, frame: Frame) -> Sym:
 
 
 def _call(term: Call, frame: Frame) -> Sym:
-    function, names = term.function, {}
+    function = term.function
+    names = {}
     for (name, type_), argument in zip(function.parameters, term.arguments, strict=True):
         names[name] = value = frame.value(argument)
         check_bounds(type_, value, argument.type, frame)
@@ -218,7 +219,8 @@ def _tagged(term: Term, frame: Frame) -> Tagged:
 
 def _make(term: Make, frame: Frame) -> Sym:
     assert isinstance(term.type, Union)
-    form, fields = term.type.forms[term.form], []
+    form = term.type.forms[term.form]
+    fields = []
     for each, argument in zip(form.fields, term.arguments, strict=True):
         value = frame.value(argument)
         check_bounds(each.type, value, argument.type, frame)
@@ -239,7 +241,8 @@ def _get(term: Get, frame: Frame) -> Sym:
 
 
 def _replace(term: Replace, frame: Frame) -> Sym:
-    old, union = _tagged(term.subject, frame), term.type
+    old = _tagged(term.subject, frame)
+    union = term.type
     assert isinstance(union, Union)
     new: list[list[Sym] | None] = [None if f is None else list(f) for f in old.forms]
     for name, written in term.fields:
@@ -249,7 +252,8 @@ def _replace(term: Replace, frame: Frame) -> Sym:
                 frame.reach.fail("undefined", old.is_form(number))
         value = frame.value(written)
         for number, form in enumerate(union.forms):
-            position, fields = form.position(name), new[number]
+            position = form.position(name)
+            fields = new[number]
             if position is not None and fields is not None:
                 with frame.reach.under(old.is_form(number)):
                     check_bounds(form.fields[position].type, value, written.type, frame)
@@ -266,7 +270,8 @@ def _connective(term: Not | And | Or | Implies | If, frame: Frame) -> Sym:
         case Not(operand):
             return negated(frame.truth(operand))
         case And(operands) | Or(operands):
-            conjunction, values = isinstance(term, And), []
+            conjunction = isinstance(term, And)
+            values = []
             with reach.going_on():
                 for each in operands:
                     value = frame.truth(each)

@@ -245,7 +245,8 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tup
         if isinstance(type_, Union):
             types = [each.type for each in type_.forms[number].fields]
         else:
-            types = [type_.item if isinstance(type_, Option) else type_] * len(fields)
+            item = type_.item if isinstance(type_, Option) else type_
+            types = [item for _ in fields]
         for chosen in product(*map(_taken_apart, types, fields)):
             condition = both(here, *(each[0] for each in chosen))
             if condition is not False:

@@ -186,7 +186,8 @@ def _outside(frame: Frame, written: Written) -> Expr:
 
 
 def _invoke(statement: Invoke, frame: Frame, written: Written) -> None:
-    effect, names = statement.effect, {}
+    effect = statement.effect
+    names = {}
     for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
         names[name] = value = frame.value(argument)
         check_bounds(type_, value, argument.type, frame)

@@ -76,7 +76,9 @@ class Conditions:
     """
 
     def __init__(self, proof: Proof, ranking: Ranking, assumed: Sequence[Invariant]) -> None:
-        self.proof, self.ranking, self.assumed = proof, ranking, assumed
+        self.proof = proof
+        self.ranking = ranking
+        self.assumed = assumed
         self.system = System(proof.model, strict=False)
         self.certain = System(proof.model, True, self.system.space, binds=True)
         self.possible = System(proof.model, False, self.system.space, binds=True)
@@ -102,7 +104,8 @@ class Conditions:
         return build_query(subject, self.ranking.name, self.ranking.line, assertions)
 
     def _fails(self, condition: Condition, reliable: Reliable) -> list[Expr]:
-        ranking, state = self.ranking, self.state
+        ranking = self.ranking
+        state = self.state
         match condition.kind:
             case "undefined" | "negative" | "uncovered":
                 demand = ranking.demands[condition.demand]
@@ -129,7 +132,8 @@ class Conditions:
 
     def _chosen(self) -> Iterator[Expr]:
         """Yield the constraints that put the names of the line's `forall` in their domains."""
-        frame, binders = self.certain.frame(self.state), self.ranking.obligation.binders
+        frame = self.certain.frame(self.state)
+        binders = self.ranking.obligation.binders
         for binder in binders:
             if not (options := alternatives(binder, frame)):
                 raise Unsupported("a `forall` with nothing to go through")
@@ -272,7 +276,8 @@ class Conditions:
 
     def _disabled(self, condition: Condition) -> list[Expr]:
         assert condition.fair is not None
-        (after, pending), level = self._other, condition.level
+        after, pending = self._other
+        level = condition.level
         later = self.helping(condition.fair, True)
 
         def goes_on(one: _Fair) -> Expr:
@@ -288,7 +293,8 @@ class Conditions:
 
     def _in_vain(self, condition: Condition) -> list[Expr]:
         assert condition.fair is not None
-        (other, pending), level = self._other, condition.level
+        other, pending = self._other
+        level = condition.level
         steps = list(self._fair_steps(self.possible, condition.fair, other))
         in_vain = some(
             both(each.helps[level], negated(self._all_help(each, steps, level, other)))

@@ -74,7 +74,8 @@ class Prover:
 
     def failed_condition(self) -> Condition | None:
         """Run the proof and return the first unproved condition, or None. Raises Unsupported."""
-        actions, parts = self.proof.model.actions, len(self.ranking.parts)
+        actions = self.proof.model.actions
+        parts = len(self.ranking.parts)
         self._conditions[None] = Conditions(self.proof, self.ranking, self.assumed)
         first = [Condition(each.kind, i) for i, each in enumerate(self.ranking.demands)]
         first += [Condition("dropped", action=each.name) for each in actions]
@@ -83,10 +84,11 @@ class Prover:
         # Most ranks need no level but the last.
         self._rely(parts)
         last = [*(Condition("raised", action=each) for each in self._unbounded()), STUCK]
-        last = [each for each in last if self._first_unproved([each], quickly=True)]
-        for level in range(parts) if last else ():
-            self._rely(level)
-        return self._first_unproved(last)
+        remaining = [each for each in last if self._first_unproved([each], quickly=True)]
+        if remaining:
+            for level in range(parts):
+                self._rely(level)
+        return self._first_unproved(remaining)
 
     def _unbounded(self) -> list[str]:
         return [each.name for each in self.proof.model.actions if each.at_most is None]
@@ -96,7 +98,8 @@ class Prover:
     ) -> Condition | None:
         """Return the first unproved condition. If there is none, record all of them as needed."""
         unproved = next((each for each in all_ if not self._is_proved(each, quickly)), None)
-        self.needed += all_ if unproved is None else ()
+        if unproved is None:
+            self.needed += all_
         return unproved
 
     def _is_proved(self, condition: Condition, quickly: bool) -> bool:
