@@ -1,4 +1,4 @@
-"""Explores every state a protocol can reach, and shows the shortest way it goes wrong.
+"""A model checker that explores all reachable states and shows shortest counterexamples.
 
     file = modelcheck.load("fencing/fenced_leader")
     outcome = modelcheck.check(file["read_before_fence"])

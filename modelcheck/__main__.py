@@ -1,4 +1,4 @@
-"""`python -m modelcheck`"""
+"""The entry point for `python -m modelcheck`."""
 
 from modelcheck.cli import main
 

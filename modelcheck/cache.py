@@ -1,9 +1,10 @@
-"""Keeps machine code, syntax trees and parser tables on disk. A cache that fails is no error.
+"""A disk cache for machine code, syntax trees and parser tables. Cache failures are ignored.
 
-A key holds all that its entry depends on, so nothing is ever stale. An entry begins with a digest
-of key and content, against damage. Entries run as the user, and an enemy can compute digests too:
-so folder and entry must be the user's own, and writable by nobody else. `load` and `store` are for
-data that never runs, in a folder that the user names.
+A key contains everything that its entry depends on, so no entry is ever stale. An entry begins with
+a digest of key and content, which detects corruption. Entries are executed as the user, and an
+attacker can compute digests too, so the folder and the entry must belong to the user and be
+writable by nobody else. `load` and `store` are for data that is never executed, in a folder that
+the user names.
 """
 
 from __future__ import annotations
@@ -22,7 +23,10 @@ _ENTRY = re.compile(r"[0-9a-f]{64}(\.[0-9a-f]{16})?")
 
 
 def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
-    """What `make` gives, or gave for this key in an earlier run. Raises what `make` does."""
+    """Return the cached bytes for a key; on a miss, call `make` and store its result.
+
+    Exceptions from `make` propagate.
+    """
     path = _path(key)
     if path is None:
         return make()
@@ -35,18 +39,21 @@ def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
 
 
 def is_cached(key: Sequence[str]) -> bool:
-    """Whether there is an entry for the key."""
+    """Return true if the user's cache has a valid entry for the key."""
     path = _path(key)
     return path is not None and _read(path, _is_private) is not None
 
 
 def load(folder: Path, key: Sequence[str]) -> bytes | None:
-    """What was stored for the key, whoever owns it now: CI services restore files as they like."""
+    """Return the bytes that `store` wrote for a key in `folder`, or None.
+
+    The entry's owner is not checked, because CI services restore files with any owner.
+    """
     return _read(folder / _name(key), lambda _: True)
 
 
 def store(folder: Path, key: Sequence[str], content: bytes) -> None:
-    """Keep the content. A folder that is made for it tells Git to ignore it."""
+    """Write a cache entry into `folder`; if the folder is new, also give it a `.gitignore`."""
     with suppress(OSError):
         folder.mkdir(parents=True)
         (folder / ".gitignore").write_bytes(b"*\n")
@@ -56,7 +63,10 @@ def store(folder: Path, key: Sequence[str], content: bytes) -> None:
 
 @cache
 def code_digest() -> str:
-    """A digest of all our code. A version number would be stale while it is edited."""
+    """Return a hash of the package's source and bitcode, for use in cache keys.
+
+    A version number would not change while the code is being edited.
+    """
     files = sorted(Path(__file__).parent.rglob("*"))
     code = (each.read_bytes() for each in files if each.suffix in (".py", ".c", ".h", ".bc"))
     return sha256(b"".join(code)).hexdigest()
@@ -103,7 +113,7 @@ def _read(path: Path, is_trusted: Callable[[os.stat_result], bool]) -> bytes | N
 
 
 def _write(path: Path, content: bytes) -> None:
-    """Aside, and then moved into place: nobody ever reads half of it."""
+    """Write an entry atomically, through a temporary file that is then renamed."""
     aside = path.with_suffix(f".{os.urandom(8).hex()}")
     try:
         aside.touch(mode=0o600, exist_ok=False)
@@ -116,7 +126,7 @@ def _write(path: Path, content: bytes) -> None:
 
 
 def _trim(folder: Path) -> None:
-    """Remove the entries that have not been used for longest, and no other files."""
+    """Delete the least recently used entries above the size limit, and no other files."""
     left = _MOST_BYTES
     entries = (each for each in os.scandir(folder) if _ENTRY.fullmatch(each.name))
     for entry in sorted(entries, key=lambda each: -each.stat().st_mtime):

@@ -1,4 +1,4 @@
-"""The command line. Exit codes:
+"""The `modelcheck` command line: its commands, their options, and these exit codes:
 
     0    every verdict as the file expects, and decided
     1    a verdict differs from what the file expects
@@ -50,8 +50,8 @@ _OUT = Output(dir_okay=False, path_type=Path)
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line and exit."""
     ensure_streams()
-    gc.set_threshold(50_000, 20, 100)  # trees and terms have no cycles
-    atexit.register(gc.freeze)  # nor is a last collection of any use
+    gc.set_threshold(50_000, 20, 100)  # syntax trees and expressions have no reference cycles
+    atexit.register(gc.freeze)  # skips the useless garbage collection at exit
     sys.exit(_run(arguments))
 
 
@@ -104,7 +104,10 @@ def program() -> None:
 
 
 def _single(out: Console, argument: str, otherwise: str) -> list[File]:
-    """The file, if it can be loaded and is not a whole directory."""
+    """Load the one file that an argument names; a list that is empty if loading failed.
+
+    Raises click.UsageError with the message `otherwise` if the argument names several files.
+    """
     from modelcheck.commands.loader import Loader
 
     loader = Loader(out)
@@ -116,7 +119,7 @@ def _single(out: Console, argument: str, otherwise: str) -> list[File]:
 
 
 def _only(checks: Iterable[str]) -> str:
-    """The name of the only check, where nobody has said which is meant."""
+    """Return the name of a file's only check. Raises click.UsageError unless there is one."""
     names = list(checks)
     if len(names) != 1:
         raise click.UsageError(f"say which check: {', '.join(names) or 'there is none'}")
@@ -475,7 +478,8 @@ def prove(options: Options, out: Console, selected: Selection, **how: Any) -> No
     """
     from modelcheck.commands.prove import Proving
 
-    bound, how["seconds"] = how.pop("bound"), how.pop("query_seconds")
+    bound = how.pop("bound")
+    how["seconds"] = how.pop("query_seconds")
     if bound is None and options.faults is not None:
         raise click.UsageError("`--faults` is for checks: a proof has the budgets of the file")
     if bound is not None and how["certificate"] is not None:

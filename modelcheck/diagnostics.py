@@ -1,4 +1,4 @@
-"""Diagnostics: what is wrong with a specification, as data.
+"""Diagnostics: the errors and warnings about a specification, as data.
 
 They are collected here, sorted by place, and worded for people by `report`.
 An id is a readable slug; each has a page in `report/explain/`, and a test
@@ -18,7 +18,7 @@ from modelcheck.source import Span
 
 
 class Severity(Enum):
-    """How bad it is: an error refuses the file, a warning does not."""
+    """The severity of a diagnostic: an error rejects the file, a warning does not."""
 
     ERROR = "error"
     WARNING = "warning"
@@ -26,7 +26,7 @@ class Severity(Enum):
 
 @frozen
 class Label:
-    """A remark on a piece of the user's text; it may be terse, since it points."""
+    """A source span that a diagnostic underlines, with an optional short text."""
 
     span: Span
     text: str = ""
@@ -34,12 +34,12 @@ class Label:
 
 @frozen
 class Diagnostic:
-    """One matter, reported once.
+    """One error or warning about a specification, with its location, notes and hints.
 
     id        slug: `unknown-name`, `two-writes`
-    headline  a lower-case clause that stands alone, no full stop, no advice
-    primary   the smallest place that shows the matter (carets); None for a matter without a place
-    labels    further places (dashes): declarations, first writes
+    headline  a lower-case message that stands alone, with no full stop and no advice
+    primary   the smallest span that shows the problem (carets); None if there is no location
+    labels    related spans (dashes), such as a declaration or an earlier write
     notes     facts
     help      things to do, only if probably right
     subject   what it is about, as a value, for code that reacts to it: the type that a constant
@@ -65,7 +65,7 @@ class Diagnostic:
 
 
 class SpecError(Exception):
-    """The specification cannot be used; `diagnostics` says why, sorted by place."""
+    """Raised when a specification is rejected; `diagnostics` has the errors, by position."""
 
     def __init__(self, diagnostics: Iterable[Diagnostic]) -> None:
         self.diagnostics = tuple(sorted(set(diagnostics), key=lambda d: d.order))
@@ -74,13 +74,13 @@ class SpecError(Exception):
 
 @define
 class Collector:
-    """Collects the diagnostics of a stage, each once."""
+    """Collects the diagnostics of one compilation stage, dropping duplicates."""
 
     found: list[Diagnostic] = Factory(list)
     _seen: set[tuple[str, int, int, str, str]] = field(factory=set, init=False)
 
     def report(self, diagnostic: Diagnostic) -> None:
-        """Keep a diagnostic, unless the same matter was reported at the same place."""
+        """Add a diagnostic, unless one with the same id, headline and span was added before."""
         if diagnostic.order not in self._seen:
             self._seen.add(diagnostic.order)
             self.found.append(diagnostic)
@@ -98,7 +98,7 @@ class Collector:
         severity: Severity = Severity.ERROR,
         subject: object = None,
     ) -> None:
-        """Report a matter at a place."""
+        """Build a diagnostic at the span `at` and add it; the default severity is error."""
         primary = None if at is None else Label(at, label)
         self.report(
             Diagnostic(
@@ -108,14 +108,14 @@ class Collector:
 
     @property
     def errors(self) -> list[Diagnostic]:
-        """What was found that refuses the file, sorted by place."""
+        """The errors collected so far, sorted by position."""
         return sorted(
             (d for d in self.found if d.severity is Severity.ERROR), key=lambda d: d.order
         )
 
     @property
     def warnings(self) -> list[Diagnostic]:
-        """What was found that does not refuse the file, sorted by place."""
+        """The warnings collected so far, sorted by position."""
         return sorted(
             (d for d in self.found if d.severity is Severity.WARNING), key=lambda d: d.order
         )
@@ -136,7 +136,7 @@ def near(name: str, candidates: Iterable[str]) -> list[str]:
 
 
 def did_you_mean(name: str, candidates: Iterable[str]) -> str:
-    """A help with the candidates that resemble `name`; "" if none does."""
+    """Return a "did you mean ...?" hint with the candidates that resemble `name`, or ""."""
     close = near(name, candidates)
     return f"did you mean {listing(close, 'or')}?" if close else ""
 
@@ -152,17 +152,17 @@ _PATTERNS = {
 
 
 def pattern_for(word: str) -> str:
-    """A help for a word that people expect and the language lacks; "" for any other."""
+    """Return a modelling hint for a keyword of other languages, such as `send`, or ""."""
     return next((help for words, help in _PATTERNS.items() if word.lower() in words.split()), "")
 
 
 def hint(name: str, names: Collection[str], if_none: str = "") -> str:
-    """A help for an unknown name: similar names, else those there are, else `if_none`."""
+    """Return a hint for an unknown name: similar names, else the known names, else `if_none`."""
     return did_you_mean(name, names) or (there_are(names) if names or not if_none else if_none)
 
 
 def listing(names: Iterable[str], conjunction: str = "and") -> str:
-    """Names in backticks as a phrase: `a`, `b` and `c`."""
+    """Format names as an English list in backticks: `a`, `b` and `c`."""
     quoted = [f"`{name}`" for name in names]
     if len(quoted) <= 1:
         return "".join(quoted)
@@ -170,6 +170,6 @@ def listing(names: Iterable[str], conjunction: str = "and") -> str:
 
 
 def there_are(names: Iterable[str]) -> str:
-    """The names there are, as a help: at most eight of them."""
+    """Return a "there are ..." hint that lists at most eight of the known names."""
     shown = list(names)[:8]
     return f"there {'is' if len(shown) == 1 else 'are'} {listing(shown)}"

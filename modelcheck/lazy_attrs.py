@@ -1,4 +1,4 @@
-"""`define` and `frozen` of attrs, put off until a class is used.
+"""Lazy versions of attrs' `define` and `frozen`, which generate methods on first use.
 
 attrs compiles the methods of each class, which took a quarter of a short run. A run uses half of
 the classes that it imports. They have no slots, since that would take a new class.
@@ -19,7 +19,7 @@ _LOCK = RLock()
 
 
 class _Missing:
-    """Stands in for an attribute that attrs makes; the first to look at one has them all made."""
+    """A placeholder for a method that attrs generates; the first access generates them all."""
 
     def __init__(self, owner: type[Any], name: str, options: dict[str, Any]) -> None:
         self.owner, self.name, self.options = owner, name, options
@@ -45,7 +45,8 @@ def _lazily(owner: type | None = None, **options: Any) -> Any:
     if owner is None:
         return partial(_lazily, **options)
     names = ["__init__", "__attrs_attrs__", "__match_args__"]
-    names += ["__eq__", "__ne__", "__hash__"] * options.get("eq", True)
+    if options.get("eq", True):
+        names += ["__eq__", "__ne__", "__hash__"]
     if options.pop("repr", True):
         owner.__repr__ = _repr  # type: ignore[method-assign, assignment]
     for name in names:

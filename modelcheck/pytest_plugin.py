@@ -1,8 +1,7 @@
-"""For pytest: every check and every proof of a `.model` file is a test.
+"""A pytest plugin that collects every check and proof of a `.model` file as a test.
 
-This is loaded into every run of pytest where modelcheck is installed. It costs
-next to nothing until a file of ours turns up: whatever reads and searches is
-imported then.
+pytest loads this module in every run where modelcheck is installed. To keep that cheap, the rest of
+the package is imported only when a `.model` file is found.
 """
 
 from __future__ import annotations
@@ -28,11 +27,11 @@ _NARROWEST = 40
 
 
 class SpecificationWarning(pytest.PytestWarning):
-    """A warning about a specification that can be used all the same."""
+    """A pytest warning for a problem in a specification that does not reject the file."""
 
 
 class NotAsExpected(Exception):
-    """A check did not come out as its file expects, or was not decided."""
+    """Raised when a check's verdict differs from its expectation, or is undecided."""
 
     def __init__(self, outcome: Outcome) -> None:
         super().__init__(outcome.check.name)
@@ -40,7 +39,7 @@ class NotAsExpected(Exception):
 
 
 class NotProved(Exception):
-    """A proof did not come out, or had no answer."""
+    """Raised when a proof fails or the solver cannot decide it."""
 
     def __init__(self, proved: ProofResult) -> None:
         super().__init__(proved.proof.name)
@@ -51,7 +50,7 @@ class NotProved(Exception):
 
 
 class _Options(NamedTuple):
-    """What a run says about every check; None where it says nothing."""
+    """The plugin's options for one pytest run; None where an option is not set."""
 
     collect: bool
     engine: str | None
@@ -97,6 +96,7 @@ _LIMITS: tuple[tuple[str, str, Callable[[str], Any], str], ...] = (
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    """Register the plugin's command-line options and ini settings (a pytest hook)."""
     group = parser.getgroup("modelcheck", "checks of .model files (modelcheck)")
     group.addoption("--modelcheck-engine", metavar="NAME", help="what searches")
     parser.addini("modelcheck_engine", "what searches the checks of .model files", default="")
@@ -120,6 +120,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    """Register the `modelcheck` marker, and validate and store the options (a pytest hook)."""
     config.addinivalue_line("markers", "modelcheck: a check or proof of a .model file")
     engine = config.getoption("--modelcheck-engine") or config.getini("modelcheck_engine") or None
     if engine is not None:
@@ -154,6 +155,7 @@ def _limit(config: pytest.Config, name: str, parse: Callable[[str], Any]) -> Any
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ModelFile | None:
+    """Return a collector for a `.model` file that is to be tested (a pytest hook)."""
     if file_path.suffix != SUFFIX:
         return None
     if parent.config.stash[_OPTIONS].collect or parent.session.isinitpath(file_path):
@@ -163,11 +165,12 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ModelFile 
 
 
 class ModelFile(pytest.File):
-    """A `.model` file; it is read once, when it is collected."""
+    """The pytest collector for a `.model` file, which is loaded once during collection."""
 
     file: File
 
     def collect(self) -> Iterator[CheckItem | ProofItem]:
+        """Load the file, and yield a test item for each check and each proof."""
         from modelcheck import api, shipped
         from modelcheck.api.readable import describe
 
@@ -185,11 +188,12 @@ class ModelFile(pytest.File):
             yield ProofItem.from_parent(self, name=proof.name, info=proof)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
+        """Format an error in loading the file as a diagnostic instead of a traceback."""
         return _failure(self, excinfo, 1) or super().repr_failure(excinfo)
 
 
 class _Item(pytest.Item):
-    """A check or a proof; `verb` is the command that shows it again."""
+    """The base class of test items; `verb` is the subcommand that reproduces the result."""
 
     verb: str
 
@@ -199,18 +203,22 @@ class _Item(pytest.Item):
 
     @property
     def file(self) -> File:
+        """The loaded file that contains this check or proof."""
         assert isinstance(self.parent, ModelFile)
         return self.parent.file
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
+        """Format a test failure as a modelcheck report instead of a traceback."""
         return _failure(self, excinfo, self.info.span.line) or super().repr_failure(excinfo, style)
 
     def reportinfo(self) -> tuple[Path, int, str]:
+        """Return the path, zero-based line number and name that pytest shows for the test."""
         owner = self.file.protocol or self.path.stem
         return self.path, self.info.span.line - 1, f"{owner}.{self.name}"
 
     @property
     def command(self) -> str:
+        """The shell command that reproduces this test's result outside pytest."""
         from modelcheck import shipped
         from modelcheck.text import command_line
 
@@ -218,11 +226,12 @@ class _Item(pytest.Item):
 
 
 class CheckItem(_Item):
-    """A check: it passes if every verdict is decided and is what the file expects."""
+    """The pytest item for a check, which passes if all verdicts are decided and as expected."""
 
     verb = "trace"
 
     def runtest(self) -> None:
+        """Run the check, and raise NotAsExpected unless its outcome is as expected."""
         from modelcheck import api
         from modelcheck.api.readable import describe
         from modelcheck.model.deadline import Deadline
@@ -252,11 +261,11 @@ class CheckItem(_Item):
         ]
         if not outcome.as_expected:
             raise NotAsExpected(outcome)
-        self._look_over(outcome, options.vacuity)
+        self._report_vacuity(outcome, options.vacuity)
         self.add_report_section("call", "modelcheck", describe(outcome, width=_width(self.config)))
 
-    def _look_over(self, outcome: Outcome, wanted: str | None) -> None:
-        """Warn of, or fail for, what says nothing in this check, whatever others may give it."""
+    def _report_vacuity(self, outcome: Outcome, wanted: str | None) -> None:
+        """Report this check's vacuous properties as warnings or errors, as `wanted` says."""
         if wanted in (None, "off"):
             return
         from modelcheck.api.readable import describe
@@ -272,11 +281,12 @@ class CheckItem(_Item):
 
 
 class ProofItem(_Item):
-    """A proof: it passes if everything is proved."""
+    """The pytest item for a proof, which passes if everything is proved."""
 
     verb = "prove"
 
     def runtest(self) -> None:
+        """Run the proof, and raise NotProved unless everything is proved."""
         from modelcheck import api
         from modelcheck.api.readable import describe
         from modelcheck.results.proof import ProofStatus
@@ -291,9 +301,10 @@ class ProofItem(_Item):
 
 @contextmanager
 def _interrupted_here() -> Iterator[None]:
-    """An interruption leaves as if it had come here, not in the depths of a search.
+    """Re-raise a KeyboardInterrupt without the traceback from inside the search.
 
-    There it can strike an instruction that is on no line, and pytest fails at such a traceback.
+    The interrupt can hit an instruction that has no line number, and pytest crashes on such a
+    traceback.
     """
     try:
         yield
@@ -305,9 +316,9 @@ def _interrupted_here() -> Iterator[None]:
 
 
 class Report:
-    """A failure as pytest prints it: our report, where a test in Python has a traceback.
+    """A failure report that pytest prints in place of a Python traceback.
 
-    reprcrash  what the summary at the end says of it
+    reprcrash  the location and message for pytest's short summary
     """
 
     def __init__(self, text: str, place: Place) -> None:
@@ -318,13 +329,14 @@ class Report:
         return self.text
 
     def toterminal(self, terminal: Any) -> None:
+        """Write the report to pytest's terminal, in colour if that is supported."""
         from modelcheck.report.color import paint
 
         terminal.line(paint(self.text) if terminal.hasmarkup else self.text)
 
 
 class Place(NamedTuple):
-    """Where a failure is, and what it is in one line."""
+    """The file, line and one-line message of a test failure."""
 
     path: str
     lineno: int
@@ -337,7 +349,7 @@ class Place(NamedTuple):
 def _failure(
     node: ModelFile | _Item, excinfo: pytest.ExceptionInfo[BaseException], line: int
 ) -> Report | None:
-    """What is to be said of an exception; None if it is not one of ours."""
+    """Build the failure report for an exception; None for pytest's own control exceptions."""
     from modelcheck import shipped
     from modelcheck.api.readable import describe
     from modelcheck.diagnostics import SpecError
@@ -387,7 +399,7 @@ please report it, with the file, the command line and these lines"""
 
 
 def _width(config: pytest.Config) -> int:
-    """Columns of pytest's terminal; what goes to a file or another process is as wide as ours."""
+    """Return the width of pytest's terminal, or the default width if there is no terminal."""
     from modelcheck.text import WIDTH
 
     reporter = config.pluginmanager.get_plugin("terminalreporter")

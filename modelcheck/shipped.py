@@ -1,4 +1,4 @@
-"""Finding files: on disk, and among those that come with the tool.
+"""Finds and reads model files, both the user's own and those shipped with the package.
 
 A path on disk wins, as written or with `.model` appended; then the shipped
 protocols, then the shipped specs: `fencing/fenced_leader`. A directory stands
@@ -29,22 +29,25 @@ _PACKAGE = Path(__file__).resolve().parent
 
 
 def protocols_directory() -> Path:
-    """Where the shipped protocols lie: inside an installed package, beside it in a checkout."""
+    """Return the directory of the shipped protocols, in an installed package or a checkout."""
     return _directory("protocols")
 
 
 def specs_directory() -> Path:
-    """Where the shipped specs lie."""
+    """Return the directory of the shipped library files (`specs/`)."""
     return _directory("specs")
 
 
 def document(name: str) -> Path:
-    """A file of docs/ that a command prints: `tour.toml`. pyproject.toml puts it in the wheel."""
+    """Return the path of a shipped file from docs/, such as `tour.toml`.
+
+    pyproject.toml puts these files into the wheel.
+    """
     return _directory("docs") / name
 
 
 def specs_directories() -> tuple[Path, ...]:
-    """Where an import is looked up after the importing file's own directory."""
+    """Return the directories to search for an import, after the importing file's own."""
     return (specs_directory(),)
 
 
@@ -54,7 +57,7 @@ def _directory(name: str) -> Path:
 
 
 def find(path: str) -> Path:
-    """The file or directory that `path` names; SpecError if there is none."""
+    """Resolve a path or a shipped name to a file or directory. Raises SpecError if none exists."""
     found = look_up(path)
     if found is not None:
         return found
@@ -65,15 +68,13 @@ def find(path: str) -> Path:
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()
     if re.fullmatch(r"[A-Z]\w*=.+", path):
         help = (f"to set it, write `-D {path}`",)
-    raise _refused("no-such-file", f"no file `{path}`", help=help)
+    raise _file_error("no-such-file", f"no file `{path}`", help=help)
 
 
 def require_on_disk(path: str) -> None:
-    """Raises SpecError unless `path` names a file or directory on disk. Shipped ones do not
-    count.
-    """
+    """Raise SpecError unless `path` exists on disk; the names of shipped files do not count."""
     if on_disk(path) is None:
-        raise _refused("no-such-file", f"no file `{path}`")
+        raise _file_error("no-such-file", f"no file `{path}`")
 
 
 def on_disk(path: str) -> Path | None:
@@ -114,7 +115,7 @@ def _exists(path: Path) -> bool:
 
 
 def shown(path: Path) -> Path:
-    """The path as a reader wants to see it: relative to the working directory if it lies there."""
+    """Return a path for display: relative to the working directory if it is inside that."""
     if not path.is_absolute():
         return path
     try:
@@ -124,7 +125,7 @@ def shown(path: Path) -> Path:
 
 
 def called(path: str) -> str:
-    """The shortest way to name the file: a shipped one by its name, `fencing/fenced_leader`."""
+    """Return a file's display name: `fencing/fenced_leader` if it is shipped, else its path."""
     absolute = Path(path).absolute()
     copies = [_COPIES.absolute()] if _exists(_COPIES) else []
     for root in (*copies, protocols_directory(), specs_directory()):
@@ -137,28 +138,28 @@ def called(path: str) -> str:
 
 
 def files(path: str) -> list[Path]:
-    """The files that `path` names: itself, or all in the directory, sorted; SpecError if none."""
+    """Return the file at `path`, or the sorted model files of a directory. Raises SpecError."""
     found = find(path)
     if not found.is_dir():
         return [found]
     inside = _models_in(found)
     if not inside:
-        raise _refused("empty-directory", f"no `*{SUFFIX}` file in `{path}`")
+        raise _file_error("empty-directory", f"no `*{SUFFIX}` file in `{path}`")
     return inside
 
 
 def _models_in(directory: Path) -> list[Path]:
-    """Not the hidden ones, nor those in a virtual environment, which may hold the shipped files.
+    """Return the model files below a directory, except hidden ones and virtual environments.
 
     A broken link is among them, so that reading it fails. Raises SpecError.
     """
 
-    def refuse(error: OSError) -> None:
+    def raise_unreadable(error: OSError) -> None:
         raise _unreadable(error.filename, error)
 
     found: list[Path] = []
     seen: set[str] = set()
-    for here, below, names in os.walk(directory, onerror=refuse, followlinks=True):
+    for here, below, names in os.walk(directory, onerror=raise_unreadable, followlinks=True):
         if (real := os.path.realpath(here)) in seen or (seen and "pyvenv.cfg" in names):
             below.clear()
             continue
@@ -169,34 +170,34 @@ def _models_in(directory: Path) -> list[Path]:
 
 
 def read(path: Path) -> bytes:
-    """The bytes of a file; SpecError if it cannot be a specification."""
+    """Read a model file's bytes. Raises SpecError if it is missing, unreadable or too large."""
     name = path.as_posix()
     if _exists(path) and not path.is_file():
-        raise _refused("not-a-file", f"`{name}` is not a file")
+        raise _file_error("not-a-file", f"`{name}` is not a file")
     if name.endswith(SUFFIX) and is_file(path) and not leads_to_model(path):
         # A folder, a shell's `*.model` and pytest all pick up such a link by its name.
         headline = f"`{name}` is a link to a file whose name does not end in `{SUFFIX}`"
-        raise _refused("not-a-model-file", headline, help=("rename that file, or copy it here",))
+        raise _file_error("not-a-model-file", headline, help=("rename that file, or copy it here",))
     try:
         with path.open("rb") as file:
             data = file.read(LARGEST_FILE + 1)
     except FileNotFoundError:
-        raise _refused("no-such-file", f"no file `{name}`") from None
+        raise _file_error("no-such-file", f"no file `{name}`") from None
     except OSError as error:
         raise _unreadable(name, error) from None
     if len(data) > LARGEST_FILE:
         limit = f"a specification has at most {LARGEST_FILE:,} bytes"
-        raise _refused("file-too-large", f"`{name}` is too large", notes=(limit,))
+        raise _file_error("file-too-large", f"`{name}` is too large", notes=(limit,))
     return data
 
 
 def protocols() -> list[Path]:
-    """The shipped protocols, or their copies."""
+    """Return the paths of all shipped protocols, preferring copies in `./protocols`."""
     return [shown(_own_copy(each)) for each in _models_in(protocols_directory())]
 
 
 def shipped_names() -> list[str]:
-    """All shipped files, as one may write them: `fencing/fenced_leader`."""
+    """Return the short names of all shipped files, such as `fencing/fenced_leader`."""
     return [
         each.relative_to(root).with_suffix("").as_posix()
         for root in (protocols_directory(), specs_directory())
@@ -206,7 +207,7 @@ def shipped_names() -> list[str]:
 
 
 def imported(importing: str, path: str) -> Path | None:
-    """As `find_import`, but None also for a file that may not be imported."""
+    """Return the file that an import names; None if it is missing or not a model file."""
     try:
         return find_import(importing, path)
     except NotAModelFile:
@@ -230,19 +231,20 @@ def find_import(importing: str, path: str) -> Path | None:
 
 
 def leads_to_model(path: Path) -> bool:
-    """Whether the path ends in `.model` once all symbolic links are followed.
+    """Return true if the path ends in `.model` after all symbolic links are followed.
 
-    Diagnostics quote what is read, so a stranger's model or link must not get to choose any file.
+    Diagnostics quote the files that are read, so an untrusted model or link must not be able to
+    name an arbitrary file.
     """
     return os.path.realpath(path).endswith(SUFFIX)
 
 
-def noting_hidden(refused: SpecError, importing: str, origins: Mapping[str, str]) -> SpecError:
-    """With a note where a name is missing since the user's file hides a shipped one.
+def noting_hidden(error: SpecError, importing: str, origins: Mapping[str, str]) -> SpecError:
+    """Add a note to each error about a missing import that is due to a shadowed shipped file.
 
     origins  for each imported name, the path as it is written
     """
-    diagnostics = list(refused.diagnostics)
+    diagnostics = list(error.diagnostics)
     for name, path in origins.items():
         found, spec = imported(importing, path), specs_directory() / path
         is_readable = is_file(spec) and leads_to_model(spec)
@@ -257,25 +259,26 @@ def noting_hidden(refused: SpecError, importing: str, origins: Mapping[str, str]
 
 
 def imports_in(text: str) -> list[str]:
-    """The paths as they are written. It parses nothing: a file with a mistake has imports too."""
+    """Return the import paths in a source text, which need not parse."""
     return _IMPORT.findall(text)
 
 
 def stamp(paths: Iterable[Path]) -> str:
-    """A text that changes whenever one of the files, or one that it imports, is saved."""
+    """Return a hash that changes whenever one of the files, or one of their imports, is saved."""
     digest, todo = sha256(), list(paths)
-    for path in todo:  # which grows
+    for path in todo:  # the loop appends the imports that it finds
         with suppress(SpecError, OSError, ValueError):
             saved, data = path.stat().st_mtime_ns, read(path)
             digest.update(repr((str(path), saved, len(data))).encode() + data)
             for name in imports_in(data.decode(errors="replace")):
                 found = imported(str(path), name)
-                todo += [found] if found and found not in todo else []
+                if found and found not in todo:
+                    todo.append(found)
     return digest.hexdigest()
 
 
 def importable(importing: str, path: str) -> list[str]:
-    """What lies where the import of `path` was looked for, as the importing file would write it."""
+    """Return the model files that could be imported from the directory that `path` points into."""
     folder = os.path.dirname(path)
     found: list[str] = []
     for directory in (Path(importing).parent, *specs_directories()):
@@ -292,7 +295,7 @@ def importable(importing: str, path: str) -> list[str]:
 
 
 def siblings(path: str) -> list[str]:
-    """The specifications beside the file that is not there, named as the user would have."""
+    """Return the model files in the directory of `path`, as suggestions for a misspelt path."""
     parent = Path(path).parent
     try:
         beside = sorted(filter(is_file, parent.glob(f"*{SUFFIX}")))
@@ -305,20 +308,22 @@ def siblings(path: str) -> list[str]:
 
 def _unreadable(name: str, error: OSError) -> SpecError:
     reason = (error.strerror or type(error).__name__).lower()
-    return _refused("unreadable-file", f"cannot read `{name}`: {reason}")
+    return _file_error("unreadable-file", f"cannot read `{name}`: {reason}")
 
 
-def _refused(
+def _file_error(
     id: str, headline: str, *, notes: tuple[str, ...] = (), help: tuple[str, ...] = ()
 ) -> SpecError:
     return SpecError([Diagnostic(id, headline, notes=notes, help=help)])
 
 
 def is_same_file(path: Path, other: str) -> bool:
+    """Return true if two paths are equal when made absolute; links are not followed."""
     return os.path.abspath(path) == os.path.abspath(other)
 
 
 def is_file(path: Path) -> bool:
+    """Return true if the path is a regular file; false also if the name is invalid."""
     try:
         return path.is_file()
     except OSError:  # a name that the system cannot hold

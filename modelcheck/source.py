@@ -1,4 +1,4 @@
-"""Source text and places in it.
+"""Source files, and spans of characters in them.
 
 A `Source` is one file as it was read. A `Span` is a half-open range of its
 characters; every tree and every term carries one, so that a diagnostic or a
@@ -21,7 +21,7 @@ class NotAModelFile(Exception):
 
 @define(eq=False)
 class Source:
-    """One file: the path as the user wrote it, and its text.
+    """A source file: its path as the user wrote it, and its text.
 
     Sources are compared by identity: two reads of one file are two sources.
     """
@@ -56,7 +56,7 @@ class Source:
 
 @frozen
 class Span:
-    """Characters `start` to `end` (exclusive) of `source`."""
+    """A range of characters in a source file, from `start` up to but excluding `end`."""
 
     source: Source = field(repr=False)
     start: int
@@ -64,7 +64,7 @@ class Span:
 
     @property
     def text(self) -> str:
-        """The user's own characters."""
+        """The source text that the span covers."""
         return self.source.text[self.start : self.end]
 
     @property
@@ -73,13 +73,13 @@ class Span:
         return self.source.position(self.start)[0]
 
     def to(self, other: Span) -> Span:
-        """The smallest span that covers both; they lie in one source."""
+        """Return the smallest span that covers this span and `other`, which has the same source."""
         return Span(self.source, min(self.start, other.start), max(self.end, other.end))
 
 
 @frozen
 class Spanned:
-    """What may come from a place in a file.
+    """The base class of values that may carry the source span from which they were built.
 
     The span takes no part in equality or printing: golden tests, caches and
     the comparison of terms must not depend on whitespace.
@@ -90,12 +90,12 @@ class Spanned:
 
 @frozen
 class Documented(Spanned):
-    """What has a doc comment in the file."""
+    """The base class of values that may carry a source span and a doc comment."""
 
     doc: str | None = field(default=None, eq=False, repr=False, kw_only=True)
 
 
 def one_line(span: Span) -> Span:
-    """The first line of a span: the header of a declaration."""
+    """Return the span of just the first line of a span, such as a declaration's header."""
     first = span.text.split("\n", 1)[0].rstrip()
     return Span(span.source, span.start, span.start + len(first))

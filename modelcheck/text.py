@@ -1,4 +1,4 @@
-"""Text for people: what a character looks like on a terminal, and how wide it is.
+"""Text helpers for terminal output: escaping, display widths, wrapping and plurals.
 
 A specification may hold anything. Control characters, and those that reorder
 or hide their neighbours, are shown as escapes, so that what is read is what
@@ -20,7 +20,7 @@ from modelcheck.lazy_attrs import frozen
 
 TAB_STOP = 4
 WIDTH = 100
-"""Columns where no terminal says otherwise."""
+"""The output width in columns when there is no terminal."""
 
 # Cf holds the bidirectional overrides and the joiners; Zl and Zp break lines.
 _HIDDEN = frozenset({"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"})
@@ -35,7 +35,7 @@ def _shown(character: str) -> str:
 
 
 def visible(text: str) -> str:
-    """The text with control and format characters, line ends too, as escapes."""
+    """Replace control and format characters, including line breaks, with escapes."""
     if text.isprintable():
         return text
     return "".join(map(_shown, text))
@@ -58,13 +58,13 @@ def _ansi_c(word: str) -> str:
 
 
 def visible_lines(text: str) -> list[str]:
-    """The lines of a text that may hold several, each made visible; tabs become spaces."""
+    """Split a text into lines, expanding tabs and escaping control characters."""
     return [visible(line.expandtabs(TAB_STOP)) for line in text.split("\n")]
 
 
 @frozen
 class ShownLine:
-    """A source line as it is printed.
+    """A source line prepared for display, with the display column of each character.
 
     pieces   for each character what is printed for it
     columns  for each character the display column at which it starts, then the line's width
@@ -75,7 +75,7 @@ class ShownLine:
 
     @classmethod
     def of(cls, line: str) -> ShownLine:
-        """The line with tabs expanded and hidden characters escaped."""
+        """Prepare a source line for display, expanding tabs and escaping hidden characters."""
         pieces: list[str] = []
         columns = [0]
         for character in line:
@@ -111,7 +111,7 @@ class ShownLine:
 
 
 def wrap(text: str, width: int, hang: str = "") -> list[str]:
-    """The text in lines of at most `width`; only the later ones begin with `hang`.
+    """Wrap a text into lines of at most `width`, with the hanging indent `hang`.
 
     A word that is longer than a line is broken: nothing is left out.
     """
@@ -127,8 +127,10 @@ def wrap(text: str, width: int, hang: str = "") -> list[str]:
 
 
 def wrap_prose(text: str, width: int) -> list[str]:
-    """A paragraph in lines of at most `width` columns. Chinese may break after any character,
-    though not before a mark of punctuation. A word that is longer than a line stays whole.
+    """Wrap an English or Chinese paragraph into lines of at most `width` display columns.
+
+    Chinese may break after any character, but not before punctuation. A word that is longer than a
+    line stays whole.
     """
     lines = [""]
     for word in _WORD.findall(text):
@@ -139,7 +141,7 @@ def wrap_prose(text: str, width: int) -> list[str]:
 
 
 def wrap_values(text: str, width: int, hang: str = "") -> list[str]:
-    """As `wrap`, but a value goes to the next line whole if it fits there: `log=[1, 2],`.
+    """Wrap a list of values like `wrap`, but keep a value such as `log=[1, 2]` on one line.
 
     One that is longer than a line is broken inside its brackets, at a comma if there is one.
     """
@@ -155,30 +157,30 @@ def wrap_values(text: str, width: int, hang: str = "") -> list[str]:
     return lines
 
 
-def _pieces(text: str, room: int) -> list[str]:
-    """The text cut where a reader pauses, into pieces that fit into `room` if that can be.
+def _pieces(text: str, width: int) -> list[str]:
+    """Split a text at commas, spaces or brackets into pieces that fit `width` if possible.
 
     A piece keeps the blank behind it, and an opening bracket stays with what it opens.
     """
-    if len(text.rstrip()) <= room:
+    if len(text.rstrip()) <= width:
         return [text]
     commas, blanks, bracket = _pauses(text)
     if commas:
-        return [piece for part in _cut(text, commas) for piece in _pieces(part, room)]
-    if blanks and (not bracket or len(text[blanks[-1] :].rstrip()) <= room):
+        return [piece for part in _cut(text, commas) for piece in _pieces(part, width)]
+    if blanks and (not bracket or len(text[blanks[-1] :].rstrip()) <= width):
         return _cut(text, blanks)
     if not bracket:
         return [text]
     head, inside = text[:bracket], text[bracket:]
     parts = _cut(inside, _pauses(inside)[0])
-    first, *rest = [piece for part in parts for piece in _pieces(part, room)]
-    if len((head + first).rstrip()) <= room or not first.strip(")]}, "):
+    first, *rest = [piece for part in parts for piece in _pieces(part, width)]
+    if len((head + first).rstrip()) <= width or not first.strip(")]}, "):
         return [head + first, *rest]
     return [head, first, *rest]
 
 
 def _pauses(text: str) -> tuple[list[int], list[int], int]:
-    """Where one may cut outside of brackets, after a comma and elsewhere; and the first bracket."""
+    """Return the offsets after top-level commas, other top-level spaces, and the first bracket."""
     commas: list[int] = []
     blanks: list[int] = []
     depth = bracket = 0
@@ -198,16 +200,16 @@ def _cut(text: str, at: list[int]) -> list[str]:
 
 
 def clipped(text: str, most: int) -> str:
-    """The text; of a longer one both ends."""
+    """Shorten a text to at most `most` characters by replacing its middle with an ellipsis."""
     tail = most // 4
     return text if len(text) <= most else f"{text[: most - tail - 1]}…{text[-tail:]}"
 
 
 def prose(doc: str | None) -> str:
-    """A doc comment as a paragraph; its own line ends mean nothing."""
+    """Join the lines of a doc comment into one printable paragraph."""
     return " ".join(visible((doc or "").replace("\n", " ")).split())
 
 
 def plural(count: int, noun: str) -> str:
-    """`1 step`, `1,080 states`"""
+    """Format a count with its noun in the singular or plural: `1 step`, `1,080 states`."""
     return f"{count:,} {noun}" if count == 1 else f"{count:,} {noun}s"

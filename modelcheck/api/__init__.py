@@ -1,4 +1,4 @@
-"""The tool as a library: load a file, check what it says.
+"""The Python API: load a model file, then run its checks, simulations and proofs.
 
     >>> import modelcheck
     >>> file = modelcheck.load("fencing/fenced_leader")
@@ -48,12 +48,12 @@ if TYPE_CHECKING:
     from modelcheck.solver.queries import Settings as ProofSettings
 
 ENGINES = ("native", "reference")
-"""How a model can be searched: the first is the default."""
+"""The names of the search engines; the first is the default."""
 
 _MOST_CELLS = 10_000
 
 _DEEPEST_RECURSION = 20_000
-"""Terms nest as deep as people write them; Python's own limit is meant for runaway recursion."""
+"""The recursion limit. Expressions can nest more deeply than Python's default limit allows."""
 
 
 def allow_deep_recursion() -> None:
@@ -64,9 +64,9 @@ def allow_deep_recursion() -> None:
 
 @contextmanager
 def _refusing_long_chains() -> Iterator[None]:
-    """Refuses a file in which names stand for names for thousands of levels.
+    """Turn a RecursionError from a very long chain of definitions into a SpecError.
 
-    Each text in it is shallow, so it is not the parser that can tell.
+    Each definition is shallow by itself, so the parser cannot detect such a chain.
     """
     allow_deep_recursion()
     try:
@@ -79,7 +79,7 @@ def _refusing_long_chains() -> Iterator[None]:
 
 @frozen
 class File:
-    """A file that has been read and resolved; no instance of it has been made yet.
+    """A parsed and resolved model file, from which checks can be instantiated.
 
     Iterating goes through the names of its checks, and `file[name]` is a check.
 
@@ -109,17 +109,17 @@ class File:
 
     @property
     def checks(self) -> tuple[CheckInfo, ...]:
-        """What the file says of its checks, in its order."""
+        """The descriptions of the file's checks, in source order."""
         return self.resolved.checks
 
     @property
     def proofs(self) -> tuple[ProofInfo, ...]:
-        """What the file says of its proofs, in its order."""
+        """The descriptions of the file's proofs, in source order."""
         return self.resolved.proofs
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        """What resolving found that does not refuse the file."""
+        """The warnings that were found while resolving the file."""
         return self.resolved.warnings
 
     @property
@@ -133,7 +133,7 @@ class File:
 
     @property
     def properties(self) -> frozenset[str]:
-        """The names of what a check of the file may judge, the four errors and deadlock aside."""
+        """The names of the file's properties, not including deadlock and runtime errors."""
         return frozenset(self.resolved.table.properties)
 
     def __iter__(self) -> Iterator[str]:
@@ -151,7 +151,7 @@ class File:
             raise SpecError([no_checks(self.path, library=library, unset=self.resolved.unset)])
 
     def _info(self, name: str) -> CheckInfo:
-        """What the file says of the check `name`. Raises SpecError."""
+        """Return the description of the check `name`. Raises SpecError."""
         for each in self.checks:
             if each.name == name:
                 return each
@@ -159,7 +159,7 @@ class File:
 
     @_refusing_long_chains()
     def proof_errors(self) -> tuple[Diagnostic, ...]:
-        """The reasons why `prove` would reject a proof of the file. They do not affect its checks.
+        """Return the errors for which `prove` would reject a proof. They do not affect checks.
 
         >>> load("commit/two_phase").proof_errors()
         ()
@@ -176,7 +176,7 @@ class File:
         return tuple(errors.values())
 
     def __getitem__(self, name: str) -> Check:
-        """The check `name`, closed, as the file has it. Raises SpecError."""
+        """Instantiate the check `name` with the file's own settings. Raises SpecError."""
         return self.instance(name)
 
     @_refusing_long_chains()
@@ -188,11 +188,11 @@ class File:
         shown: Sequence[str] = (),
         without: Sequence[str] = (),
     ) -> Check:
-        """The check `name` with some settings and fault budgets replaced. Raises SpecError.
+        """Instantiate the check `name`, overriding settings or fault budgets. Raises SpecError.
 
         settings  parameters and sorts by name, each with a value as the file would write it
         faults    budgets as `--faults` takes them: "crash=1,suspect=any", or "none"
-        shown     terms that its traces show beside the state; they may name members, `n1.role`
+        shown     expressions that traces show beside the state; they may name members, `n1.role`
         without   rules to leave out; the same as the setting `("fenced", "without")`
 
         >>> file = load("fencing/fenced_leader")
@@ -219,7 +219,7 @@ class File:
         return tuple(self.resolved.table.rules)
 
     def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
-        """The parameters that span the file's matrix, without those that are set. Raises SpecError.
+        """Return the axes of the file's matrix that `settings` does not fix. Raises SpecError.
 
         >>> [axis.name for axis in load("streams/exactly_once_matrix").axes([("SINK", "Plain")])]
         ['MECHANISM', 'DETERMINISTIC']
@@ -230,7 +230,7 @@ class File:
         return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
 
     def matrix_axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
-        """The same. Raises SpecError unless they span a matrix that can be searched and read.
+        """Return the matrix axes like `axes`; raise SpecError if the matrix is empty or too large.
 
         >>> len(load("streams/exactly_once_matrix").matrix_axes())
         3
@@ -251,7 +251,7 @@ class File:
         settings: Sequence[tuple[str, str]] = (),
         faults: str | None = None,
     ) -> Cell:
-        """The cell of the file's matrix at a place: a value for each axis. Raises SpecError.
+        """Return the matrix cell for `place`, which has one value per axis. Raises SpecError.
 
         Where the file has a check for these values, the cell is that check; elsewhere it is like
         the check `name`, and expects that everything holds. The rest is as for `instance`.
@@ -270,7 +270,7 @@ class File:
         settings: Sequence[tuple[str, str]] = (),
         faults: str | None = None,
     ) -> tuple[Cell, ...]:
-        """As `cell`, but one for each check that the file has for the place. Raises SpecError.
+        """Return the matrix cells for `place`, one for each matching check. Raises SpecError.
 
         There is at least one. The check `name` comes first, the others in the order of the file.
 
@@ -318,7 +318,7 @@ class File:
         settings: ProofSettings | None = None,
         replaced: Sequence[tuple[str, str]] = (),
     ) -> tuple[ProofResult, ...]:
-        """What comes of the proof `name`, or of each of the file's. Raises SpecError.
+        """Run the proof `name`, or all proofs, and return their results. Raises SpecError.
 
         replaced  parameters and sorts by name, each with a value as the file would write it
 
@@ -330,7 +330,7 @@ class File:
 
 
 def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
-    """Settings as the command line has them, parsed. Raises SpecError."""
+    """Parse settings that are given as (name, value) strings. Raises SpecError."""
     from modelcheck.parse.fragments import parse_settings
 
     return tuple(
@@ -343,7 +343,7 @@ def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
 
 
 def load(path: str | os.PathLike[str]) -> File:
-    """The file at `path`, or a shipped one of that name. Raises SpecError.
+    """Load a model file by its path or its shipped name. Raises SpecError.
 
     >>> load("fencing/fenced_leader").path
     'protocols/fencing/fenced_leader.model'
@@ -355,12 +355,12 @@ def load(path: str | os.PathLike[str]) -> File:
 
 
 def load_file(path: Path) -> File:
-    """The file at exactly this path. Raises SpecError."""
+    """Load the model file at exactly this path, without any lookup. Raises SpecError."""
     return load_source(read_source(path))
 
 
 def load_source(source: Source) -> File:
-    """A file whose text is at hand; its imports are read from disk. Raises SpecError."""
+    """Load a model file from text in memory, reading its imports from disk. Raises SpecError."""
     from modelcheck.parse.stored import parse
 
     allow_deep_recursion()
@@ -369,7 +369,7 @@ def load_source(source: Source) -> File:
 
 @_refusing_long_chains()
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
-    """A file whose tree is at hand; the rest is as for `resolve`. Raises SpecError."""
+    """Resolve a file that is already parsed, using `read` for its imports. Raises SpecError."""
     from modelcheck.parse.tree import Import
     from modelcheck.resolve.file import resolve
     from modelcheck.resolve.symbols.uses import UNWANTED
@@ -384,19 +384,19 @@ def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None =
 
 
 def read_source(path: Path) -> Source:
-    """The text of a file. Raises SpecError."""
+    """Read and decode a model file. Raises SpecError."""
     return decode(path.as_posix(), shipped.read(path))
 
 
 def decode(path: str, data: bytes) -> Source:
-    """The text in `data`, which was read from `path`. Raises SpecError."""
+    """Decode the bytes that were read from `path` as UTF-8 source text. Raises SpecError."""
     from modelcheck.parse.decode import decode
 
     return decode(path, data)
 
 
 def format_source(source: Source) -> str:
-    """The text in the one layout. Raises SpecError if it does not parse."""
+    """Return a source text in canonical layout. Raises SpecError if it does not parse."""
     from modelcheck.parse.formatter import format_text
 
     allow_deep_recursion()
@@ -420,20 +420,20 @@ def check(
     hand_over: int | None = None,
     progress: Progress | None = None,
 ) -> Outcome:
-    """What a search of the check's model finds. Raises SpecError if there is nothing to judge.
+    """Search a check's states and return the outcome. Raises SpecError if nothing can be checked.
 
-    engine           "native", or "reference": slow, and obviously right; they come to the same
+    engine           "native", or the slow and simple "reference"; both give the same results
     keep_going       search everything, even when all that the check lists is decided
-    until            if given, search until each of these properties, or of `deadlock` and the four
-                     errors, was seen violated (of `reachable`, satisfied); what else there is may
+    until            if given, search until each of these properties, or of `deadlock` and the
+                     runtime errors, is violated (for `reachable`: satisfied); other properties may
                      then be undecided
-    threads          how many search; None is one for each processor. The outcome does not depend on
-                     it
-    least            of all shortest traces show the least in the order of the file, whoever acts
+    threads          the number of search threads; None is one for each processor. The outcome does
+                     not depend on it
+    least            choose the shortest trace that is first in file order, not the one with the
+                     fewest context switches
     unexpected_only  only violations that the check does not expect need a trace: the others may
                      lack theirs, which takes less time
-    symmetry         store one state for all that differ by a renaming of members. Verdicts, counts
-                     and traces do not depend on it
+    symmetry         use symmetry reduction. Verdicts, counts and traces do not depend on it
     cache            a folder that keeps outcomes: what was searched before is not searched again
     checkpoint       a folder that keeps each finished level: a search that was stopped goes on
                      there
@@ -443,7 +443,7 @@ def check(
                      as soon as it can, and so it does if it is interrupted and progress then
                      returns true
 
-    What ends a search is an outcome too, and never a success:
+    A search that is stopped by a limit also returns an outcome, which is never a success:
 
     >>> from modelcheck import Limits
     >>> outcome = check(load("fencing/fenced_leader")["fenced"], Limits(states=100))
@@ -503,7 +503,7 @@ def simulate(
     settings: Settings | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> SimulationResult:
-    """What random runs of the check's model show: never that it holds. Raises SpecError.
+    """Simulate random runs of a check, which can find violations only. Raises SpecError.
 
     progress  called now and then with the runs and steps so far
 
@@ -536,10 +536,10 @@ def prove(
     replaced: Sequence[tuple[str, str]] = (),
     early: Callable[[ProofResult], None] | None = None,
 ) -> tuple[ProofResult, ...]:
-    """What comes of the proof `name`, or of each of the file's. Raises SpecError.
+    """Run a file's proof `name`, or all its proofs, and return the results. Raises SpecError.
 
-    replaced  parameters and sorts by name, each with a value as the file would write it; what a
-              proof holds for any of, it then holds for this value of
+    replaced  parameters and sorts by name, each with a value as the file would write it; a name
+              in the proof's `for any` line is then fixed to this value
     progress  called with what is being done, in a few words
     early     called with counterexamples to induction, before lemmas are looked for
     """
@@ -576,10 +576,10 @@ def bounded(
     settings: ProofSettings | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Outcome:
-    """What the solver finds in at most so many steps from an initial state. Raises SpecError.
+    """Run bounded model checking to depth `steps` with the solver. Raises SpecError.
 
-    That nothing is found does not mean that anything holds: such an outcome is never complete.
-    Every run that the solver finds is taken again by the referee.
+    Finding no violation proves nothing, so the outcome is never complete. Every run that the solver
+    finds is replayed by the reference engine.
     """
     from modelcheck.driver import bounded
     from modelcheck.driver.capacities import with_enough_capacity
@@ -592,9 +592,9 @@ def bounded(
 
 @_refusing_long_chains()
 def cross_check(outcome: Outcome, proved: Sequence[ProofResult] = ()) -> Agreement | Disagreement:
-    """Whether a bounded search, and what has been proved, go with the outcome of a search.
+    """Compare a search's outcome with bounded model checking and with proof results.
 
-    proved  what came of the file's proofs; those that are not about this check do not count
+    proved  the results of the file's proofs; those that do not cover this check are ignored
 
     >>> outcome = check(load("fencing/fenced_leader")["read_before_fence"])
     >>> type(cross_check(outcome)).__name__
@@ -606,9 +606,9 @@ def cross_check(outcome: Outcome, proved: Sequence[ProofResult] = ()) -> Agreeme
 
 
 def sources(file: File) -> dict[str, Source]:
-    """The file's text and those of all that it imports, by the path at which they are looked for.
+    """Return the sources of a file and of all its transitive imports, by path.
 
-    That is beside the importing file, also for a shipped one.
+    The path of an import is taken relative to the importing file, even for a shipped file.
     """
     from modelcheck.parse import tree
     from modelcheck.parse.stored import parse
@@ -629,14 +629,14 @@ def sources(file: File) -> dict[str, Source]:
 
 
 def processors() -> int:
-    """How many processors this process may use."""
+    """Return the number of processors that this process may use."""
     if hasattr(os, "sched_getaffinity"):
         return len(os.sched_getaffinity(0))
     return os.cpu_count() or 1
 
 
 def emit_ir(check: Check) -> str:
-    """The module of the check's search as LLVM IR, not optimised. Raises SpecError."""
+    """Return the unoptimised LLVM IR for a check's search. Raises SpecError."""
     from modelcheck.driver.search import refusing_uncompiled
     from modelcheck.native.search.prepare import text_of
 
@@ -645,7 +645,7 @@ def emit_ir(check: Check) -> str:
 
 
 def emit_layout(check: Check) -> str:
-    """How a state of the check's model lies in words, as a table. Raises SpecError."""
+    """Return a table of the memory layout of a check's packed states. Raises SpecError."""
     from modelcheck.driver.search import refusing_uncompiled
     from modelcheck.native.layout import layout_of
 
@@ -654,7 +654,7 @@ def emit_layout(check: Check) -> str:
 
 
 def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
-    """That none of the files has a check of this name, which may be that of a property."""
+    """Build the error for an unknown check name, with a hint if the name is a property's."""
     from modelcheck.text import command_line
 
     names = [each for file in files for each in file]
@@ -678,7 +678,7 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
 
 
 def _read_import(importing: str, path: str) -> tuple[Source, tree.File] | None:
-    """An imported file; None if it is nowhere. Raises NotAModelFile."""
+    """Read and parse an imported file; None if it does not exist. Raises NotAModelFile."""
     from modelcheck.parse.stored import parse
 
     if (found := shipped.find_import(importing, path)) is None:

@@ -1,4 +1,4 @@
-"""States and traces by name, and reports as text, for those who use the tool as a library.
+"""Converts states and traces to plain Python values, and results to text, for API users.
 
     >>> import modelcheck
     >>> file = modelcheck.load("fencing/fenced_leader")
@@ -53,11 +53,11 @@ Key: TypeAlias = "bool | int | str | Record | None"
 """A key of a map, which holds no collections."""
 
 Plain: TypeAlias = "bool | int | str | Record | tuple[Plain, ...] | dict[Key, Plain] | None"
-"""A value in Python's terms:
+"""A model value as plain Python data:
 
     bool, number     as such
     sort's member    its name: "n1"
-    enum             the form's name: "Red"
+    enum             the variant's name: "Red"
     record, union    a Record
     option           None, or the item
     set, bag         a tuple in canonical order; of a bag with repeats
@@ -68,7 +68,7 @@ Plain: TypeAlias = "bool | int | str | Record | tuple[Plain, ...] | dict[Key, Pl
 
 @frozen(repr=False)
 class Record:
-    """A form of a union, or a record, with its fields by name.
+    """A record, or a variant of a union, as a Python value with its fields by name.
 
     >>> write = Record("Write", {"by": "n1", "token": 2})
     >>> write
@@ -78,19 +78,19 @@ class Record:
     """
 
     name: str
-    # A dict has no hash. Forms of one name are then told apart by comparing them, which is enough.
+    # A dict has no hash. Records with the same name then collide, and equality tells them apart.
     fields: Mapping[str, Plain] = field(factory=dict, hash=False)
 
     def __getitem__(self, name: str) -> Plain:
         return self.fields[name]
 
     def __repr__(self) -> str:
-        """As the language writes it."""
+        """Format the record in the syntax of the modelling language."""
         return _written(self)
 
 
 def plain(type_: Type, value: Value) -> Plain:
-    """A value of the type in Python's terms."""
+    """Convert a model value of the given type to plain Python data."""
     match type_:
         case Bool():
             return bool(value)
@@ -150,7 +150,7 @@ def _written(value: Plain) -> str:
 
 
 def state_as_dict(model: Model, state: State) -> dict[str, Plain]:
-    """Every variable's value by the name that a trace gives it: `store.fence`, `n1.role`.
+    """Convert a state to a dict from variable names, such as `n1.role`, to Python values.
 
     Owners in the order of the file, of an `each` group member by member. How many steps the
     bounded faults have taken stands under their names: `faults.crash`. The `proof` variables of a
@@ -182,10 +182,10 @@ class Position:
     number     0 for the initial state, then that of the step
     step       None for the initial state
     text       the step as a trace shows it: `accept(Write(n1, 1, 1))`, or `init`
-    arguments  of the step, by the names in the action's head
+    arguments  of the step, by the names of the action's parameters
     state      as `state_as_dict` has it
-    changed    what is not as it was before the step
-    taken      false for the last step of a trace that ends with one of the four errors: it cannot
+    changed    the variables that the step changed, with their new values
+    taken      false for the last step of a trace that ends with a runtime error: it cannot
                be taken, and `state` is the one before it
     """
 
@@ -199,7 +199,10 @@ class Position:
 
 
 def walk(model: Model, trace: Trace) -> Iterator[Position]:
-    """The positions of a trace, from the initial state on. `trace.loop` says where it returns."""
+    """Yield each position of a trace, from the initial state on, with values by name.
+
+    If the trace ends in a cycle, `trace.loop` is the position to which it returns.
+    """
     model, trace = with_proof_variables(model, trace)
     state = state_as_dict(model, trace.states[0])
     yield Position(0, None, "init", {}, state, {})
@@ -214,9 +217,9 @@ def walk(model: Model, trace: Trace) -> Iterator[Position]:
 
 
 def arguments_as_dict(step: Step) -> dict[str, Plain]:
-    """The arguments of a step, by the names in the action's head.
+    """Return the arguments of a step as a dict, keyed by the action's parameter names.
 
-    Of a step whose evaluation failed early only those that had been chosen.
+    If the step's evaluation failed early, only the arguments chosen by then are included.
     """
     pairs = zip(step.action.binders, step.arguments, strict=False)
     return {binder.name: plain(binder.type, value) for binder, value in pairs}
@@ -228,10 +231,10 @@ def arguments_as_dict(step: Step) -> dict[str, Plain]:
 def describe(
     what: Outcome | ProofResult | SpecError | Diagnostic, *, command: str = "", width: int = WIDTH
 ) -> str:
-    """What the command line prints, without a line end.
+    """Format an outcome, proof result or error as the command line does, without a final newline.
 
-    Of an outcome: the check's line, and the violations that the check did not expect. Of a proof:
-    its verdict, and what stands against it.
+    For an outcome this is the summary line and the unexpected violations. For a proof it is the
+    verdict and any counterexamples.
 
     command  shows a trace again if the name of a property is added, or carries the proof out again;
              "" if nothing does
@@ -260,10 +263,10 @@ def _outcome(outcome: Outcome, command: str, width: int) -> str:
 
 
 def describe_trace(outcome: Outcome, name: str, *, full: bool = False, width: int = WIDTH) -> str:
-    """The trace of a property or error as a table, and what it shows; no line end.
+    """Format the trace of a property or runtime error as a table, without a final newline.
 
     full  whole states instead of what has changed
 
-    Raises KeyError if the check does not judge `name`.
+    Raises KeyError if the check has no result for `name`.
     """
     return report(outcome, outcome[name], full=full, width=width)

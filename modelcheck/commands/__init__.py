@@ -1,1 +1,1 @@
-"""What the commands do; `cli` says how they are called. Only `terminal` prints."""
+"""The implementations of the commands that `cli.py` declares. Only `terminal.py` prints."""

@@ -1,4 +1,4 @@
-"""One call of `browse`: the live page is served until the command is interrupted."""
+"""The `browse` command, which serves an interactive web page until it is interrupted."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ from modelcheck.report import words
 from modelcheck.results.outcome import Outcome
 
 _SECONDS = 30.0
-"""For a search, unless the call says otherwise: no page is answered while one runs."""
+"""The default time limit of a search. The server answers no request while a search runs."""
 
 
 @define
 class Browsing:
-    """Serves the user's files and the shipped protocols."""
+    """The `browse` command: a local web server for the user's files and shipped protocols."""
 
     options: Options
     out: Console
@@ -42,7 +42,7 @@ class Browsing:
         port: int,
         opens: bool,
     ) -> None:
-        """Begin with the run of a check's property at a step, or else with the list of files."""
+        """Start the server, and open the given trace step or else the list of files."""
         with self.out.guarded("browse"):
             own = [] if file is None else shipped.files(file)
             site = Site([*own, *shipped.protocols()], self._search)
@@ -61,7 +61,7 @@ class Browsing:
             self.out.say(f"{address}\nCtrl-C ends the server.")
             if opens:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
-            server.serve(lambda *asked: self._answer(site, *asked), lambda: interruption.came)
+            server.serve(lambda *request: self._answer(site, *request), lambda: interruption.came)
 
     def _answer(self, site: Site, route: str, query: str) -> str | None:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)

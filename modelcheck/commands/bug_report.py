@@ -1,4 +1,4 @@
-"""What is needed to see a bug of ours again, saved in a directory."""
+"""Saves a reproducer for a bug in modelcheck: the sources, the command and the findings."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ COMMAND, FINDINGS = "command.txt", "findings.txt"
 
 
 def save(file: api.File, command: Sequence[str], findings: str, where: Path) -> Path:
-    """A new directory in `where`: the file with what it imports, the command line, the findings.
+    """Write a bug reproducer into a new directory under `where`, and return that directory.
 
-    command  in which {} stands for the file's path in the directory
+    command  the command line, in which {} stands for the file's path in the directory
     """
     directory = _new(where, PurePosixPath(file.path).stem)
     sources = api.sources(file)
@@ -32,7 +32,7 @@ def save(file: api.File, command: Sequence[str], findings: str, where: Path) -> 
 
 
 def _new(where: Path, stem: str) -> Path:
-    """A directory that was not there: `modelcheck-bug-two_phase`, `modelcheck-bug-two_phase-2`."""
+    """Create a directory with an unused name, such as `modelcheck-bug-two_phase-2`."""
     number = 1
     while True:
         suffix = "" if number == 1 else f"-{number}"

@@ -1,6 +1,6 @@
-"""One call of `check`: checks are run, and results shown as they come.
+"""The `check` command, which runs checks and prints each result as it arrives.
 
-Whatever goes wrong with one file or check is told, and the others still run.
+An error in one file or check is reported, and the others still run.
 """
 
 from __future__ import annotations
@@ -56,12 +56,12 @@ _BYTES_TO_COMPILE = 64 << 20
 
 
 class _Disagree(Exception):
-    """Search, bounded search and proofs do not say the same."""
+    """The error reported when a search disagrees with bounded model checking or a proof."""
 
 
 @define
 class Checking:
-    """Runs checks, and shows what comes of them."""
+    """The `check` command: runs the checks of files and prints their results."""
 
     options: Options
     out: Console
@@ -89,14 +89,14 @@ class Checking:
         self._sum_up(file, len(chosen))
 
     def report_if_no_checks(self, file: api.File) -> None:
-        """A file without checks is an error for every command that runs checks."""
+        """Report an error if the file has no checks."""
         with self.out.guarded(f"checks of {file.path}"):
             file.require_checks()
 
     def _check_one(self, file: api.File, name: str, columns: summary.Columns) -> None:
         """Run a check and show its line."""
         outcomes, counted = self.out.outcomes[file.path], len(self.out.codes)
-        # Others want the traces; here only those of surprises are shown.
+        # JSON and the cross-check need all traces; the text shows only the unexpected ones.
         brief = not self.out.as_json and not self.options.cross_check
         outcome = self.run(file, name, unexpected_only=brief)
         if outcome is not None:
@@ -118,7 +118,7 @@ class Checking:
                     self.out.record(of_check(self.options, file.path, outcomes[-1], code))
 
     def _may_shrink(self) -> bool:
-        """Only one check of a call gets the extra time; and none, if memory is too scarce."""
+        """Return true if no other check has tried smaller instances, and memory suffices."""
         from modelcheck.native.memory import available_memory
 
         done = any(each.smaller for ran in self.out.outcomes.values() for each in ran)
@@ -140,7 +140,7 @@ class Checking:
         return evolve(first, smaller=smaller)
 
     def _grow(self, file: api.File, first: Outcome, seconds: float) -> Outcome:
-        """Search larger instances, and show what becomes of them."""
+        """Search larger instances, and print their results."""
         name, options = first.check.name, self.options
 
         def larger(sizes: dict[str, int], seconds: float) -> Outcome:
@@ -158,12 +158,12 @@ class Checking:
         return evolve(first, grown=grown)
 
     def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
-        """Say what came of the file's checks, of which so many were to run."""
+        """Print the warnings and the closing line for a file with `total` selected checks."""
         outcomes = self.out.outcomes[file.path]
         self.out.report(file.warnings)
         vacuous = 0
         with self.out.guarded(f"looking over {file.path}"):
-            vacuous = self._look_over(file, outcomes)
+            vacuous = self._report_vacuity(file, outcomes)
         results = [outcome.as_expected for outcome in outcomes]
         if self.options.stats:
             self.out.say(f"{visible(shipped.called(file.path))}: {summary.spent(outcomes)}")
@@ -176,8 +176,8 @@ class Checking:
             closing += "; `--grow 30s` tries larger instances"
         self.out.say(closing, blank_after=True)
 
-    def _look_over(self, file: api.File, outcomes: Sequence[Outcome]) -> int:
-        """Tell what never came up in any of the checks that ran; how much of it is an error."""
+    def _report_vacuity(self, file: api.File, outcomes: Sequence[Outcome]) -> int:
+        """Report vacuous properties and unused actions; return how many count as errors."""
         wanted = self.options.vacuity
         whole = len(outcomes) == len(file.checks) and self.options.as_written
         if wanted == "off" or (wanted is None and not whole):
@@ -191,11 +191,10 @@ class Checking:
     def run(
         self, file: api.File, name: str, *, unexpected_only: bool = False, until: Sequence[str] = ()
     ) -> Outcome | None:
-        """The outcome of one check; None if it could not be run, which has then been told.
+        """Run one check and return its outcome; None after reporting an error.
 
-        unexpected_only  whether the traces of what the check expects may be missing
-        until            properties and errors; once all were seen violated, the rest may be left
-                         open
+        unexpected_only  whether the traces of expected violations may be left out
+        until            properties and errors; the search may stop once all of them are violated
         """
         if (check := instance(self.options, self.out, file, name)) is None:
             return None
@@ -218,7 +217,7 @@ class Checking:
         return None
 
     def _explained(self, outcome: Outcome) -> Outcome:
-        """With what its liveness rests on, if that is asked."""
+        """Add the fairness that each liveness property needs, with `--explain-fairness`."""
         if not self.options.explain_fairness:
             return outcome
 
@@ -245,7 +244,7 @@ class Checking:
             self.out.show_findings(outcome, unexpected_violations(outcome), command)
 
     def _cross_check(self, file: api.File, outcome: Outcome) -> Outcome:
-        """Say what the outcome was compared with; where something disagrees, save that."""
+        """Cross-check an outcome and print the result; save a reproducer on a disagreement."""
         name = outcome.check.name
         stage = f"cross-check of {name} of {file.path}"
         with self.out.guarded(stage):
@@ -263,7 +262,7 @@ class Checking:
         return outcome
 
     def _proofs(self, file: api.File) -> tuple[ProofResult, ...]:
-        """What comes of the file's proofs, carried out once."""
+        """Return the results of the file's proofs, which are run only once."""
         if file.path not in self._carried_out:
             from modelcheck.solver.queries import Settings
 
@@ -275,7 +274,7 @@ class Checking:
         return self._carried_out[file.path]
 
     def emit(self, file: api.File, names: Sequence[str], what: str) -> None:
-        """Show what the native engine makes of the file's checks: "ir" or "layout"."""
+        """Print the LLVM IR ("ir") or the state layout ("layout") of the file's checks."""
         show = api.emit_ir if what == "ir" else api.emit_layout
         self.report_if_no_checks(file)
         for each in file.checks:
@@ -335,12 +334,12 @@ def _may_grow(outcome: Outcome) -> bool:
 
 
 def _are_known(check: Check, names: Sequence[str]) -> bool:
-    """Whether each is a property of the check, `deadlock` or an error."""
+    """Return true if every name is a property of the check, `deadlock` or a runtime error."""
     known = [*(each.name for each in check.model.properties), "deadlock", *ERROR_KINDS]
     return all(name in known for name in names)
 
 
 def remarks(outcome: Outcome) -> list[str]:
-    """The notes below a check, without what was told before its search."""
-    told = no_fairness(outcome.check) is not None
-    return summary.remarks(outcome, ("no-fairness",) if told else ())
+    """Return the notes to print below a check's line, except those printed before its search."""
+    already_warned = no_fairness(outcome.check) is not None
+    return summary.remarks(outcome, ("no-fairness",) if already_warned else ())

@@ -1,4 +1,4 @@
-"""What a command says, as text, as JSON or in reports, and the exit code that follows from it."""
+"""Collects a command's output (text, JSON or CI reports) and determines its exit code."""
 
 from __future__ import annotations
 
@@ -44,14 +44,14 @@ _DOCUMENTS = ("json", "junit", "sarif")
 
 @define
 class Console:
-    """The output of one command. Of a document, nothing is printed before `close`.
+    """The output and exit code of one command. JSON, JUnit and SARIF are printed by `close`.
 
     seconds   the value of `--seconds`
-    reports   by format, the files that `close` writes
+    reports   the report files that `close` writes, by format
     codes     the exit codes of the results so far
-    outcomes  by path, the checks in the JSON document
-    files     by path, what that document has of files whose checks were not searched here
-    answer    what it has instead of files
+    outcomes  the outcomes for the JSON document, by path
+    files     ready-made JSON entries, by path, for results that are not in `outcomes`
+    answer    JSON entries that replace the document's list of files
     """
 
     printer: Printer
@@ -65,33 +65,35 @@ class Console:
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
     _cases: dict[object, Case] = Factory(dict)
     _begun: bool = False
-    _said: bool = False
+    _has_printed: bool = False
     _apart: bool = False
 
     @property
     def as_json(self) -> bool:
+        """True if the output format is JSON."""
         return self.format == "json"
 
     @property
     def wants_cases(self) -> bool:
-        """Whether a report for CI is asked for."""
+        """True if a CI report was requested, so that test cases must be recorded."""
         return bool(self.reports) or self.format in ("junit", "sarif", "github")
 
     @property
     def code(self) -> int:
+        """The command's exit code: the most severe code of the results so far."""
         return worst(self.codes)
 
     def count(self, outcome: Outcome) -> None:
-        """Let the exit code say whether the outcome is as expected."""
+        """Record the exit code of an outcome: as expected, not as expected, or undecided."""
         codes = {True: AS_EXPECTED, False: NOT_AS_EXPECTED, None: NOT_DECIDED}
         self.codes.append(codes[outcome.as_expected])
 
     def record(self, case: Case) -> None:
-        """Enter a case for the reports, in the place of an earlier one of the same check."""
+        """Add a test case to the CI reports, replacing an earlier case for the same check."""
         self._cases[case.path, case.name, case.at.start if case.at else case.description] = case
 
     def empty_reports(self) -> bool:
-        """Let no older report stand if this process is killed; False if one cannot be written."""
+        """Truncate the report files, so that no stale report survives a kill; false on failure."""
         for path in self.reports.values():
             with self.guarded(f"writing {path}"):
                 write_file(path, "")
@@ -113,7 +115,7 @@ class Console:
             self.printer.show(text)
 
     def close(self) -> None:
-        """Write reports, and the JSON document if any work was begun: whole, if interrupted now."""
+        """Write the CI reports and the JSON document, holding back interrupts meanwhile."""
         if self.wants_cases:
             with interruption.held():
                 self._write_reports()
@@ -125,24 +127,25 @@ class Console:
         with stopping_when(interruption.item_is_over, math.inf):
             document = json_output.document(self._diagnostics.values(), self.outcomes.items())
         by_path = dict(zip(self.outcomes, document.pop("files"), strict=True)) | self.files
-        files = [{"path": path, **said} for path, said in by_path.items()]
+        files = [{"path": path, **entry} for path, entry in by_path.items()]
         with interruption.held():
             self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
+        """Print a text, unless the output format is a document such as JSON."""
         if self.format == "github":  # a quoted line or a file's name must be no workflow command
             text = re.sub(r"(?m)^\s*:(?=:\w)|##(?=\[)", r"\g<0> ", text)
         if self.format not in _DOCUMENTS:
             self.printer.show(f"\n{text}" if self._apart else text)
-        self._apart, self._said = blank_after, True
+        self._apart, self._has_printed = blank_after, True
 
     def say_apart(self, text: str) -> None:
-        """Say it with an empty line before and after."""
-        self._apart = self._said
+        """Print a text that is set apart from its neighbours by empty lines."""
+        self._apart = self._has_printed
         self.say(text, blank_after=True)
 
     def report(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
-        """Show diagnostics, each once. An error counts with this exit code."""
+        """Print diagnostics without duplicates, and record the exit code `code` for errors."""
         for diagnostic in diagnostics:
             if diagnostic.severity is Severity.ERROR:
                 self.codes.append(code)
@@ -163,7 +166,10 @@ class Console:
         notes: Callable[[PropertyResult], Sequence[str]] = lambda _: (),
         **how: Any,
     ) -> None:
-        """Show findings, a shared trace once. `command` shows the one of that name again."""
+        """Print property results with their traces, showing a shared trace only once.
+
+        `command` returns the command line that shows the trace of a named property again.
+        """
         if not findings:
             return
         from modelcheck.report import violation
@@ -175,12 +181,12 @@ class Console:
                 self.say_apart(report(each, with_trace=number == 0, **how))
 
     def start_item(self) -> None:
-        """What is evaluated from now on has all of `--seconds` again."""
+        """Restart the `--seconds` time limit for the next piece of work."""
         interruption.start_item(self.seconds)
 
     @contextmanager
     def guarded(self, stage: str) -> Iterator[None]:
-        """Report whatever goes wrong in the block, and go on behind it."""
+        """Catch and report any error in the `with` block, so that the command can continue."""
         self._begun = True
         try:
             with stopping_when(interruption.item_is_over, TRACE_GRACE_SECONDS):
@@ -203,7 +209,7 @@ class Console:
 
 
 def write_file(path: Path, text: str, mode: str = "w") -> None:
-    """Write a file, and the directories it lies in; `mode` is that of `open`. Raises SpecError."""
+    """Write a text file, creating its directories; `mode` is as for `open`. Raises SpecError."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         with path.open(mode, encoding="utf-8", newline="\n") as file:

@@ -1,4 +1,4 @@
-"""`modelcheck explain`: the page of a diagnostic, or the answer to a question."""
+"""The `explain` command, which prints the help page for a diagnostic or a modelling topic."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from modelcheck.text import WIDTH
 
 
 def explanation(phrase: str) -> str | None:
-    """The page of the diagnostic with this id, or else the topic; None if there is neither."""
+    """Return the help page for a diagnostic id or a topic; None if there is neither."""
     if page := explanations.page("-".join(phrase.lower().split())):
         return page
     topic = topics.find(phrase)
@@ -21,13 +21,13 @@ def explanation(phrase: str) -> str | None:
 
 
 def contents(with_ids: bool) -> str:
-    """The topics, and after them the ids of the diagnostics or the way to them."""
+    """Return the list of help topics, followed by all diagnostic ids if `with_ids` is true."""
     ids = "A diagnostic has its id in brackets: `modelcheck explain two-writes`. --list shows all."
     return f"{topics.overview()}\n\n{explanations.overview() if with_ids else ids}"
 
 
 def no_page(phrase: str) -> str:
-    """That there is no page, with near names."""
+    """Return the error message for an unknown help topic, with similar names."""
     names = [*(each.name for each in topics.TOPICS), *explanations.ids()]
     hint = did_you_mean(phrase, names) or "`modelcheck explain` lists the topics"
     return f"no page about `{phrase}`; {hint}"

@@ -1,4 +1,4 @@
-"""`modelcheck format`: files are given the one layout, each written whole or not at all."""
+"""The `format` command, which rewrites files atomically in the canonical layout."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from modelcheck.text import visible
 
 
 def format_files(arguments: Sequence[str], only_check: bool) -> int:
-    """Format each file; the exit code."""
+    """Format the files, or only check their layout, and return the exit code."""
     codes = []
     for argument in arguments:
         try:
@@ -34,11 +34,11 @@ def format_files(arguments: Sequence[str], only_check: bool) -> int:
             else:
                 codes += [_format_file(path, only_check) for path in shipped.files(argument)]
         except SpecError as refused:
-            codes.append(_refused(refused))
+            codes.append(_report_error(refused))
     return worst(codes)
 
 
-def _refused(refused: SpecError) -> int:
+def _report_error(refused: SpecError) -> int:
     for diagnostic in refused.diagnostics:
         complain(snippet.diagnostic(diagnostic) + "\n")
     return REFUSED
@@ -65,13 +65,13 @@ def _format_file(path: Path, only_check: bool) -> int:
         if not only_check:
             _replace(path, formatted)
     except SpecError as refused:
-        return _refused(refused)
+        return _report_error(refused)
     write(f"{'would format' if only_check else 'formatted'} {visible(path.as_posix())}\n")
     return NOT_AS_EXPECTED if only_check else AS_EXPECTED
 
 
 def _replace(path: Path, data: bytes) -> None:
-    """Write beside the file, then put it in its place: a crash leaves the old or the new one."""
+    """Replace a file's content atomically, through a temporary file in the same directory."""
     target = path.resolve()
     temporary: str | None = None
     try:

@@ -1,8 +1,8 @@
-"""Ctrl-C, SIGTERM and `--total-seconds`: what was found by then is told; no success is claimed.
+"""Handles Ctrl-C, SIGTERM and `--total-seconds`, so that partial results are still reported.
 
-Whoever searches looks at `interruption.came` now and then, ends its work and tells what it has.
-What does not look for half a second, such as a compiler, is interrupted by an exception; and so is
-everything when a second signal comes.
+A search polls `interruption.came`, stops, and reports what it has found. Code that does not poll
+for half a second, such as the compiler, is interrupted by an exception. A second signal interrupts
+everything at once.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ from modelcheck.model.deadline import Clock, Deadline
 _PATIENCE_SECONDS = 0.5
 
 _TIME_UP = -1
-"""In the place of a signal's number."""
+"""Used in place of a signal number when `--total-seconds` has expired."""
 
 
 class TimeUp(Exception):
-    """The time of the whole command is over."""
+    """Raised when the time limit of the whole command (`--total-seconds`) has expired."""
 
 
 class Interruption:
@@ -43,7 +43,10 @@ class Interruption:
 
     @property
     def came(self) -> bool:
-        """Whether the work is to end. Who asks is trusted to see to it."""
+        """True if a signal or the command's time limit has asked the work to stop.
+
+        Reading true cancels the alarm that would raise an exception, so the caller must stop.
+        """
         if self._first is None and not self.deadline.has_expired:
             return self._other_reason()
         self._first = self._first or _TIME_UP
@@ -58,31 +61,31 @@ class Interruption:
         self._item_deadline = Deadline(seconds, clock=self._clock)
 
     def item_is_over(self) -> bool:
-        """Whether the current piece of work is to end. Unlike `came`, it leaves the alarm set."""
+        """Return true if the current piece of work must stop. Unlike `came`, keeps the alarm."""
         if self._first is not None or self._other_reason():
             return True
         return self.deadline.has_expired or self._item_deadline.has_expired
 
     @property
     def name(self) -> str:
-        """What happened to the process, in a few words."""
+        """The cause of the interruption in words, such as "interrupted" or "terminated"."""
         if self._first == _TIME_UP:
             return "stopped by --total-seconds"
         return "terminated" if self._first == signal.SIGTERM else "interrupted"
 
     @property
     def code(self) -> int:
-        """The exit code, as a shell has it: 130 or 143."""
+        """The exit code for the received signal, by shell convention: 130 or 143."""
         return 128 + (self._first or signal.SIGINT)
 
     def leave(self) -> None:
-        """Raises KeyboardInterrupt if the work is to end."""
+        """Raise KeyboardInterrupt if the work has been asked to stop."""
         if self.came:
             raise KeyboardInterrupt
 
     @contextmanager
     def listening(self) -> Iterator[None]:
-        """Heeds the signals while this lasts; those that were ignored stay so."""
+        """Install the signal handlers for a `with` block; ignored signals stay ignored."""
         self._first = None
         if threading.current_thread() is not threading.main_thread():
             yield
@@ -101,7 +104,7 @@ class Interruption:
         report = sys.unraisablehook
 
         def again(lost: sys.UnraisableHookArgs) -> None:
-            """Python drops an exception that meets a destructor, and the solver has many."""
+            """Repeat a KeyboardInterrupt that Python dropped because it hit a destructor."""
             if not (lost.exc_type is KeyboardInterrupt and _wake_after(0.01)):
                 report(lost)
 
@@ -116,7 +119,7 @@ class Interruption:
 
     @contextmanager
     def within(self, seconds: float | None) -> Iterator[None]:
-        """After so many seconds the work ends as at a signal. Then this raises TimeUp."""
+        """Interrupt the `with` block after `seconds` as a signal would, then raise TimeUp."""
         if seconds is not None:
             self.deadline = Deadline(seconds, clock=self._clock)
             if hasattr(signal, "SIGALRM") and signal.getsignal(signal.SIGALRM) == self._wake:
@@ -135,7 +138,7 @@ class Interruption:
 
     @contextmanager
     def also(self, reason: Callable[[], bool]) -> Iterator[None]:
-        """While this lasts, the work ends too once `reason` says so."""
+        """Within the `with` block, also stop the work as soon as `reason()` returns true."""
         before, self._other_reason = self._other_reason, reason
         try:
             yield
@@ -144,7 +147,7 @@ class Interruption:
 
     @contextmanager
     def held(self) -> Iterator[None]:
-        """A first signal waits until this is done."""
+        """Defer a first interrupt signal until the `with` block has finished."""
         before, self._held = self._held, True
         try:
             yield
@@ -164,7 +167,7 @@ class Interruption:
 
 
 def _wake_after(seconds: float) -> bool:
-    """Have an alarm sent, and none with 0; False if there are no alarms here."""
+    """Schedule SIGALRM, or cancel it with 0; return false if the platform has no alarms."""
     if not hasattr(signal, "setitimer"):
         return False
     if threading.current_thread() is threading.main_thread():
@@ -173,4 +176,4 @@ def _wake_after(seconds: float) -> bool:
 
 
 interruption = Interruption()
-"""Of this process: its signals are its own."""
+"""The one instance for this process, since signal handlers are process-wide."""

@@ -1,4 +1,4 @@
-"""One call of `list`: the checks and proofs of files."""
+"""The `list` command, which prints the checks and proofs of files."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from modelcheck.report.overview import overview
 
 
 def list_files(files: Sequence[str]) -> int:
-    """Show the files, or else all shipped ones; the exit code."""
+    """Print the checks and proofs of the files, or of all shipped ones; return the exit code."""
     out = Console(Printer("never"))
     loader = Loader(out)
     for argument in files or shipped.shipped_names():

@@ -1,4 +1,4 @@
-"""From the arguments of a command to files, and to names of checks or proofs in them."""
+"""Resolves command-line arguments to loaded files and the selected checks or proofs."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*
 
 @frozen
 class Selection:
-    """What a command line asks to run.
+    """The files, and the checks or proofs in them, that a command line selects.
 
     arguments   the positional arguments: files, directories, and names of checks or proofs
     names       the checks or proofs given with `--name`
@@ -47,7 +47,7 @@ class Loader:
     _paths: set[Path] = Factory(set)
 
     def load(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
-        """The selected files, each with the selected names; no names means all of them.
+        """Load the selected files; return each with its selected names, or none to mean all.
 
         The first argument is a file. A later bare word is a name if a loaded file has a check
         (or proof) of that name, and otherwise a file. A word that is both a name and a path on
@@ -76,21 +76,23 @@ class Loader:
                 for w in words
                 if w not in known
             )
-        asked = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
-        asked = [(file, names) for file, names in asked if names or not words]
+        selected = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
+        selected = [(file, names) for file, names in selected if names or not words]
         if self.out.wants_cases:
             from modelcheck.commands.reports import not_run
 
-            for file, names in asked:
+            for file, names in selected:
                 for each in file.proofs if self.proofs else file.checks:
                     if not names or each.name in names:
                         self.out.record(not_run(file.path, each.name, each.span))
-        return asked
+        return selected
 
     def to_check(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
-        """As `load`, without the libraries in a directory, if there is anything else to check."""
-        asked = self.load(selection)
-        return [(f, names) for f, names in asked if f.protocol or f not in self.inside] or asked
+        """Load like `load`, but skip libraries found in a directory unless nothing else remains."""
+        selected = self.load(selection)
+        return [
+            (f, names) for f, names in selected if f.protocol or f not in self.inside
+        ] or selected
 
     def _may_be_name(self, argument: str) -> bool:
         # A property is taken for a name too, so that the error can say what it is.
@@ -126,7 +128,7 @@ class Loader:
 
 
 def instance(options: Options, out: Console, file: api.File, name: str) -> Check | None:
-    """A check with the settings of the call; None if that is refused, which has been reported."""
+    """Instantiate a check with the command line's overrides; None after reporting an error."""
     out.start_item()
     with out.guarded(f"instance {name} of {file.path}"):
         return file.instance(name, options.settings, options.faults, options.shown)

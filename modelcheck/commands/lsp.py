@@ -10,7 +10,7 @@ from modelcheck.report import snippet
 
 
 def serve(version: str) -> int:
-    """The exit code."""
+    """Run the language server, or report that pygls is missing; return the exit code."""
     if find_spec("pygls") is None:
         missing = Diagnostic(
             "missing-extra",

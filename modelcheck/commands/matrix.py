@@ -1,4 +1,4 @@
-"""One call of `matrix`: the cells of a file are searched, and their verdicts shown as a table."""
+"""The `matrix` command, which checks every combination of axis values and prints a table."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ from modelcheck.text import visible
 
 @define
 class MatrixSearch:
-    """Loads a file, searches every cell, and shows.
+    """The `matrix` command: searches every cell of a file's matrix and prints the verdicts.
 
     traces  whether the trace of each violated cell is shown below the table
-    html    where it is written as a page
+    html    the file to which the matrix is written as a web page
     """
 
     options: Options
@@ -39,7 +39,7 @@ class MatrixSearch:
     html: Path | None
 
     def span(self, file: api.File, name: str | None) -> None:
-        """Search the matrix of the file; what is on no axis is as in the check `name`.
+        """Search and print a file's matrix, taking the other settings from the check `name`.
 
         Every other check of the file is run too, unless the command line changes its settings.
         A cell that cannot be run is reported and left empty. What was found before an interruption

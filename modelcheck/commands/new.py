@@ -1,4 +1,4 @@
-"""One call of `new`: a starter is copied and checked, and the user is told what to try next.
+"""The `new` command, which copies a starter model, checks it, and suggests next steps.
 
 The starters are the files in modelcheck/starters. Each begins with a line about itself, has the
 check `correct`, and ends with a check that fails. None imports anything: the user's `lease.model`
@@ -28,11 +28,11 @@ STARTERS = {
     "commit": "needs_all",
     "log": "replicates_first",
 }
-"""The simplest first; each with a rule that none of its checks leaves out, for the user to try."""
+"""The starters, simplest first, each with a named rule that the user can try to leave out."""
 
 
 def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
-    """Write the starter to the file, which must not exist. Raises click.UsageError."""
+    """Write a starter model to a new file, and run its checks. Raises click.UsageError."""
     if file is None and starter is not None and starter.endswith(shipped.SUFFIX):
         starter, file = None, starter
     starter = _ask(out, file) if starter is None else starter
@@ -56,14 +56,14 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
 
 
 def text_of(starter: str) -> str:
-    """The starter as it is shipped."""
+    """Return the source text of a shipped starter model."""
     return (Path(__file__).parent.parent / "starters" / f"{starter}.model").read_text("utf-8")
 
 
 def renamed(text: str, stem: str) -> str:
-    """The text with its protocol called after the file: `JobLock` for `job-lock`.
+    """Rename the protocol in a text after a file's stem: `JobLock` for `job-lock`.
 
-    It stays as it is if that is no name, or one that the text uses for something else.
+    The text is unchanged if the result is not a valid name, or is already used in the text.
     """
     name = "".join(word[0].upper() + word[1:] for word in re.findall(r"[^\W_]+", stem))
     code = re.sub(r"#.*", "", text)
@@ -82,8 +82,8 @@ def _ask(out: Console, file: str | None) -> str:
         example = _command("new", "lease", *filter(None, [file]))
         raise click.UsageError(f"say which starter, as in `{example}`\n\n{_menu()}")
     out.printer.show(f"{_menu()}\n")
-    question = "Which is closest to your design?"
-    return str(click.prompt(question, type=click.Choice(list(STARTERS)), prompt_suffix=" "))
+    prompt = "Which is closest to your design?"
+    return str(click.prompt(prompt, type=click.Choice(list(STARTERS)), prompt_suffix=" "))
 
 
 def _path(starter: str, file: str | None) -> Path:

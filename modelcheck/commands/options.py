@@ -1,4 +1,4 @@
-"""Options that several commands share, the types of their values, and what they say together."""
+"""The command-line options that several commands share, and their parameter types."""
 
 from __future__ import annotations
 
@@ -35,11 +35,12 @@ def _settings(
 
 
 class Seconds(click.FloatRange):
-    """A duration. Not-a-number passes every comparison with a bound, and would never end."""
+    """A click parameter type for a duration in seconds, such as `30` or `30s`."""
 
     def convert(
         self, value: Any, param: click.Parameter | None, ctx: click.Context | None
     ) -> float:
+        """Parse a duration. NaN is rejected, because it passes every bound and never expires."""
         value = str(value).removesuffix("s")
         seconds: float = super().convert(value, param, ctx)
         if math.isnan(seconds):
@@ -48,21 +49,23 @@ class Seconds(click.FloatRange):
 
 
 class Output(click.Path):
-    """A file to be written, which is no specification."""
+    """A click parameter type for an output file, which must not be a `.model` file."""
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Validate an output path, and reject one that is or links to a `.model` file."""
         if str(value).endswith(".model") or os.path.realpath(value).endswith(".model"):
             self.fail(f"{value!r} is the name of a specification.", param, ctx)
         return super().convert(value, param, ctx)
 
 
 class Bytes(click.ParamType):  # type: ignore[type-arg]
-    """A size in bytes: 500M, 8G, 1.5G."""
+    """A click parameter type for a size in bytes, such as 500M, 8G or 1.5G."""
 
     name = "size"
     _UNITS: ClassVar[dict[str, int]] = {"": 0, "K": 10, "M": 20, "G": 30, "T": 40}
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
+        """Parse a size with an optional binary unit (K, M, G, T) into a number of bytes."""
         match = re.fullmatch(r"(\d+(?:\.\d+)?)([KMGT]?)(?:i?B)?", str(value).strip(), re.IGNORECASE)
         size = 0
         if match is not None:
@@ -170,7 +173,7 @@ _REPORTS = {
 
 
 def reports(command: Command) -> Command:
-    """Give a command that has shared options, but not `--format`, the reports for CI."""
+    """Add the CI report options and `--format` to a command that has the shared options."""
     file = Output(dir_okay=False, path_type=Path)
     for name, help in reversed(_REPORTS.items()):
         click.option(f"--{name}", type=file, metavar="OUT", help=help)(command)
@@ -218,15 +221,15 @@ def selection(kind: str) -> Callable[[Command], Command]:
 
 
 def _name(option: Callable[[Any], Any]) -> str:
-    """As it is written in a call."""
+    """Return the flag of a click option decorator, such as `--seconds`."""
     added: Any = option(lambda: None)
     (parameter,) = added.__click_params__
     name: str = parameter.opts[0]
     return name
 
 
-def _refuse_same_files(given: dict[str, Any]) -> None:
-    """No output may replace another, or a file that is to be read."""
+def _reject_same_files(given: dict[str, Any]) -> None:
+    """Raise click.UsageError if an output file is also an input or another output."""
     read = filter(None, (given.get("file"), *given.get("arguments", ())))
     named = {os.path.realpath(each): "FILE" for each in read if os.path.isfile(each)}
     for name in filter(given.get, (*_REPORTS, "svg", "html")):
@@ -269,7 +272,8 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
     first. An option of its own goes into `SearchOptions` or `Options` if one of them has a field
     of its name.
     """
-    names += ("--total-seconds",) * ("--seconds" in names)
+    if "--seconds" in names:
+        names += ("--total-seconds",)
 
     def add(command: Command) -> Command:
         @wraps(command)
@@ -282,7 +286,7 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             search = _take_search_options(given)
             options = Options(search, **take_fields(Options, given))
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
-            _refuse_same_files(given)
+            _reject_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
             printer = Printer(color if format_ == "text" else "never")
             out = Console(printer, format_, files, seconds=search.limits.seconds)

@@ -1,4 +1,4 @@
-"""`modelcheck` before a command is chosen: its help, and what stands in place of a command."""
+"""The top-level `modelcheck` command group: its help text and its default command."""
 
 from __future__ import annotations
 
@@ -25,9 +25,10 @@ _SECTIONS = {
 
 
 class Program(click.Group):
-    """The commands. A file in place of a command is checked."""
+    """The click group of all commands, which treats `modelcheck FILE` as `check FILE`."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Parse the arguments; if there are none, print an introduction and exit with 2."""
         if not args and not ctx.resilient_parsing:
             complain(_START)
             ctx.exit(REFUSED)  # `modelcheck $FILES` without files has checked nothing
@@ -36,6 +37,7 @@ class Program(click.Group):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Find the command that the first argument names; a file name selects `check`."""
         word = args[0]
         if word in self.commands or word.startswith("-") or ctx.resilient_parsing:
             return super().resolve_command(ctx, args)
@@ -48,6 +50,7 @@ class Program(click.Group):
         raise click.UsageError(f"no command or file `{word}`{close and '; '}{close}", ctx)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """Write the list of commands for `--help`, grouped into sections."""
         others = sorted(set(self.commands).difference(*_SECTIONS.values()))
         width = max(map(len, self.commands))
         for title, names in {**_SECTIONS, "Other commands": others}.items():

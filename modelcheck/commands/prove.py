@@ -1,4 +1,4 @@
-"""One call of `prove`: proofs of files are carried out, or checks searched up to a bound."""
+"""The `prove` command, which runs the proofs of files, or bounded model checking on checks."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _CODES = {
 
 @frozen
 class Proving:
-    """Asks the solver, and shows its answers.
+    """The `prove` command: runs proofs or bounded model checking, and prints the results.
 
     given  the solver's settings that the call names: seconds (of a query), seed, certificate
     """
@@ -58,7 +58,7 @@ class Proving:
     given: dict[str, Any]
 
     def _settings(self) -> Settings:
-        """For a proof or a search that begins now."""
+        """Return the solver settings for a proof or bounded search that starts now."""
         threads = self.options.search.threads
         settings, seconds = Settings(threads=threads, **self.given), self.options.limits.seconds
         if seconds is not None:
@@ -67,7 +67,7 @@ class Proving:
         return evolve(settings, deadline=interruption.deadline.within(seconds))
 
     def prove(self, selection: Selection) -> None:
-        """Carry out the proofs that are asked for."""
+        """Run the selected proofs and print their results."""
         loader = Loader(self.out, proofs=True)
         for file, names in loader.load(selection):
             self.out.files.setdefault(file.path, {"proofs": []})
@@ -133,7 +133,7 @@ class Proving:
                 self.out.record(cases.of_proof(file.path, at, proved, STATUS[code], command))
 
     def search(self, selection: Selection, bound: int) -> None:
-        """Search the checks that are asked for, up to so many steps."""
+        """Run bounded model checking to depth `bound` on the selected checks."""
         for file, names in Loader(self.out).to_check(selection):
             self.out.files[file.path] = {"checks": []}
             if not file.checks:
@@ -157,8 +157,8 @@ class Proving:
             command = self._command(file, check.name, "--bounded", str(bound))
             self.out.show_findings(outcome, found, lambda _: command)
             if self.out.wants_cases:
-                told = f"{bounded.verdict(outcome, bound)}: {bounded.result_text(outcome, bound)}"
-                case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], told)
+                text = f"{bounded.verdict(outcome, bound)}: {bounded.result_text(outcome, bound)}"
+                case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], text)
                 self.out.record(cases.with_violations(case, outcome, lambda _: command))
 
     def _command(self, file: api.File, name: str, *mode: str) -> str:

@@ -1,4 +1,4 @@
-"""One call of `record`: each counterexample and witness gets its trace and a page about it."""
+"""The `record` command, which saves counterexamples and witnesses as JSON and as pages."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ INDEX = "README.md"
 
 @define
 class Recording:
-    """Loads files, searches their checks, and writes.
+    """The `record` command: runs checks and writes their traces into a directory.
 
     into       the directory, in which a file's records lie under the file's name
     new_pages  whether a check that has no page yet gets one
@@ -38,7 +38,7 @@ class Recording:
     new_pages: bool = True
 
     def prepare(self) -> bool:
-        """Whether the directory can be written to without spoiling what is not ours."""
+        """Return true if the output directory is usable; report a README.md that is not ours."""
         with self.out.guarded(f"looking into {self.into.as_posix()}"):
             index = self.into / INDEX
             if index.exists() and not _read(index).startswith(markdown.TITLE):
@@ -46,7 +46,7 @@ class Recording:
         return not self.out.codes
 
     def record(self, file: api.File, names: Sequence[str] = ()) -> None:
-        """Record what the checks of the file show, or those of the given names.
+        """Run the file's checks, or the named ones, and write their traces to disk.
 
         If all were asked for, the record of a check that shows nothing any more is removed; what
         is not decided, or comes out otherwise than the file expects, stays as it was recorded.
@@ -88,10 +88,10 @@ class Recording:
             for path, each in known(directory):
                 if each.file == called and each.check not in left:
                     _remove(path.parent, path.stem)
-        said = [_counted(written)] if written or not others else []
+        phrases = [_counted(written)] if written or not others else []
         if others:
-            said.append(f"not recorded: {', '.join(others)}")
-        self.out.say(f"{visible(called)}: {'; '.join(said)}")
+            phrases.append(f"not recorded: {', '.join(others)}")
+        self.out.say(f"{visible(called)}: {'; '.join(phrases)}")
         interruption.leave()
 
     def index(self) -> None:
@@ -103,9 +103,10 @@ class Recording:
 
 
 def worth_keeping(file: api.File, outcome: Outcome) -> list[PropertyResult]:
-    """What is recorded of a check: its violations, then witnesses of `reachable` properties.
+    """Return the results to record for a check: expected violations, then `reachable` witnesses.
 
-    Those are the ones that it lists, and all if it is the first of its file that is to hold.
+    A witness is recorded if the check lists its property, or if the check is the first in its file
+    that is expected to hold.
     """
     check = outcome.check
     holding = (each.name for each in file.checks if ExpectHolds() in wanted(each.expectations))
@@ -118,14 +119,17 @@ def worth_keeping(file: api.File, outcome: Outcome) -> list[PropertyResult]:
 
 
 def _counted(written: Sequence[PropertyResult]) -> str:
-    """`2 counterexamples, 1 witness`"""
+    """Format the number of recorded traces: `2 counterexamples, 1 witness`."""
     witnesses = sum(each.kind == "reachable" for each in written)
-    said = plural(len(written) - witnesses, "counterexample")
-    return f"{said}, {witnesses} witness{'es' * (witnesses > 1)}" if witnesses else said
+    text = plural(len(written) - witnesses, "counterexample")
+    if not witnesses:
+        return text
+    noun = "witness" if witnesses == 1 else "witnesses"
+    return f"{text}, {witnesses} {noun}"
 
 
 def violations(outcome: Outcome) -> list[PropertyResult]:
-    """What the check expects to be violated, and a run violates; the shortest trace first."""
+    """Return the violations that the check lists and that have a trace, shortest first."""
     found = [
         each
         for each in outcome.found
@@ -135,7 +139,7 @@ def violations(outcome: Outcome) -> list[PropertyResult]:
 
 
 def known(directory: Path) -> list[tuple[Path, Recorded]]:
-    """The records below a directory, in the order of their paths; other files are passed over."""
+    """Read all recorded traces below a directory, sorted by path, skipping other files."""
     found = []
     for path in sorted(directory.rglob("*.json")):
         try:

@@ -1,4 +1,4 @@
-"""One call of `replay`: recorded counterexamples are compared with the protocols as they are now.
+"""The `replay` command, which replays recorded traces against the current protocols.
 
 `diagnose/replay.py` follows each recorded run; this module finds the records and prints.
 """
@@ -33,7 +33,7 @@ from modelcheck.text import plural, visible
 
 @define
 class Replay:
-    """Reads records and replays them."""
+    """The `replay` command: replays recorded traces, and counts those that still fit."""
 
     options: Options
     out: Console
@@ -50,7 +50,7 @@ class Replay:
                     self._replay_one(path)
 
     def close(self) -> None:
-        """Say how many there were, if several."""
+        """Print how many records replayed successfully, if there was more than one."""
         total = self.fitting + self.gone
         if total > 1:
             self.out.say_apart(f"{self.fitting} of {plural(total, 'check')} as recorded")
@@ -85,7 +85,7 @@ class Replay:
         self.out.say(visible(f"fits     {name}: {steps}"))
 
     def _check(self, recorded: Recorded, path: Path) -> Check:
-        """The check as the file has it now; `path` is where it was recorded."""
+        """Load the current version of a record's check; `path` is the record's file."""
         called = _specification(recorded.file, path)
         # A record may be a stranger's, and a syntax error would quote the file that it names.
         found = shipped.look_up(called)
@@ -97,7 +97,9 @@ class Replay:
             file = self._files[called]
         except SpecError as refused:
             first = refused.diagnostics[0]
-            where = ", neither above the record nor from here" * (first.id == "no-such-file")
+            where = ""
+            if first.id == "no-such-file":
+                where = ", neither above the record nor from here"
             raise Departure(0, first.headline + where) from None
         if recorded.check not in list(file):
             raise Departure(0, "the file has no such check any more")
@@ -105,7 +107,7 @@ class Replay:
         return self._search(check).check if check.model.inferred else check
 
     def _search(self, check: Check) -> Outcome:
-        """What an interruption leaves undecided has not changed."""
+        """Search a check. Raise on an interrupt, so that it is not taken for a changed verdict."""
         outcome = search(self.options, check, check.name, unexpected_only=True)
         interruption.leave()
         return outcome

@@ -38,25 +38,30 @@ _BUG = "a bug in modelcheck: see the log"
 
 
 def not_run(path: str, name: str, at: Span) -> Case:
-    """A check or proof that is asked for."""
+    """Build the placeholder test case for a check or proof that has not finished yet."""
     return cases.plain(path, name, at, "not decided", "did not run to its end")
 
 
 def of_diagnostic(diagnostic: Diagnostic, code: int) -> Case:
-    """If it is an error, it counts with this exit code."""
+    """Build the CI test case for a diagnostic; an error gets the status of exit code `code`."""
     is_error = diagnostic.severity is Severity.ERROR
     return cases.of_diagnostic(diagnostic, STATUS[code] if is_error else "warning")
 
 
 def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
-    """`code` is that of the search together with `--cross-check` and `--grow`."""
+    """Build the CI test case for a check's outcome.
+
+    `code` is the exit code of the search together with `--cross-check` and `--grow`.
+    """
     # If the check is as expected, whatever else is violated does not count.
-    found, grown = summary.result_text(outcome, with_others=not outcome.as_expected), outcome.grown
+    found = summary.result_text(outcome, with_others=not outcome.as_expected)
+    grown = outcome.grown
     if outcome.verdict != "violated" and not outcome.unmet:
         found = f"{outcome.verdict}: {found}"
-    told = [_BUG] * (code == BUG) + [found]
-    told += [] if grown is None else map(str.strip, grown_lines(grown))
-    case = cases.of_check(path, outcome, STATUS[code], "; ".join(told))
+    messages = [_BUG, found] if code == BUG else [found]
+    if grown is not None:
+        messages += map(str.strip, grown_lines(grown))
+    case = cases.of_check(path, outcome, STATUS[code], "; ".join(messages))
     if grown is not None and grown.failed is not None:
         sizes, outcome = grown.failed
         options = options.with_sizes(dict(zip(grown.names, sizes, strict=True)))
@@ -65,21 +70,21 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
 
 
 def completed(so_far: Iterable[Case], code: int) -> list[Case]:
-    """With an error for what no case tells: an interruption, a bug, an exception on its way."""
+    """Return the test cases, plus an error case for an interruption, bug or early exit."""
     found = list(so_far)
     if interruption.came or isinstance(sys.exception(), KeyboardInterrupt):
-        said = interruption.name
+        message = interruption.name
     elif code == BUG:
-        said = _BUG
+        message = _BUG
     elif sys.exception() or (code and all(each.status in ("passed", "warning") for each in found)):
-        said = "did not run to its end: see the log"
+        message = "did not run to its end: see the log"
     else:
         return found
-    return [*found, cases.plain("", "modelcheck", None, "error", said)]
+    return [*found, cases.plain("", "modelcheck", None, "error", message)]
 
 
 def written(format: str, found: list[Case]) -> str:
-    """As "junit", "sarif", "markdown", "summary" (of a step) or "github" (annotations)."""
+    """Render test cases as "junit", "sarif", "markdown", "summary" or "github" (annotations)."""
     root = Path(os.environ.get("GITHUB_WORKSPACE", "")).resolve()
     match format:
         case "junit":

@@ -1,4 +1,7 @@
-"""What the command line says about every check. Apart from `options`, which `--help` loads."""
+"""The parsed command-line options that apply to every check.
+
+This is separate from `options.py`, which `--help` loads and which must import quickly.
+"""
 
 from __future__ import annotations
 
@@ -20,14 +23,14 @@ Vacuity: TypeAlias = Literal["error", "warn", "off"]
 
 @frozen
 class Options:
-    """What the command line says about every check.
+    """The parsed command-line options that apply to every check of a command.
 
     search    the options of every search
     settings  replaced parameters and sorts, as written: ("Node", "3")
-    faults    replaced fault budgets, as written, None if the file's stand
+    faults    replaced fault budgets, as written, None to keep the file's
     vacuity   what to do about what never came up in the checks that ran; None: warn, if these are
               all checks of the file as it is written
-    shown     terms that traces show beside the state
+    shown     expressions that traces show beside the state
     grow      seconds for larger instances of each check that holds
     """
 
@@ -48,12 +51,12 @@ class Options:
 
     @property
     def as_written(self) -> bool:
-        """Whether checks run with the settings and faults that the file gives them."""
+        """True if the command line overrides no setting and no fault budget."""
         return not self.settings and self.faults is None
 
     @property
     def allows_workers(self) -> bool:
-        """Whether this process can fork, and nothing is asked that workers would disturb."""
+        """True if worker processes can be forked, and no option rules them out."""
         limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
         limited = limited or bool(self.search.checkpoint or self.search.cluster)
         special = (
@@ -68,7 +71,7 @@ class Options:
 
     @property
     def words(self) -> list[str]:
-        """The settings and faults, as on a command line."""
+        """The overridden settings and fault budgets, as command-line arguments."""
         words = [word for each in self.settings for word in option_words(*each)]
         return words if self.faults is None else [*words, "--faults", self.faults]
 
@@ -77,7 +80,7 @@ class Options:
         return evolve(self, search=evolve(self.search, **changes))
 
     def with_sizes(self, sizes: Mapping[str, int]) -> Options:
-        """For an instance with other numbers for some sorts, parameters and faults."""
+        """Return a copy that overrides the given sort sizes, parameters and fault budgets."""
         settings = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
         budgets = [f"{name}={size}" for name, size in sizes.items() if name not in settings]
         return evolve(
@@ -87,11 +90,11 @@ class Options:
         )
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
-        """The command that shows a trace again."""
+        """Return the shell command that shows a property's trace again with these options."""
         least = ["--trace", "least"] if self.search.least else []
         return command_line(["modelcheck", verb, path, check, name, *self.words, *least])
 
 
 def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:
-    """Remove from a command's arguments those that are fields of the class."""
+    """Pop and return the entries of `given` whose keys are fields of the attrs class `kind`."""
     return {name: given.pop(name) for name in fields_dict(kind) if name in given}

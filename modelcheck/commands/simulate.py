@@ -1,4 +1,4 @@
-"""One call of `simulate`: a check's random runs are walked, and what they show is shown."""
+"""The `simulate` command, which runs random simulations of a check and prints the result."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from modelcheck.text import command_line
 
 
 def simulate(options: Options, out: Console, file: api.File, name: str, **given: Any) -> None:
-    """Simulate a check and show what came. After an interruption: raises KeyboardInterrupt.
+    """Simulate a check and print the result. Raises KeyboardInterrupt after an interruption.
 
     given  runs, seed and steps
     """
@@ -53,7 +53,7 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
 
 
 def _command(options: Options, path: str, result: SimulationResult, name: str) -> str:
-    """The command that meets a violation again."""
+    """Return the shell command that reproduces a violation found by simulation."""
     met = result.origin(name)
     if met is None:
         return ""
@@ -64,4 +64,7 @@ def _command(options: Options, path: str, result: SimulationResult, name: str) -
         words += ["--seed", str(result.seed)]
     if result.most_steps != STEPS:
         words += ["--steps", str(result.most_steps)]
-    return command_line([*words, *options.words, *["--keep-going"] * options.search.keep_going])
+    words += options.words
+    if options.search.keep_going:
+        words.append("--keep-going")
+    return command_line(words)

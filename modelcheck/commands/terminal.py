@@ -1,4 +1,4 @@
-"""Where the tool meets the terminal: printing, progress, exit codes."""
+"""Terminal input and output for the commands: printing, progress bars and exit codes."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ REFUSED = 2
 NOT_DECIDED = 3
 BUG = 70
 CLOSED = 141
-"""As a shell reports a program that wrote into a closed pipe."""
+"""The exit code for a closed output pipe, which is what a shell reports for SIGPIPE."""
 
 _QUIET_SECONDS = 1.0
-"""For so long a search tells nothing of itself: most are over by then."""
+"""The delay before progress is shown. Most searches finish sooner."""
 
 NARROWEST = 40
-"""Columns to which a report is laid out at least."""
+"""The minimum width of a report, in columns."""
 
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 """All control characters but the tab and the line feed."""
@@ -42,20 +42,20 @@ _BY_WEIGHT = (AS_EXPECTED, NOT_DECIDED, NOT_AS_EXPECTED, REFUSED, BUG)
 
 
 def worst(codes: Iterable[int]) -> int:
-    """The exit code of several results: a bug, a refusal, a surprise, an open end, success."""
+    """Return the most severe exit code: bug, invalid input, unexpected, undecided, success."""
     return max(codes, key=_BY_WEIGHT.index, default=AS_EXPECTED)
 
 
 class OutputClosed(Exception):
-    """Nobody reads our output any more: `| head`."""
+    """Raised when the reader of standard output has closed the pipe, as `| head` does."""
 
 
 class OutputLost(Exception):
-    """The output cannot be written: the disk is full."""
+    """Raised when standard output cannot be written, for example because the disk is full."""
 
 
 def ensure_streams() -> None:
-    """A program started without standard streams has them all the same."""
+    """Replace each missing standard stream with the null device."""
     for name, mode in (("stdin", "r"), ("stdout", "w"), ("stderr", "w")):
         if getattr(sys, name) is None:
             setattr(sys, name, open(os.devnull, mode, encoding="utf-8"))  # noqa: SIM115
@@ -111,7 +111,7 @@ def give_up_output() -> None:
 
 
 def terminal_width() -> int:
-    """Columns of the terminal, or what COLUMNS says; 100 if the output is no terminal."""
+    """Return the terminal's width in columns, or COLUMNS if set; 100 without a terminal."""
     from shutil import get_terminal_size
 
     from modelcheck.text import WIDTH
@@ -120,20 +120,22 @@ def terminal_width() -> int:
 
 
 def line_width() -> int | None:
-    """Where a terminal breaks a line; None elsewhere: what a program reads is not broken."""
+    """Return the width at which to wrap lines; None if standard output is not a terminal."""
     return terminal_width() if sys.stdout.isatty() else None
 
 
 @contextmanager
 def progress(label: str) -> Iterator[Progress]:
-    """A callback that tells on the standard error what is violated, while a search goes on; on a
-    terminal also the counts so far. It ends the search when the process is interrupted.
+    """Provide a search progress callback that reports on standard error.
+
+    The callback prints violations as they are found, and on a terminal also a progress line. It
+    ends the search when the process is interrupted.
     """
-    told: set[str] = set()
+    reported: set[str] = set()
     if not sys.stderr.isatty():
 
         def listen(so_far: Snapshot) -> bool:
-            for line in _news(label, so_far, told):
+            for line in _news(label, so_far, reported):
                 complain(line)
             return interruption.came
 
@@ -146,7 +148,7 @@ def progress(label: str) -> Iterator[Progress]:
     with tqdm(bar_format="{desc} [{elapsed}{postfix}]", **how) as bar:
 
         def advance(so_far: Snapshot) -> bool:
-            for line in _news(label, so_far, told):
+            for line in _news(label, so_far, reported):
                 bar.write(line, file=sys.stderr)
             bar.set_postfix(_counts(so_far), refresh=False)
             bar.set_description_str(f"{label}: {_rounded(so_far.distinct)} states", refresh=False)
@@ -159,7 +161,7 @@ def progress(label: str) -> Iterator[Progress]:
 
 @contextmanager
 def _logging_to(show: Callable[[str], None], label: str) -> Iterator[None]:
-    """Show at once what a search logs: of its checkpoint, and of machines that come and go."""
+    """Pass the search's log messages, about checkpoints and cluster machines, to `show`."""
     import logging
 
     class Shown(logging.Handler):
@@ -178,20 +180,20 @@ def _logging_to(show: Callable[[str], None], label: str) -> Iterator[None]:
         logger.setLevel(level)
 
 
-def _news(label: str, so_far: Snapshot, told: set[str]) -> Iterator[str]:
-    """A line for each violation that was not told; nothing while a search may soon be over."""
+def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
+    """Yield a line for each violation that is not yet in `reported`, after the initial delay."""
     if so_far.seconds < _QUIET_SECONDS:
         return
     from modelcheck.report.words import finding
 
     for found in so_far.violated:
-        if found.name not in told:
-            told.add(found.name)
+        if found.name not in reported:
+            reported.add(found.name)
             yield f"violated    {label}  {finding(found)}; the search goes on"
 
 
 def _counts(so_far: Snapshot) -> dict[str, str]:
-    """What stands behind the number of states on the progress line."""
+    """Return the fields that follow the state count on the progress line."""
     shown = {"depth": str(so_far.depth)}
     if so_far.violated:
         shown["violated"] = ", ".join(found.name for found in so_far.violated)
@@ -210,14 +212,14 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
 
 
 def _expected(so_far: Snapshot, guess: Estimate) -> str:
-    """Time, memory and states of the whole search."""
+    """Format the estimated time, memory and state count of the whole search."""
     seconds, memory = so_far.seconds * guess.factor, size_text(round(so_far.bytes * guess.factor))
     whole = f"{seconds:,.0f} s, {memory}, {_rounded(guess.states(so_far.distinct))} states"
     return f"{whole} or far more" if guess.early else f"about {whole}"
 
 
 def _rounded(count: int) -> str:
-    """`7,312`, `4.5M`, `8.1e38`; it may be too large for a float."""
+    """Format a count as `7,312`, `4.5M` or `8.1e38`, even if it is too large for a float."""
     if count < 10**9:
         return f"{count:,}" if count < 10**6 else f"{count / 1e6:.1f}M"
     digits = str(count)
@@ -226,7 +228,7 @@ def _rounded(count: int) -> str:
 
 @contextmanager
 def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]]:
-    """As `progress`, for random runs: how many, and their steps.
+    """Provide a progress callback for a simulation, which shows its runs and steps.
 
     The callback raises KeyboardInterrupt when the process is interrupted.
     """
@@ -247,7 +249,7 @@ def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]
 
 @contextmanager
 def asking(label: str) -> Iterator[Callable[[str], None]]:
-    """As `progress`, for the solver: what is being done, in a few words; "" clears the line.
+    """Provide a progress callback for the solver, which shows a status text; "" clears it.
 
     The callback raises KeyboardInterrupt when the process is interrupted.
     """
@@ -271,7 +273,7 @@ def asking(label: str) -> Iterator[Callable[[str], None]]:
 
 
 def size_text(size: int) -> str:
-    """Bytes for people: "7.3 GiB"."""
+    """Format a number of bytes with a binary unit, such as "7.3 GiB"."""
     for unit, exponent in (("GiB", 30), ("MiB", 20), ("KiB", 10)):
         if size >= 1 << exponent:
             return f"{size / (1 << exponent):.1f} {unit}"
@@ -280,7 +282,7 @@ def size_text(size: int) -> str:
 
 @contextmanager
 def timed(what: str) -> Iterator[None]:
-    """Says on the standard error, if that is a terminal, how long it took."""
+    """Print the duration of the `with` block on standard error, if that is a terminal."""
     from modelcheck.text import visible
 
     started = time.monotonic()
@@ -290,7 +292,7 @@ def timed(what: str) -> Iterator[None]:
 
 
 def complain(text: str) -> None:
-    """A line on the standard error, lost if nobody listens."""
+    """Print a line on standard error, ignoring write errors."""
     with contextlib.suppress(OSError, ValueError):
         print(_without_controls(text), file=_stderr(), flush=True)
 
@@ -303,7 +305,7 @@ def _stderr() -> IO[Any]:
 
 
 def report_bug(stage: str, error: BaseException) -> int:
-    """Say that something of ours broke; the exit code."""
+    """Print an internal error with a request to report it, and return the exit code for bugs."""
     from modelcheck.text import visible
 
     complain(f"this is a bug in modelcheck, not in the specification: {_short(error)}")

@@ -1,4 +1,4 @@
-"""One call of `tour`: claims about mechanisms, each with the command that bears it out.
+"""The `tour` command: a guided tour of protocol mechanisms, each shown by running a command.
 
 The text is docs/tour.toml, from which docs/tour.md and docs/tour.zh.md are written too.
 """
@@ -19,13 +19,14 @@ from modelcheck.text import wrap_prose
 
 @frozen
 class Station:
-    """
-    number     `6.2`
-    first_try  what most people would try
-    run        the command that shows what comes of it, without `modelcheck`
-    story      what that command shows
+    """One step of the guided tour: a claim, and the commands that demonstrate it.
+
+    number     the chapter and step, such as `6.2`
+    first_try  the design that most people would try first
+    run        the command that shows the result of that design, without `modelcheck`
+    story      an explanation of that command's output
     change     one thing to change, and the question that this raises
-    then       the command that answers it
+    then       the command that answers the question
     """
 
     number: str
@@ -40,8 +41,9 @@ class Station:
 
 @frozen
 class Chapter:
-    """
-    part  the heading of the part that it begins, "" if it begins none
+    """One chapter of the guided tour, with its steps.
+
+    part  the heading of the part of the tour that this chapter begins, or ""
     """
 
     number: str
@@ -52,9 +54,9 @@ class Chapter:
 
 @frozen
 class Tour:
-    """The tour in one language.
+    """The chapters of the guided tour in one language.
 
-    phrases  what stands between the stations' own words
+    phrases  the fixed texts that are printed around the steps
     """
 
     phrases: dict[str, str]
@@ -62,7 +64,7 @@ class Tour:
 
     @classmethod
     def read(cls, language: str) -> Tour:
-        """In `en` or `zh`."""
+        """Load the tour from docs/tour.toml in the language `en` or `zh`."""
         source = _in(language, tomllib.loads(shipped.document("tour.toml").read_text("utf-8")))
         chapters = []
         for number, chapter in enumerate(source["chapter"], start=1):
@@ -72,7 +74,7 @@ class Tour:
         return cls(source["phrases"], tuple(chapters))
 
     def contents(self) -> str:
-        """A line for each chapter."""
+        """Return the tour's table of contents, with a line for each chapter."""
         lines = wrap_prose(self.phrases["about"], terminal_width())
         for each in self.chapters:
             lines += ["", each.part] if each.part else []
@@ -80,11 +82,11 @@ class Tour:
         return "\n".join([*lines, "", *wrap_prose(self.phrases["begin"], terminal_width())])
 
     def stations(self, number: str) -> list[Station]:
-        """Those of the chapter with this number, or the one that has it."""
+        """Return the steps of a chapter (`6`), or the single step with this number (`6.2`)."""
         return [s for c in self.chapters for s in c.stations if number in (c.number, s.number)]
 
     def visit(self, stations: Sequence[Station], run: Callable[[list[str]], int]) -> int:
-        """Show the stations; the worst exit code of their commands.
+        """Print the tour's steps and run their commands; return the most severe exit code.
 
         run  carries out a command, given as words, and returns its exit code
         """

@@ -1,4 +1,4 @@
-"""One call of `trace`: a check is run, and its trace shown as text, as a picture, or as a page."""
+"""The `trace` command, which runs a check and shows a trace as text, a picture or a page."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from modelcheck.text import visible
 
 @define
 class Tracing:
-    """Shows traces.
+    """The `trace` command: runs a check and prints or writes its traces.
 
     full        whole states, and every step of a long picture
     only        the lanes and variables to be shown; all if there are none
@@ -45,7 +45,7 @@ class Tracing:
     theme: Theme = "auto"
 
     def trace(self, file: api.File, name: str, wanted: Sequence[str]) -> None:
-        """Show the wanted properties as soon as all are violated, else the first trace there is."""
+        """Run a check and show the traces of the `wanted` properties, or else the most relevant."""
         outcome = Checking(self.options, self.out).run(file, name, until=wanted)
         if outcome is None:
             return

@@ -44,11 +44,11 @@ _BY_CODE = {
 }
 
 _Results: TypeAlias = dict[tuple[str, str], str]
-"""By path and check."""
+"""The result text of each check, by file path and check name."""
 
 
 def watch_files(options: Options, out: Console, selection: Selection) -> None:
-    """Check again and again. Raises KeyboardInterrupt; returns only if the call names no file."""
+    """Run the checks after every save, until KeyboardInterrupt; return if the file is missing."""
     first = selection.arguments[0]
     with out.guarded(f"finding {first}"):
         shipped.find(first)
@@ -91,7 +91,7 @@ def _round(options: Options, out: Console, selection: Selection, known: _Results
 
 @define
 class _Files:
-    """What the arguments name, and what that imports. A directory may get new files."""
+    """Watches the files that the arguments name, their imports, and new files in directories."""
 
     arguments: Sequence[str]
     _checked: str | None = None
@@ -99,14 +99,17 @@ class _Files:
     _next_look: float = 0.0
 
     def were_saved(self) -> bool:
-        """Since the last `wait_for_save`. Looking takes at most a tenth of the time."""
+        """Return true if a file has changed since the last `wait_for_save`.
+
+        Polling is throttled to a tenth of the elapsed time.
+        """
         if not self._saved and (began := time.monotonic()) >= self._next_look:
             self._saved = self._stamp() != self._checked
             self._next_look = began + 10 * (time.monotonic() - began)
         return self._saved
 
     def wait_for_save(self) -> None:
-        """And for its end: an editor may empty a file before it writes."""
+        """Wait until a file is saved and the write is complete; an editor may truncate it first."""
         while not self.were_saved():
             _pause()
         while (stamp := self._stamp()) != self._checked:

@@ -1,4 +1,4 @@
-"""One call of `why-not`: what disables an action in a state, and where it can be taken."""
+"""The `why-not` command, which explains why an action is disabled and where it is enabled."""
 
 from __future__ import annotations
 
@@ -49,15 +49,15 @@ from modelcheck.source import Span
 from modelcheck.text import plural
 
 _MOST_COUNTED = 20_000
-"""States that are gone through where an action is never enabled."""
+"""The most states to examine for the reasons why an action is never enabled."""
 
 _MOST_FROM_STATE = 20_000
-"""States that are visited on the way from the state that was asked about."""
+"""The most states to visit when searching onwards from the queried state."""
 
 
 @frozen
 class _Place:
-    """The state that is asked about.
+    """The state in which `why-not` examines the action.
 
     text   where it is: "in the initial state"
     trace  of which property's trace it is a state, None for an initial state by itself
@@ -73,13 +73,13 @@ class _Place:
 
 @define
 class WhyNot:
-    """Loads a file, answers the question, and shows."""
+    """The `why-not` command: explains why an action is disabled in a state."""
 
     options: Options
     out: Console
 
-    def ask(self, file: api.File, name: str, question: WhyNotQuery) -> None:
-        """Answer for one check of the file."""
+    def ask(self, file: api.File, name: str, query: WhyNotQuery) -> None:
+        """Answer a `why-not` query for the check `name`, and print the answer."""
         with self.out.guarded(f"why-not of {name} of {file.path}"):
             self.out.start_item()
             check = file.instance(name, self.options.settings, self.options.faults)
@@ -91,42 +91,44 @@ class WhyNot:
                     self.out.say("not decided: the capacities are not known; write the bounds")
                     return
                 check = whole.check
-            action = action_named(check, question.action)
-            wanted = wanted_arguments(action, question.arguments)
-            if (place := self._place(file, check, question)) is not None:
+            action = action_named(check, query.action)
+            wanted = wanted_arguments(action, query.arguments)
+            if (place := self._place(file, check, query)) is not None:
                 self._answer(check, action, wanted, place)
 
     # --- where ---
 
-    def _place(self, file: api.File, check: Check, question: WhyNotQuery) -> _Place | None:
+    def _place(self, file: api.File, check: Check, query: WhyNotQuery) -> _Place | None:
         """The state that is asked about; None if a limit came first, which has been reported."""
-        if question.at is None and question.trace is None:
+        if query.at is None and query.trace is None:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
                 api.check(check, self.options.limits)  # raises if `init` is false everywhere
                 raise SpecError([no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
-            said = "in the first of the initial states" if more else "in the initial state"
-            return _Place(first, said, True)
+            heading = "in the first of the initial states" if more else "in the initial state"
+            return _Place(first, heading, True)
         # Not `run`: whether the check comes out as expected is not what is asked.
         outcome = search(self.options, check, check.name)
         if interruption.came:
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             interruption.leave()
-        if outcome.limits and not has_trace(outcome, question.trace):
+        if outcome.limits and not has_trace(outcome, query.trace):
             self.out.codes.append(NOT_DECIDED)
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             self.out.say("not decided: a limit stopped the search before it had the trace")
             return None
-        found = traced_result(outcome, question.trace)
+        found = traced_result(outcome, query.trace)
         assert found.trace is not None
         last = len(found.trace.states) - 1
-        at = last if question.at is None else question.at
+        at = last if query.at is None else query.at
         if at > last:
             raise SpecError([no_such_step(found, at, last)])
-        said = f"after step {at} of the trace of `{found.name}`" if at else "in the initial state"
-        return _Place(found.trace.states[at], said, at == 0, found.name, at)
+        heading = (
+            f"after step {at} of the trace of `{found.name}`" if at else "in the initial state"
+        )
+        return _Place(found.trace.states[at], heading, at == 0, found.name, at)
 
     # --- the answer ---
 
@@ -182,7 +184,7 @@ class WhyNot:
             if after is not None:
                 self._record("from_there", json_output.run_of(check.model, after))
                 steps = plural(len(after.steps) - 1, "step")
-                self._show_way(check, after, f"after {steps} from there", "there")
+                self._show_path(check, after, f"after {steps} from there", "there")
             elif sure:
                 self.out.say_apart("from there on it can never be taken")
             else:
@@ -192,13 +194,13 @@ class WhyNot:
         self._record("from_start", json_output.run_of(*shown))
         count = len(found.trace.steps) - 1
         where = f"after {plural(count, 'step')} from the start" if count else "at the start"
-        self._show_way(check, found.trace, where, "init")
+        self._show_path(check, found.trace, where, "init")
 
     def _record(self, key: str, value: Any) -> None:
         assert self.out.answer["why_not"] is not None
         self.out.answer["why_not"][key] = value
 
-    def _show_way(self, check: Check, trace: Trace, where: str, start: str) -> None:
+    def _show_path(self, check: Check, trace: Trace, where: str, start: str) -> None:
         self.out.say_apart(f"{step_name(trace.steps[-1])} can be taken {where}:")
         self.out.say_apart(table(check.model, trace, width=terminal_width(), start=start))
 
@@ -207,9 +209,9 @@ class WhyNot:
     ) -> None:
         if found.why_open is not None:
             self.out.codes.append(NOT_DECIDED)
-            said = f"{name} is taken in no state visited: {reason_text(found.why_open)}"
+            heading = f"{name} is taken in no state visited: {reason_text(found.why_open)}"
         else:
-            said = f"{name} can be taken in no reachable state"
+            heading = f"{name} can be taken in no reachable state"
         states, everything = found.states(_MOST_COUNTED)
         counted: Counter[str] = Counter()
         first: dict[str, Span | None] = {}
@@ -230,7 +232,7 @@ class WhyNot:
         self._record("undecided", reason_text(found.why_open) or None)
         stops = [{"reason": text, "states": count} for text, count in ordered]
         self._record("never", {"complete": complete, "states": len(states), "stops": stops})
-        self.out.say_apart("\n".join([said, *shares(ordered, len(states), everything=complete)]))
+        self.out.say_apart("\n".join([heading, *shares(ordered, len(states), everything=complete)]))
 
 
 def _start(span: Span | None) -> int:
@@ -246,7 +248,7 @@ def _stops(
 
 
 def _shown(action: Action, wanted: Wanted) -> str:
-    """`accept(Write(n1, 1, 1))`, `send(n1, _)`, or only the name."""
+    """Format an action with the wanted arguments: `send(n1, _)`, or only its name."""
     if all(value is None for value in wanted):
         return action.name
     pairs = zip(action.binders, wanted, strict=True)
@@ -255,7 +257,7 @@ def _shown(action: Action, wanted: Wanted) -> str:
 
 
 def _not_offered(action: Action, wanted: Wanted) -> str:
-    """That the wanted values are not among those that may be chosen."""
+    """Return the message that the wanted arguments are not in the parameters' domains."""
     named = [
         f"`{binder.name}` = {show(binder.type, value)}"
         for binder, value in zip(action.binders, wanted, strict=True)

@@ -1,4 +1,4 @@
-"""Worker processes, which check the last files of a call while it is busy with the first.
+"""Worker processes that check the last files of a command while it checks the first ones.
 
 Most checks spend their time in Python and LLVM, where threads do not help. A worker records what
 it would print. It has little time and memory: a file that needs more is left to the main process,
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from modelcheck.report.ci.cases import Case
 
 Files: TypeAlias = Sequence[tuple[api.File, Sequence[str]]]
-"""Each with the names of the checks that are asked for."""
+"""Loaded files, each with the names of its selected checks."""
 
 _SECONDS_A_CHECK = 20
 _BYTES_A_WORKER = 1 << 28
@@ -46,7 +46,7 @@ _SHARE_OF_MEMORY = 0.1
 
 
 def check_files(options: Options, out: Console, files: Files) -> bool:
-    """Check the files, and show them in their order; False if there can be no workers.
+    """Check files in parallel and print the results in order; false if workers cannot be used.
 
     The process must have no other threads.
     """
@@ -86,7 +86,7 @@ def check_files(options: Options, out: Console, files: Files) -> bool:
 
 
 def _claim(result: Path) -> bool:
-    """Whether this process is the first that wants the file."""
+    """Claim a file for this process; return false if another process has claimed it."""
     try:
         result.with_suffix(".claim").touch(exist_ok=False)
     except FileExistsError:
@@ -95,31 +95,36 @@ def _claim(result: Path) -> bool:
 
 
 class _TooLarge(BaseException):
-    """A limit was reached. It passes `Console.guarded`."""
+    """Raised in a worker at a limit. A BaseException, so `Console.guarded` does not catch it."""
 
 
 @define
 class _Recorder(Console):
-    """Keeps the calls that print."""
+    """A worker's console, which records output calls for the main process to replay."""
 
     calls: list[tuple[str, Any, dict[str, Any]]] = Factory(list)
 
     def count(self, outcome: Outcome) -> None:
+        """Record an outcome's exit code; raise _TooLarge if it is undecided or hit a limit."""
         out_of_resources = outcome.stop_reasons & {StopReason.SECONDS, StopReason.MEMORY}
         if outcome.as_expected is None or out_of_resources:
             raise _TooLarge
         super().count(outcome)
 
     def record(self, case: Case) -> None:
+        """Save a CI test case for the main process."""
         self.calls.append(("record", case, {}))
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
+        """Save a text for the main process to print."""
         self.calls.append(("say", text, {"blank_after": blank_after}))
 
     def say_apart(self, text: str) -> None:
+        """Save a text for the main process to print between empty lines."""
         self.calls.append(("say_apart", text, {}))
 
     def report(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+        """Save diagnostics for the main process to report."""
         self.calls.append(("report", list(diagnostics), {"code": code}))
 
 
@@ -141,7 +146,7 @@ def _work(options: Options, out: Console, files: Files, results: Sequence[Path])
 
 
 def _recorded(recorder: _Recorder, path: str) -> bytes:
-    """Nothing if something went wrong that is told on the standard error."""
+    """Serialise a worker's output; empty if an error went to standard error instead."""
     outcomes = recorder.outcomes[path]
     if {NOT_DECIDED, BUG} & set(recorder.codes):
         return b""
@@ -150,7 +155,7 @@ def _recorded(recorder: _Recorder, path: str) -> bytes:
 
 
 def _replay(result: Path, out: Console) -> bool:
-    """Show what a worker has recorded; False if there is nothing."""
+    """Print the output that a worker has recorded; return false if there is none."""
     if not (result.exists() and (recorded := result.read_bytes())):
         return False
     path, codes, calls, as_json = pickle.loads(recorded)

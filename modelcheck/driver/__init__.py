@@ -1,1 +1,1 @@
-"""Whatever needs more than one engine."""
+"""Orchestrates the engines: searches, proofs, and analyses that combine several of them."""

@@ -1,8 +1,7 @@
-"""Bounded model checking: the referee replays every run that the solver finds.
+"""Bounded model checking, with every run that the solver finds replayed by the reference engine.
 
-The solver names states. Here every run is taken again, step by step, by the
-meaning itself: that gives the steps their names, and a mistake in the formulas
-cannot become a verdict.
+The solver returns only states. Replaying them recovers the actions of the steps, and ensures that a
+mistake in the formulas cannot become a verdict.
 """
 
 from __future__ import annotations
@@ -35,10 +34,10 @@ from modelcheck.solver.queries import Settings
 
 
 class NotARun(Exception):
-    """The solver's run is none of the model's, or leads to something else: a bug of ours.
+    """Raised when a run from the solver fails to replay, which is a bug in modelcheck.
 
-    name    what it was to show
-    reason  a clause
+    name    the property that the run was to violate or satisfy
+    reason  the end of the error message
     """
 
     def __init__(self, name: str, states: tuple[State, ...], reason: str) -> None:
@@ -53,13 +52,13 @@ def check(
     progress: Callable[[int, int], None] | None = None,
     seconds: float | None = None,
 ) -> Outcome:
-    """What runs of up to `most` steps show: never that something holds.
+    """Run bounded model checking to depth `most`, and return an outcome that is never complete.
 
-    Where the encoding has no formula for the model, that is why nothing is decided. Raises NotARun
-    where the formulas are wrong.
+    If the model cannot be encoded, everything is undecided for that reason. Raises NotARun if the
+    formulas are wrong.
 
-    progress  called with the steps that are done, of how many
-    seconds   for all of it; `settings` has those for one question
+    progress  called with the current depth and the maximum depth
+    seconds   the limit for the whole search; `settings` has the limit for one query
     """
     settings = settings or Settings()
     try:
@@ -72,22 +71,22 @@ def check(
 
 
 def outcome(check: Check, found: Bounded, nothing: Reason = Undecided.NO_TIME) -> Outcome:
-    """The outcome of a bounded search, with traces. Raises NotARun.
+    """Convert the solver's results into an outcome with replayed traces. Raises NotARun.
 
-    nothing  why not even initial states were asked for, if so
+    nothing  the reason to give if not even the initial states were queried
     """
-    told = retraced(check.model, found.met)
-    said = tuple(
-        told.get(name)
+    replayed = retraced(check.model, found.met)
+    results = tuple(
+        replayed.get(name)
         or PropertyResult(name, kind, Verdict.UNDECIDED, reason=_open(name, kind, found) or nothing)
-        for name, kind in _asked(check)
+        for name, kind in _result_kinds(check)
     )
     stats = Stats(0, 0, 0, (), found.seconds)
-    return conclude(check, said, stats, complete=False, limits=found.limits, outside=0)
+    return conclude(check, results, stats, complete=False, limits=found.limits, outside=0)
 
 
-def _asked(check: Check) -> list[tuple[str, PropertyKind]]:
-    """Name and kind of what an outcome has a finding for, in order."""
+def _result_kinds(check: Check) -> list[tuple[str, PropertyKind]]:
+    """Return the name and kind of each result that the check's outcome has, in order."""
     names: list[tuple[str, PropertyKind]] = [
         (each.name, KINDS[type(each)]) for each in check.model.properties
     ]
@@ -95,7 +94,7 @@ def _asked(check: Check) -> list[tuple[str, PropertyKind]]:
 
 
 def _open(name: str, kind: PropertyKind, found: Bounded) -> Reason | None:
-    """Why nothing is known of a property; None if nothing was asked."""
+    """Return the reason why a property is undecided; None if no query was made."""
     if kind in ("always possible", "liveness", "refines"):
         return Undecided.BEYOND_BOUNDED
     if name in found.unsolved:
@@ -104,26 +103,26 @@ def _open(name: str, kind: PropertyKind, found: Bounded) -> Reason | None:
 
 
 def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResult]:
-    """A finding, with its trace, for all that the runs lead to. Raises NotARun."""
+    """Replay the solver's runs, and return each result with its trace. Raises NotARun."""
     properties: list[Property] = [e for e in model.properties if isinstance(e, CHECKED_KINDS)]
     semantics = Semantics(evolve(model, properties=tuple(properties)))
     walk = _Walk(semantics, met)
     walk.run()
     found = find_all(Case(walk.seen, Undecided.ONLY_SOME_RUNS))
-    told = {each.name: evolve(each, coverage=()) for each in found if each.trace is not None}
+    replayed = {each.name: evolve(each, coverage=()) for each in found if each.trace is not None}
     for name, each in met.items():
-        steps = told[name].steps if name in told else None
+        steps = replayed[name].steps if name in replayed else None
         if steps != each.steps:
             came = "shows nothing" if steps is None else f"shows it after {steps} steps"
             raise NotARun(name, each.states, f"of {each.steps} steps {came}")
-    return {name: told[name] for name in met}
+    return {name: replayed[name] for name in met}
 
 
 @define(eq=False)
 class _Walk:
-    """The solver's runs, taken together, and what there is to be seen on them.
+    """Replays all of the solver's runs together, and checks the properties along them.
 
-    Runs are shortest, so a state has one place in all of them: the number of steps to it.
+    The runs are shortest, so a state has the same depth in every run that contains it.
     """
 
     semantics: Semantics
@@ -137,7 +136,7 @@ class _Walk:
         self.seen = Exploration(self.semantics, Graph(), safety, enabled=[0] * len(names))
 
     def run(self) -> None:
-        """Level by level."""
+        """Replay the runs breadth first, one depth at a time."""
         longest = max((len(each.states) for each in self.met.values()), default=0)
         for depth in range(longest):
             level: dict[State, str] = {}
@@ -150,7 +149,7 @@ class _Walk:
                 self._leave(state, depth)
 
     def _arrive(self, state: State, depth: int, name: str) -> None:
-        """Judge a state that a run has come to."""
+        """Check a state that a run has reached. Raises NotARun if no step leads there."""
         if depth == 0 and not self._begins(state, name):
             return
         number, graph = self._numbers.get(state), self.seen.graph
@@ -161,7 +160,7 @@ class _Walk:
         self.seen.safety.see_state(graph, number)
 
     def _begins(self, state: State, name: str) -> bool:
-        """Whether `init` has a value for a first state, which is then known."""
+        """Add an initial state to the graph; return false if `init` has a runtime error there."""
         if self.semantics.solved(state) not in self.semantics.combinations():
             raise NotARun(name, self.met[name].states, "does not begin as the variables do")
         try:
@@ -175,7 +174,7 @@ class _Walk:
         return True
 
     def _leave(self, state: State, depth: int) -> None:
-        """All steps from a state, judged."""
+        """Add all steps from a state to the graph, and check them."""
         number, graph, safety = self._numbers.get(state), self.seen.graph, self.seen.safety
         if number is None or not graph.inside[number]:
             return

@@ -1,4 +1,4 @@
-"""Finds the bounds that a file leaves open: a search starts small, and is repeated with more.
+"""Infers the capacities that a file leaves open, by repeating a search with larger bounds.
 
 An outcome counts only if no value has exceeded an inferred bound, so it is that of the unbounded
 model.
@@ -34,7 +34,7 @@ Probe: TypeAlias = Callable[[Check, int | None], Outcome]
 
 
 def with_enough_capacity(check: Check, search: Search, probe: Probe | None = None) -> Outcome:
-    """The outcome of `search` with inferred bounds that are large enough.
+    """Run `search`, repeating it with larger inferred bounds until none is exceeded.
 
     probe  None for an engine that claims neither that something holds nor that a trace is shortest
 
@@ -49,7 +49,7 @@ def with_enough_capacity(check: Check, search: Search, probe: Probe | None = Non
 
 @define(eq=False)
 class _Sizing:
-    """The searches of one check.
+    """The state of the repeated searches that find large enough bounds for one check.
 
     sizes    the current size of each inferred bound
     real     the kinds of error that the protocol itself has; a search does not end at these
@@ -112,7 +112,7 @@ class _Sizing:
         return first
 
     def _probed(self, model: Model, outcome: Outcome) -> Outcome | PropertyResult:
-        """For an outcome that shows no overflow: a hidden one, or else what can be claimed."""
+        """Probe for a hidden overflow; return it, or else the outcome that can be claimed."""
         first = self._first_possible_overflow(outcome)
         if first == inf:
             return outcome
@@ -137,7 +137,7 @@ class _Sizing:
         return outcome if depth is None else self._doubted(outcome, depth + 1)
 
     def _doubted(self, outcome: Outcome, first: float) -> Outcome:
-        """The outcome without what is false if a run of `first` steps or more has overflowed."""
+        """Make undecided each verdict that an overflow after `first` or more steps could change."""
         reason: Reason = Undecided.CAPACITY_UNKNOWN
         if not self.real:
             reason = Stopped(outcome.limits) if outcome.limits else Undecided.CAPACITY_TOO_SMALL
@@ -159,7 +159,7 @@ class _Sizing:
         return evolve(outcome, as_expected=as_expected, unmet=unmet)
 
     def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
-        """The outcome as it is returned: the bounds of its model are no guess any more."""
+        """Return the final outcome, in which the model's bounds are no longer marked inferred."""
         model = evolve(outcome.check.model, inferred=())
         outcome = evolve(outcome, check=evolve(outcome.check, model=model))
         if self.growing is None:
@@ -184,14 +184,14 @@ def _too_small(error: PropertyResult, sizes: Mapping[Inferred, int]) -> list[Inf
 
 
 def _steps_claimed(found: PropertyResult) -> int:
-    """The length of the runs that a finding says something about, short of all runs."""
+    """Return the run length that a result depends on: its trace's length or its bound."""
     if isinstance(found.reason, NotWithinSteps):
         return found.reason.steps
     return found.steps or 0
 
 
 def _is_absent(error: PropertyResult, depth: int | None) -> bool:
-    """Whether a probe has shown that no run of up to `depth` steps (None: no run) has the error."""
+    """Return true if a probe rules out the error in runs of up to `depth` steps (None: all)."""
     if error.verdict is not Verdict.UNDECIDED or depth is None:
         return error.verdict is Verdict.HOLDS
     match error.reason:
@@ -204,7 +204,7 @@ def _is_absent(error: PropertyResult, depth: int | None) -> bool:
 
 
 def _stands(found: PropertyResult, first: float) -> bool:
-    """Whether the verdict is right even if runs of `first` steps or more are missing."""
+    """Return true if a verdict is valid even when runs of `first` or more steps are missing."""
     if isinstance(found.reason, NotWithinSteps):
         return found.reason.steps < first
     if found.verdict is Verdict.UNDECIDED:
@@ -235,7 +235,7 @@ def _by(error: PropertyResult) -> str:
 
 
 def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
-    """The next size. Raises SpecError if there is none."""
+    """Return the next larger size of an inferred bound. Raises SpecError if there is none."""
     if larger := each.after(size):
         return larger
     assert error.failure is not None

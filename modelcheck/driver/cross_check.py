@@ -1,7 +1,7 @@
-"""Search, bounded search and proofs, held against one another.
+"""Cross-checks an explicit search against bounded model checking and against proofs.
 
-They share the model and nothing of how they take it apart: where they disagree,
-one of them is wrong, and that is a bug of ours.
+The three share the model but not the code that evaluates it, so a disagreement is a bug in
+modelcheck.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from modelcheck.solver.queries import Settings
 
 MOST_STEPS = 6
 SECONDS = 10.0
-"""How far, and how long, the bounded search goes."""
+"""The default depth and time limit of the bounded search."""
 
 
 def cross_check(
@@ -33,9 +33,9 @@ def cross_check(
     most: int = MOST_STEPS,
     seconds: float | None = SECONDS,
 ) -> Agreement | Disagreement:
-    """Whether a search's outcome goes with a bounded search, and with what has been proved.
+    """Compare a search's outcome with bounded model checking and with proof results.
 
-    proved   what came of the file's proofs; those that are not about this check do not count
+    proved   the results of the file's proofs; those that do not cover this check are ignored
     most     steps that the bounded search looks ahead; where the search went less far, fewer
     seconds  for the bounded search
     """
@@ -54,7 +54,7 @@ def cross_check(
 
 
 def _is_instance(model: Model, proof: Proof) -> bool:
-    """Whether the model differs from the proof's only in what that generalises."""
+    """Return true if the model is one of the instances that the proof covers."""
     apart = {*proof.general, "faults"}
     own, others = (
         {name: value for name, value in each if name not in apart}
@@ -64,7 +64,7 @@ def _is_instance(model: Model, proof: Proof) -> bool:
 
 
 def _happens_no_more_often(model: Model, other: Model) -> bool:
-    """Whether every fault's budget is within the other model's."""
+    """Return true if every fault budget of `model` is within that of `other`."""
     most = {action.name: action.at_most for action in other.actions if action.fault}
     faults = [action for action in model.actions if action.fault]
     return all(each.name in most and _is_within(each.at_most, most[each.name]) for each in faults)
@@ -75,7 +75,7 @@ def _is_within(budget: int | None, other: int | None) -> bool:
 
 
 def _proved(proved: ProofResult) -> Iterator[str]:
-    """The names of what is proved for any size."""
+    """Yield the names of the goals and lemmas that a proof has established."""
     if proved.alive is None:
         return
     for each in proved.goal_results:
@@ -88,7 +88,7 @@ def _against_proof(outcome: Outcome, proved: ProofResult) -> Iterator[Disagreeme
         for each in outcome.found:
             if each.name == name and each.verdict in VIOLATED:
                 proof = f"the proof `{proved.proof.name}` proves it for any size"
-                yield Disagreement(name, _says(each), proof)
+                yield Disagreement(name, _verdict_text(each), proof)
 
 
 # --- bounded search ------------------------------------------------------------------
@@ -107,7 +107,7 @@ def _against_bounded(
     except bounding.NotARun as wrong:
         steps = found.met[wrong.name].steps
         other = f"the bounded search has a run of {_steps(steps)} that {wrong.reason}"
-        return Disagreement(wrong.name, _says_of(outcome, wrong.name), other)
+        return Disagreement(wrong.name, _verdict_text_of(outcome, wrong.name), other)
     for each in outcome.found:
         if each.name in bounded.checked_names(outcome.check.model):
             differ = _differ(outcome, each, found)
@@ -118,7 +118,10 @@ def _against_bounded(
 
 
 def _differ(outcome: Outcome, each: PropertyResult, found: Bounded) -> Disagreement | None:
-    """Whether the two come to it after different numbers of steps, as far as both have looked."""
+    """Return a disagreement if the two searches reach a result at different depths.
+
+    Only the depths that both have covered are compared.
+    """
     met = found.met.get(each.name)
     theirs, ours = each.steps, None if met is None else met.steps
     looked, seen = found.steps, _looked(outcome, each)
@@ -133,11 +136,13 @@ def _differ(outcome: Outcome, each: PropertyResult, found: Bounded) -> Disagreem
     if agree:
         return None
     says = f"comes to it after {_steps(ours)}" if ours is not None else "does not come to it"
-    return Disagreement(each.name, _says(each), f"the bounded search {says}, of {_steps(looked)}")
+    return Disagreement(
+        each.name, _verdict_text(each), f"the bounded search {says}, of {_steps(looked)}"
+    )
 
 
 def _looked(outcome: Outcome, each: PropertyResult) -> int:
-    """The number of steps up to which the search has met all that there is."""
+    """Return the depth up to which the explicit search was exhaustive for this result."""
     if outcome.complete:
         return 1 << 62
     # The last level was not expanded; where something stopped the search within a level, the one
@@ -149,19 +154,21 @@ def _looked(outcome: Outcome, each: PropertyResult) -> int:
 
 
 def _is_late(outcome: Outcome, each: PropertyResult) -> bool:
-    """Whether an error was met in judging what a bounded search does not judge."""
+    """Return true if a runtime error is in a property that bounded search does not check."""
     where = each.reason
     if not isinstance(where, Where) or where.part not in (Evaluated.PROPERTY, Evaluated.MAPPING):
         return False
     return where.name not in bounded.checked_names(outcome.check.model)
 
 
-def _says_of(outcome: Outcome, name: str) -> str:
-    return next((_says(each) for each in outcome.found if each.name == name), "is not judged")
+def _verdict_text_of(outcome: Outcome, name: str) -> str:
+    return next(
+        (_verdict_text(each) for each in outcome.found if each.name == name), "is not judged"
+    )
 
 
-def _says(each: PropertyResult) -> str:
-    """After "the search says that `Name`"."""
+def _verdict_text(each: PropertyResult) -> str:
+    """Describe a result in words that complete "the search says that `Name` ..."."""
     after = "" if each.steps is None else f" after {_steps(each.steps)}"
     if each.kind == "deadlock" or each.kind in ERROR_KINDS:
         return f"occurs{after}" if each.verdict in VIOLATED else "does not occur"

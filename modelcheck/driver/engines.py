@@ -1,4 +1,4 @@
-"""A search by either engine, with room enough, or its outcome from the cache of verdicts."""
+"""Runs a search with the chosen engine, with capacity inference and the verdict cache."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ def search(
 
     annotate  adds explanations to the outcome; they are left out if the time limit ends it
     """
-    told = None if progress is None else LatestProgress(progress)
+    on_progress = None if progress is None else LatestProgress(progress)
     deadline = Deadline(options.limits.seconds).interrupted_by(
-        lambda: told is not None and told(told.last)
+        lambda: on_progress is not None and on_progress(on_progress.last)
     )
 
     @functools.cache
@@ -38,31 +38,40 @@ def search(
         """The one deadline of all tries. It starts with the first, once the engine is imported."""
         return Deadline(options.limits.seconds)
 
-    def by_engine(sized: Check, options: SearchOptions, told: Progress | None) -> Outcome:
+    def by_engine(sized: Check, options: SearchOptions, on_progress: Progress | None) -> Outcome:
         if options.engine == "reference":
             from modelcheck.reference import engine as reference
 
             return reference.check(
-                sized, options.limits, options.keep_going, told, options.until, engine_deadline()
+                sized,
+                options.limits,
+                options.keep_going,
+                on_progress,
+                options.until,
+                engine_deadline(),
             )
         from modelcheck.driver.search import native
 
-        return native(sized, options, told, engine_deadline())
+        return native(sized, options, on_progress, engine_deadline())
 
     def look_up(
-        sized: Check, options: SearchOptions = options, told: Progress | None = told
+        sized: Check, options: SearchOptions = options, on_progress: Progress | None = on_progress
     ) -> Outcome:
         if options.cache is None:
-            return by_engine(sized, options, told)
+            return by_engine(sized, options, on_progress)
         from modelcheck.driver.verdict_cache import cached_search
 
         key = options.cache_key()
-        return cached_search(options.cache, sized, key, lambda: by_engine(sized, options, told))
+        return cached_search(
+            options.cache, sized, key, lambda: by_engine(sized, options, on_progress)
+        )
 
     def probe(sized: Check, depth: int | None) -> Outcome:
         limits = options.limits if depth is None else evolve(options.limits, depth=depth)
         # A probe reports errors under other kinds, so the user is not shown what it finds.
-        counts = None if told is None else lambda so_far: told(evolve(so_far, violated=()))
+        counts = (
+            None if on_progress is None else lambda so_far: on_progress(evolve(so_far, violated=()))
+        )
         return look_up(sized, evolve(options, limits=limits, keep_going=True, until=()), counts)
 
     try:
@@ -70,11 +79,13 @@ def search(
         with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
             outcome = with_enough_capacity(check, look_up, probe)
     except OutOfTime:
-        return broken_off(check, NOTHING if told is None else told.last, deadline.reason)
+        return broken_off(
+            check, NOTHING if on_progress is None else on_progress.last, deadline.reason
+        )
     except KeyboardInterrupt:
-        if told is None or not told(told.last):
+        if on_progress is None or not on_progress(on_progress.last):
             raise
-        return broken_off(check, told.last)
+        return broken_off(check, on_progress.last)
     with suppress(OutOfTime), stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
         outcome = annotate(outcome)
     return outcome

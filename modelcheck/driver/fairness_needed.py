@@ -1,8 +1,8 @@
-"""Which `fair` marks a verdict rests on: each is dropped alone, and the property decided anew.
+"""Finds the `fair` marks that a liveness verdict depends on, by dropping them one at a time.
 
-A strongly fair action is made weakly fair first: only where that is enough is the
-mark dropped altogether. A property that needs no mark by itself may still need one
-of several; it is decided without any.
+A strongly fair action is made weakly fair first, and its mark is dropped only if weak fairness is
+enough. A property that needs no single mark may still need one of several, so it is also checked
+without any fairness.
 """
 
 from __future__ import annotations
@@ -25,14 +25,14 @@ from modelcheck.results.expectations import matters
 from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
 
 Decide: TypeAlias = Callable[[Check], Outcome]
-"""What searches a check."""
+"""A function that searches a check and returns its outcome."""
 
 Others: TypeAlias = "dict[str, PropertyResult]"
-"""What became of each property under another fairness."""
+"""The result of each property, by name, under changed fairness assumptions."""
 
 
 def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
-    """The outcome with what each liveness property needs that counts, and holds.
+    """Add to an outcome the fairness marks that each satisfied liveness property needs.
 
     Cost: a search for each fair action of the file, two for one that is strongly fair, and
     one without any fairness.
@@ -40,12 +40,12 @@ def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
     held = [each for each in outcome.check.model.properties if _holds_by_fairness(each, outcome)]
     if not held:
         return evolve(outcome, needs=())
-    asking = _Asking(outcome.check, held, decide)
+    rechecker = _Rechecker(outcome.check, held, decide)
     fair = [each.action for each in promises(outcome.check.model)]
-    changes = [(action, *asking.without(action)) for action in fair]
+    changes = [(action, *rechecker.without(action)) for action in fair]
     marks = {each.name: _marks(each.name, changes) for each in held}
     unsure = any(not _needed(of) for of in marks.values())
-    without = asking.under(fair, weak=False) if unsure and fair else {}
+    without = rechecker.under(fair, weak=False) if unsure and fair else {}
     needs = (
         FairnessNeeded(
             each.name,
@@ -58,7 +58,7 @@ def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
 
 
 def _holds_by_fairness(each: Property, outcome: Outcome) -> bool:
-    """Whether it is a claim of liveness that counts, and holds."""
+    """Return true for a liveness property that holds and is relevant to the check."""
     match each:
         case Liveness():
             pass
@@ -84,14 +84,14 @@ def _needed(marks: Sequence[Mark]) -> bool:
     return any(mark.needed is not None for mark in marks)
 
 
-class _Asking:
-    """Decides the properties under other fairness."""
+class _Rechecker:
+    """Checks liveness properties again under weaker fairness assumptions."""
 
     def __init__(self, check: Check, held: Sequence[Property], decide: Decide) -> None:
         self.check, self.held, self.decide = check, tuple(held), decide
 
     def without(self, action: Action) -> tuple[Others | None, Others]:
-        """With weak fairness, None if the action has no more than that; and without any."""
+        """Return the results with the action weakly fair (None if it already is), and unfair."""
         assert action.fairness is not None
         weak = None
         if action.fairness.strong:
@@ -101,7 +101,7 @@ class _Asking:
         return weak, self.under([action], weak=False)
 
     def under(self, fair: Sequence[Action], *, weak: bool) -> Others:
-        """What becomes of the properties if these actions are only weakly fair, or not at all."""
+        """Check the properties with the given actions only weakly fair, or not fair at all."""
         model, names = self.check.model, {name for each in fair for name in each.fair_with}
         actions = tuple(
             evolve(each, fairness=evolve(each.fairness, strong=False) if weak else None)

@@ -22,14 +22,17 @@ LEAST_SECONDS_TO_TRY = 0.1
 def grow(
     first: Outcome, seconds: float, search: Callable[[dict[str, int], float], Outcome]
 ) -> LargerInstances:
-    """From an outcome that holds, for so many seconds.
+    """Search ever larger instances of a check that holds, for at most `seconds`.
 
-    search  from the sizes that differ, and the seconds that it may take. It may raise SpecError
+    search  called with the sizes that differ and a time limit; may raise SpecError
     """
     growth = first.check.growth()
-    given, deadline = growth.sizes, Deadline(seconds)
-    start, failed = tuple(given.values()), None
-    held, skipped = {start: first.stats.distinct}, list[tuple[Sizes, str | Outcome]]()
+    given = growth.sizes
+    deadline = Deadline(seconds)
+    start = tuple(given.values())
+    failed = None
+    held = {start: first.stats.distinct}
+    skipped: list[tuple[Sizes, str | Outcome]] = []
     waiting = [(sum(each), 0, each) for each in sorted(_neighbours(start, 1))]
     while waiting and failed is None:
         left = deadline.remaining()
@@ -65,7 +68,7 @@ def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:
 
 
 def lack_of_capacity(outcome: Outcome) -> str | None:
-    """A bound of the file that is too small, unless a trace shows something worse."""
+    """Return the message of a range or capacity error, if the outcome has no other violation."""
     shown = [each for each in outcome.found if each.verdict is Verdict.FAILS and each.trace]
     if any(each.kind not in ("range", "capacity", "always possible") for each in shown):
         return None

@@ -1,8 +1,7 @@
-"""The nearest reachable state in which an action can be taken.
+"""Finds the nearest reachable state in which an action is enabled.
 
-That some step of the action is taken is asked as a property of steps that any such step breaks:
-so the engine that searches for violations finds the shortest way, and takes budgets, `where` and
-guards as it always does.
+The search uses a step property that every step of the action violates. The ordinary engine then
+finds a shortest path, and handles budgets, `where` and guards as it always does.
 """
 
 from __future__ import annotations
@@ -34,11 +33,11 @@ _NAME = "taken"
 
 @frozen(eq=False)
 class Enabling:
-    """What a search for a step of an action has found.
+    """The result of searching for a state in which an action is enabled.
 
-    trace     a shortest run that ends with such a step; None if there is none
-    why_open  why there may be one all the same; None if every reachable state was visited
-    levels    the states visited, by depth
+    trace     a shortest run that ends with a step of the action; None if none was found
+    why_open  the reason why the search was incomplete; None if it visited every reachable state
+    levels    the visited states, by depth
     """
 
     trace: Trace | None
@@ -46,7 +45,7 @@ class Enabling:
     levels: Sequence[Iterator[State]]
 
     def states(self, most: int) -> tuple[list[State], bool]:
-        """Of the states visited the first levels, at most so many; and whether that is all."""
+        """Return the first visited states, up to `most`, and whether these are all."""
         found: list[State] = []
         for level in self.levels:
             states = list(islice(level, most - len(found) + 1))
@@ -64,12 +63,12 @@ def first_taken(
     threads: int = 1,
     progress: Progress | None = None,
 ) -> Enabling:
-    """The nearest step of the action. Raises SpecError."""
-    asked = _asked(check, action, wanted)
+    """Search for the shortest run that ends with a step of the action. Raises SpecError."""
+    step_check = _check_for_step(check, action, wanted)
     options = SearchOptions(limits=limits, threads=threads, symmetry=False)
     try:
         with refusing_uncompiled():
-            run = Run(asked, options, progress)
+            run = Run(step_check, options, progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
     (found,) = run.property_results()
@@ -80,8 +79,8 @@ def first_taken(
     return Enabling(None if found is None else found.trace, reason, levels)
 
 
-def _asked(check: Check, action: Action, wanted: Wanted) -> Check:
-    """The check that fails as soon as the step is taken."""
+def _check_for_step(check: Check, action: Action, wanted: Wanted) -> Check:
+    """Build a check that fails as soon as the action is taken with the wanted arguments."""
     names = tuple(f"argument {binder.name}" for binder in action.binders)
     given = [
         _is(name, binder.type, value)
@@ -105,9 +104,10 @@ def _is(name: str, type_: Type, value: Value) -> Term:
 def nearest_from(
     semantics: Semantics, state: State, action: Action, wanted: Wanted, most: int
 ) -> tuple[Trace | None, bool]:
-    """A shortest run from a state that ends with such a step, breadth first by the referee.
+    """Find a shortest run from `state` that ends with the action, using the reference engine.
 
-    And whether that is sure: without a run it is if there are no more than `most` states.
+    Returns the run or None, and whether the answer is certain. It is uncertain if the breadth-first
+    search gave up after `most` states.
     """
     came: dict[State, tuple[State, Step] | None] = {state: None}
     waiting = [state]
@@ -119,7 +119,7 @@ def nearest_from(
                 continue
             step = Step(each.action, each.arguments, each.process, each.result)
             if each.action.name == action.name and fits(each.arguments, wanted):
-                states, steps = _way(came, here)
+                states, steps = _path_to(came, here)
                 return Trace((*states, each.after), (*steps, step)), True
             if each.after not in came:
                 if len(came) >= most:
@@ -129,7 +129,7 @@ def nearest_from(
     return None, True
 
 
-def _way(
+def _path_to(
     came: dict[State, tuple[State, Step] | None], end: State
 ) -> tuple[list[State], list[Step]]:
     states, steps = [end], list[Step]()

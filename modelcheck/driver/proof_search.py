@@ -42,16 +42,16 @@ from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Settings
 
 FIRST = "the first state"
-"""The name of the claim that a state is reached."""
+"""The name of the `reachable` property that tests whether a given state is reachable."""
 
 LIMITS = Limits(states=500_000, seconds=10.0)
-"""Of a search in an instance. What it leaves open is told as such."""
+"""The limits for searching one instance. A search that reaches them is reported as incomplete."""
 
 _FEW = Limits(states=200, seconds=0.3)
-"""So far the referee gets while the model would be compiled."""
+"""Roughly what the reference engine can search in the time that compiling the model takes."""
 
 _COMPARED = Limits(states=5_000, seconds=3.0)
-"""Among these states the nearest is looked for."""
+"""The limits of the search for the reachable state that is most similar to a given one."""
 
 
 def with_searches(
@@ -61,7 +61,7 @@ def with_searches(
     settings: Settings,
     on_progress: Callable[[str], None],
 ) -> Iterator[GoalResult]:
-    """The conclusion after each search of one more instance, until a run breaks a goal.
+    """Search instances one by one, yielding the updated goal result, until a goal is violated.
 
     A goal that is false needs no other explanation; a lemma that is false explains the rest.
     An instance is passed over if a smaller one was too large, unless a check is as large.
@@ -151,20 +151,21 @@ def first_finding(outcome: Outcome, names: Sequence[str]) -> PropertyResult | No
 
 
 def _is_artificial(error: PropertyResult) -> bool:
-    """Whether the error may be due to a bound that only the finite instance has."""
+    """Return true if the error may be due to a bound that only the finite instance has."""
     return error.failure is None or error.failure.exceeds_inferred_bound
 
 
 def _is_exhaustive(outcome: Outcome) -> bool:
-    """Whether the search has seen every state, also beyond the bounds of the finite instance."""
+    """Return true if the search was complete and no artificial bound was exceeded."""
     errors = (outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED)
     return outcome.complete and not any(map(_is_artificial, errors))
 
 
 def searchable_liveness(instance: Proof, name: str) -> bool:
-    """Whether a search can check the liveness property.
+    """Return true if an explicit search can check the proof's liveness property `name`.
 
-    It chooses the values of a `forall` before it has a state, so they cannot come from an open set.
+    A search chooses the values of a `forall` before it has a state, so they cannot come from a set
+    that the proof leaves open.
     """
     claim = instance.model.property(name)
     assert isinstance(claim, Liveness)
@@ -174,7 +175,7 @@ def searchable_liveness(instance: Proof, name: str) -> bool:
 def as_counterexample(
     instance: tuple[tuple[str, str], ...], model: Model, found: PropertyResult
 ) -> Counterexample:
-    """A violation or runtime error that a search of the instance has found, with its run."""
+    """Convert a violation or runtime error found in an instance into a proof counterexample."""
     assert found.trace is not None
     if found.failure is not None:
         name = NO_RUNTIME_ERRORS.name
@@ -190,7 +191,7 @@ def as_counterexample(
 
 
 def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, Trace | None]:
-    """Whether a state of the instance is reachable, and by which run."""
+    """Search for a state in a finite instance; return its reachability and a run to it, if any."""
     model = with_capacities(instance, AMPLE).model
     claim = Reachable(FIRST, (_is_state(model, state),))
     check = _check(model, (claim,), [ExpectProperty(FIRST, "fails")])
@@ -206,7 +207,7 @@ def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, T
 
 
 def _check(model: Model, claims: tuple[Property, ...], expected: Iterable[Expectation]) -> Check:
-    """A check that ends when all that is expected was found. A proof says nothing of deadlock."""
+    """Build a check of the given properties that ignores deadlock, as proofs do."""
     model = evolve(model, properties=claims, history=None, stops=Truth(True))
     return Check("scope", model, tuple(expected))
 
@@ -245,7 +246,7 @@ def _within(limits: Limits, settings: Settings) -> Limits:
 
 
 def _is_state(model: Model, state: State) -> Term:
-    """What is true in this state only, budgets apart."""
+    """Build an expression that is true only in the given state, ignoring fault budgets."""
     parts = []
     for variable in model.variables:
         value: Any = state[variable.position]
@@ -257,9 +258,10 @@ def _is_state(model: Model, state: State) -> Term:
 
 
 def nearest(instance: Proof, state: State, settings: Settings) -> State | None:
-    """The reachable state that differs from this one in the fewest values; of many, the first ones.
+    """Return the reachable state that differs from `state` in the fewest values.
 
-    One with the same open sets and maps is preferred.
+    Only the first few thousand states are compared. A state with the same values for the proof's
+    open sets and maps is preferred.
     """
     model = evolve(instance.model, properties=(), history=None)
     run = explore(Semantics(model), _within(_COMPARED, settings), lambda _: False)
@@ -274,7 +276,7 @@ def nearest(instance: Proof, state: State, settings: Settings) -> State | None:
 
 
 def _distance(type_: Type, one: Any, other: Any) -> int:
-    """In how many entries and elements two values differ."""
+    """Return the number of entries and elements in which two values differ."""
     if one == other:
         return 0
     if isinstance(type_, Map):

@@ -1,4 +1,4 @@
-"""Carries out a proof: joins the solver's answers with searches of finite instances.
+"""Runs a proof, combining the solver's answers with searches of finite instances.
 
 The written lines are proved in their order. Then comes the absence of runtime errors, which may
 assume all of them, and last the self-check.
@@ -48,7 +48,7 @@ def prove(
     on_progress: Callable[[str], None] | None = None,
     early: Callable[[ProofResult], None] | None = None,
 ) -> ProofResult:
-    """The result of a proof, or what is known of it by the deadline of the settings.
+    """Run a proof and return its result, which is partial if the deadline expires.
 
     on_progress  called with what is being done, in a few words
     early        called with the counterexamples to induction, if there are any, before larger
@@ -78,7 +78,7 @@ def prove(
 
 @frozen
 class _NotInductive:
-    """A line with a counterexample to induction, about which more may be found out later.
+    """A proof line that has a counterexample to induction, kept for later analysis.
 
     number  its position among all lines
     known   the invariants that it could assume
@@ -91,7 +91,7 @@ class _NotInductive:
 
 @define(eq=False)
 class _Run:
-    """The work on one proof. Its result may be asked for at any time.
+    """The state of one running proof, whose partial result is available at any time.
 
     lines  the latest result of each written line, then that of the absence of runtime errors
     alive  the sizes of an instance in which the axioms hold and a step can be taken
@@ -116,7 +116,7 @@ class _Run:
         self.lines = [GoalResult(each, ProofStatus.UNKNOWN, ()) for each in arguments]
 
     def result(self, stopped: str | None = None) -> ProofResult:
-        """What is known now. `stopped` says why the work ended early, if it did."""
+        """Return the result so far. `stopped` is the reason if the proof ended early."""
         *written, errors = self.lines
         if errors.status is not ProofStatus.PROVED:
             written = [
@@ -130,7 +130,7 @@ class _Run:
         return ProofResult(self.proof, tuple(written), errors, alive, seconds, stopped)
 
     def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
-        """Do all the work; see `prove`."""
+        """Prove each line and the absence of runtime errors, then self-check or suggest lemmas."""
         proof, settings = self.proof, self.settings
         self.alive = engine.alive(proof, self.instances, settings, self.certificate)
         for number, argument in enumerate(proof.arguments):
@@ -154,80 +154,84 @@ class _Run:
     # --- lines ---
 
     def _prove_line(self, number: int, argument: Argument) -> None:
-        judged = self._judge(argument, self.known, self.instances)
-        for each in self._conclusions(judged):
-            if argument.rankings and each.status is ProofStatus.PROVED:  # only its lemmas are
+        induction = self._prove_argument(argument, self.known, self.instances)
+        for each in self._conclusions(induction):
+            if argument.rankings and each.status is ProofStatus.PROVED:  # only the lemmas so far
                 how = self.instances, self.settings, self.certificate, self.on_progress
                 each = by_rank(self.proof, each, self.known, *how)
             self.lines[number] = each
-        if self.lines[number].status is ProofStatus.NOT_INDUCTIVE and judged.example:
-            self.not_inductive.append(_NotInductive(number, judged.example, self.known))
-        if judged.proved:
+        if self.lines[number].status is ProofStatus.NOT_INDUCTIVE and induction.example:
+            self.not_inductive.append(_NotInductive(number, induction.example, self.known))
+        if induction.proved:
             self.known = _with(self.known, (*argument.goals, *argument.lemmas))
-            self.found = _with(self.found, [judged.lemma] if judged.lemma else [])
+            self.found = _with(self.found, [induction.lemma] if induction.lemma else [])
 
-    def _judge(
+    def _prove_argument(
         self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
     ) -> engine.InductionResult:
-        judge = prove_by_pdr if argument.method == "pdr" else engine.prove_by_induction
+        prover = prove_by_pdr if argument.method == "pdr" else engine.prove_by_induction
         how = self.settings, self.certificate, self.on_progress
-        return judge(self.proof, argument, known, instances, *how)
+        return prover(self.proof, argument, known, instances, *how)
 
     def _prove_no_runtime_errors(self) -> None:
         *written, _ = self.lines
         how = self.instances, self.settings, self.certificate
         initial = engine.prove_initial_values(self.proof, *how)
-        judged = self._judge_steps() if initial.proved else evolve(initial, queries=())
-        judged = evolve(judged, queries=(*initial.queries, *judged.queries))
+        induction = self._prove_steps() if initial.proved else evolve(initial, queries=())
+        induction = evolve(induction, queries=(*initial.queries, *induction.queries))
         lacks_a_line = any(each.status is not ProofStatus.PROVED for each in written)
-        for each in self._conclusions(judged, search_larger=not lacks_a_line):
+        for each in self._conclusions(induction, search_larger=not lacks_a_line):
             if lacks_a_line and each.status in (ProofStatus.NOT_INDUCTIVE, ProofStatus.UNKNOWN):
                 # The line that failed may be just what is missing here. Only a real run is news.
                 each = GoalResult(each.argument, ProofStatus.UNKNOWN, ())
             self.lines[-1] = each
-        if self.lines[-1].status is not ProofStatus.NOT_INDUCTIVE or judged.example is None:
+        if self.lines[-1].status is not ProofStatus.NOT_INDUCTIVE or induction.example is None:
             return
         if any(each.method == "pdr" for each in self.proof.arguments):
             by_pdr = evolve(self.proof.runtime_errors, method="pdr", k=1)
-            again = self._judge(by_pdr, self.known, self.instances)
+            again = self._prove_argument(by_pdr, self.known, self.instances)
             if again.proved:
                 queries = (*initial.queries, *again.queries)
                 self.lines[-1] = GoalResult(by_pdr, ProofStatus.PROVED, queries, None, again.found)
                 return
-        self.not_inductive.append(_NotInductive(len(written), judged.example, self.known))
+        self.not_inductive.append(_NotInductive(len(written), induction.example, self.known))
 
-    def _judge_steps(self) -> engine.InductionResult:
-        """The solver's answers about runtime errors in `init` and in steps."""
+    def _prove_steps(self) -> engine.InductionResult:
+        """Try to prove that `init` and the steps have no runtime errors."""
         argument = self.proof.runtime_errors
         if self.found:
             # The file does not declare these lemmas, so its instances give no counterexamples.
-            judged = self._judge(argument, (*self.known, *self.found), lambda sizes: None)
-            if judged.proved:
-                return judged
-        return self._judge(argument, self.known, self.instances)
+            induction = self._prove_argument(
+                argument, (*self.known, *self.found), lambda sizes: None
+            )
+            if induction.proved:
+                return induction
+        return self._prove_argument(argument, self.known, self.instances)
 
     # --- what the solver's answers mean ---
 
     def _conclusions(
-        self, judged: engine.InductionResult, *, search_larger: bool = True
+        self, induction: engine.InductionResult, *, search_larger: bool = True
     ) -> Iterator[GoalResult]:
-        """Results for one line. Each is true, and says more than the one before."""
-        proof, example = self.proof, judged.example
+        """Yield successively more informative results for one line; each is valid by itself."""
+        proof, example = self.proof, induction.example
         result = GoalResult(
-            judged.argument, ProofStatus.UNKNOWN, judged.queries, None, judged.found
+            induction.argument, ProofStatus.UNKNOWN, induction.queries, None, induction.found
         )
-        if judged.proved:
+        if induction.proved:
             yield evolve(result, status=ProofStatus.PROVED)
-        elif judged.rejected is not None:
-            yield evolve(result, status=ProofStatus.VIOLATED, rejected=judged.rejected)
+        elif induction.rejected is not None:
+            yield evolve(result, status=ProofStatus.VIOLATED, rejected=induction.rejected)
         elif example is None:
-            yield (result := evolve(result, reason=judged.unknown))
+            result = evolve(result, reason=induction.unknown)
+            yield result
             if search_larger:
-                among = scopes(proof, self.instances, also=judged.broken_in)
+                among = scopes(proof, self.instances, also=induction.broken_in)
                 yield from self._in_larger(result, among)
         else:
             met = replayed(proof, example)
-            yield (result := _with_counterexample(result, met))
+            result = _with_counterexample(result, met)
+            yield result
             own = (dict(example.sizes), example.proof)
             small = [each for each in scopes(proof, self.instances, SMALL) if each[0] != own[0]]
             small = sorted([*small, own], key=lambda each: sum(each[0].values()))
@@ -244,7 +248,10 @@ class _Run:
         yield evolve(each, searched_larger=not self.settings.deadline.has_expired)
 
     def _advice(self, line: _NotInductive, *, suggest: bool) -> Iterator[GoalResult]:
-        """More and more about a counterexample to induction. No lemma mends a broken protocol."""
+        """Yield refined results for a line that is not inductive: search, then suggest a lemma.
+
+        Larger instances are searched first, because no lemma can help if the goal is false.
+        """
         proof, settings, example = self.proof, self.settings, line.example
         larger = {name: size + 1 for name, size in example.sizes}
         each = self.lines[line.number]
@@ -269,14 +276,14 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
 
 
 def _with_counterexample(each: GoalResult, met: Counterexample) -> GoalResult:
-    standing = ProofStatus.VIOLATED if met.reach is Reach.REACHABLE else ProofStatus.NOT_INDUCTIVE
-    return evolve(each, status=standing, counterexample=met)
+    status = ProofStatus.VIOLATED if met.reach is Reach.REACHABLE else ProofStatus.NOT_INDUCTIVE
+    return evolve(each, status=status, counterexample=met)
 
 
 def _classified(met: Counterexample, instance: Proof, settings: Settings) -> Counterexample:
-    """The counterexample, with whether its first state is reachable and by which run."""
-    reach, way = reached(instance, met.trace.states[0], settings)
-    if way is None:
+    """Add to a counterexample whether its first state is reachable, and a run to that state."""
+    reach, path = reached(instance, met.trace.states[0], settings)
+    if path is None:
         return evolve(met, reach=reach)
-    witness = Trace((*way.states, *met.trace.states[1:]), (*way.steps, *met.trace.steps))
+    witness = Trace((*path.states, *met.trace.states[1:]), (*path.steps, *met.trace.steps))
     return evolve(met, reach=reach, witness=witness)

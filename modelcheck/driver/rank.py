@@ -1,8 +1,8 @@
-"""Joins the solver, the referee and the search for a line `by rank`.
+"""Proves liveness by a ranking function (`by rank`), and explains a failed proof.
 
 Where a condition is not proved, the search says whether the property is false in a small instance.
-If not, the solver gives a state that fails the condition. The referee confirms that, and looks for
-a reachable state that fails it too.
+If not, the solver gives a state that fails the condition. The reference engine confirms that, and
+looks for a reachable state that fails it too.
 """
 
 from __future__ import annotations
@@ -35,8 +35,8 @@ from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.rank.prover import STUCK, Example, Prover, query_result
 
-_BY_REFEREE = 3_000
-"""So many states are searched sooner than they are compiled."""
+_REFERENCE_STATES = 3_000
+"""The reference engine searches this many states faster than the model can be compiled."""
 
 
 def by_rank(
@@ -48,9 +48,9 @@ def by_rank(
     certificate: Certificate | None,
     on_progress: Callable[[str], None],
 ) -> GoalResult:
-    """What comes of the rankings of an argument whose lemmas are proved.
+    """Prove the liveness goals of a proof line by ranking functions, given its proved lemmas.
 
-    Raises AssertionError if the referee does not confirm what the solver shows.
+    Raises AssertionError if the reference engine does not confirm the solver's counterexample.
     """
     each, assumed = lemmas, tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
     for ranking in lemmas.argument.rankings:
@@ -59,10 +59,10 @@ def by_rank(
             unmet: Condition | str | None = prover.failed_condition()
         except Unsupported as unsupported:
             unmet = f"the encoding has no formula for {unsupported.what}"
-        for asked, answer in prover.proved():
-            each = evolve(each, queries=(*each.queries, query_result(asked, answer)))
+        for posed, answer in prover.proved():
+            each = evolve(each, queries=(*each.queries, query_result(posed, answer)))
             if certificate is not None:
-                certificate.add(asked, "unsat")
+                certificate.add(posed, "unsat")
         if unmet is not None:
             on_progress(f"{ranking.name}: searching small instances")
             violated = _violated(proof, ranking, scopes(proof, instances), settings)
@@ -87,14 +87,14 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> GoalResult:
     if isinstance(unmet, str):
         return evolve(each, status=ProofStatus.UNKNOWN, reason=unmet)
-    (asked, answer), example = prover.answers[unmet], prover.example(unmet)
+    (posed, answer), example = prover.answers[unmet], prover.example(unmet)
     queried = evolve(
-        each, queries=(*each.queries, query_result(asked, answer, refuted=bool(example)))
+        each, queries=(*each.queries, query_result(posed, answer, refuted=bool(example)))
     )
     if example is None:
-        reason = f"the solver does not know {asked.about}"
+        reason = f"the solver does not know {posed.about}"
         if answer.status == "sat":
-            reason = f"no finite instance confirms the solver's answer on {asked.about}"
+            reason = f"no finite instance confirms the solver's answer on {posed.about}"
         return evolve(queried, status=ProofStatus.UNKNOWN, reason=reason)
     breach, met = _confirmed(prover.proof, example, unmet, prover.reliable, prover.settings)
     if unmet == STUCK and breach.helpers:
@@ -109,30 +109,32 @@ def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> Goal
 def _confirmed(
     proof: Proof, example: Example, condition: Condition, reliable: Reliable, settings: Settings
 ) -> tuple[Breach, Counterexample]:
-    """The example as the referee sees it; or a reachable one, if the instance has such."""
+    """Confirm the solver's example in the reference engine, preferring a reachable one."""
     instance = searchable(example.proof, example.state) or example.proof
     model, ranking = evolve(instance.model, properties=()), example.ranking
     semantics = Semantics(model)
-    judge, state = RankChecker(semantics, ranking, reliable), example.state
-    breach = judge.breach(condition, state)
+    checker = RankChecker(semantics, ranking, reliable)
+    state = example.state
+    breach = checker.breach(condition, state)
     lines = (line for each in example.assumed for line in each.parts)
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
     run = explore(
         semantics,
-        Limits(states=_BY_REFEREE, seconds=settings.deadline.remaining()),
+        Limits(states=_REFERENCE_STATES, seconds=settings.deadline.remaining()),
         lambda _: False,
     )
     is_exhaustive = run.complete and not instance.capacities
-    reach, way = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN, None
+    reach = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN
+    path = None
     initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
     for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
         if (initial and depth > 0) or settings.deadline.has_expired:
             reach = Reach.UNKNOWN
             break
-        if (nearest := judge.breach(condition, reached)) is not None:
+        if (nearest := checker.breach(condition, reached)) is not None:
             targets = Targets(depth, [Target(number)])
-            way = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
+            path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
             reach, breach, state = Reach.REACHABLE, nearest, reached
             break
     trace = _ended(Trace((state,), ()), breach)
@@ -144,7 +146,7 @@ def _confirmed(
         ranking.line,
         False,
         reach,
-        way and _ended(way, breach),
+        path and _ended(path, breach),
         failed_condition=breach.failed_condition,
     )
 
@@ -166,7 +168,7 @@ def _violated(
     among: Iterable[tuple[dict[str, int], Proof]],
     settings: Settings,
 ) -> Counterexample | None:
-    """A run that blocks or livelocks in one of the instances, up to the first that is too large."""
+    """Search the instances for a liveness violation, up to the first that is too large."""
     for sizes, instance in among:
         if settings.deadline.has_expired or not searchable_liveness(instance, ranking.name):
             break

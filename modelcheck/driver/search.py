@@ -1,6 +1,6 @@
 """Runs the native engine, and completes its findings with the interpreter.
 
-Invariants, step properties, `reachable`, deadlock and the four errors come from
+Invariants, step properties, `reachable`, deadlock and runtime errors come from
 the native search, `always possible`, `refines` and liveness from native passes
 over the states that it has found.
 """
@@ -42,7 +42,7 @@ _MANY_BYTES = 1 << 25
 
 @contextmanager
 def refusing_uncompiled() -> Iterator[None]:
-    """A model that has no machine code is refused. Raises SpecError, MemoryError."""
+    """Turn the native engine's exceptions into SpecError (cannot compile) or MemoryError."""
     try:
         yield
     except OutOfMemory as error:  # where no limit of the search applies: in a trace
@@ -65,14 +65,14 @@ def native(
     progress: Progress | None = None,
     deadline: Deadline | None = None,
 ) -> Outcome:
-    """The outcome of a search in machine code. Raises SpecError.
+    """Search a check with the native engine, and return the outcome. Raises SpecError.
 
     deadline  replaces `options.limits.seconds`, if the time began to run before this search
     """
     deadline = deadline or Deadline(options.limits.seconds)
     try:
         return _freed(_search(check, options, progress, deadline))
-    except (OrderMatters, Unsupported):  # perhaps only the renaming cannot be compiled
+    except (OrderMatters, Unsupported):  # perhaps only symmetry reduction is unsupported
         if not (options.symmetry and symmetry_of(check.model)):
             raise
     gc.collect()
@@ -81,7 +81,7 @@ def native(
 
 
 def _freed(outcome: Outcome) -> Outcome:
-    """Reference cycles hold the states, and the next check needs their memory."""
+    """Collect garbage after a large search, whose states are held by reference cycles."""
     if outcome.stats.measured is not None and outcome.stats.measured.bytes > _MANY_BYTES:
         gc.collect()
     return outcome
@@ -120,42 +120,45 @@ def _run(
 
 def _outcome(run: Run) -> Outcome:
     answers = run.property_results()
-    judge = GraphChecker(run, _choices) if None in answers else None
-    found = tuple(_all_found(run, answers, judge))
+    checker = GraphChecker(run, _choices) if None in answers else None
+    found = tuple(_all_results(run, answers, checker))
     explored = run.explored
     return conclude(
         run.check,
         found,
-        run.stats if judge is None else _with_judging(run.stats, judge.seconds),
+        run.stats if checker is None else _with_checking_time(run.stats, checker.seconds),
         complete=explored.complete,
         limits=explored.limits or run.trace_cut,
         outside=explored.counts.outside,
     )
 
 
-def _with_judging(stats: Stats, seconds: float) -> Stats:
+def _with_checking_time(stats: Stats, seconds: float) -> Stats:
     assert stats.measured is not None
     return evolve(stats, measured=evolve(stats.measured, checking=seconds))
 
 
-def _all_found(
-    run: Run, answers: Sequence[Answer], judge: GraphChecker | None
+def _all_results(
+    run: Run, answers: Sequence[Answer], checker: GraphChecker | None
 ) -> Iterator[PropertyResult]:
-    """For every property, for deadlock, and for the errors."""
+    """Yield the result of every property, then of deadlock, then of each runtime error."""
     for each, answer in zip(run.model.properties, answers, strict=True):
         if answer is not None:
             yield answer
         else:
-            assert judge is not None
-            late = judge.results[each.name]
-            yield _told(run, each, late) if isinstance(each, Refinement) else late.result
+            assert checker is not None
+            late = checker.results[each.name]
+            if isinstance(each, Refinement):
+                yield _with_abstract_states(run, each, late)
+            else:
+                yield late.result
     yield run.deadlock()
     for kind in ERROR_KINDS:
-        yield run.error(kind) if judge is None else judge.error(kind)
+        yield run.error(kind) if checker is None else checker.error(kind)
 
 
 def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
-    """The choices of an obligation's binders."""
+    """Yield each combination of values for the `forall` variables of a liveness obligation."""
     nowhere = Frame((), {})
     types = {b.name: b.type for b in each.binders}
     types |= {name: term.type for b in each.binders for name, term in b.lets}
@@ -164,8 +167,8 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
-def _told(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
-    """With the trace's states as mapped, and what is wrong with the last of them."""
+def _with_abstract_states(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
+    """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
     found, name = late.result, each.abstract.name
     if found.trace is None:
         return found

@@ -49,7 +49,7 @@ def self_check(
 
 
 def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, int], Proof]]:
-    """The first and the last of the small instances, for each setting of the open truth values."""
+    """Yield the first and last small instance for each setting of the Boolean parameters."""
     by_truths: dict[tuple[int, ...], list[tuple[dict[str, int], Proof]]] = {}
     for sizes, instance in scopes(proof, instances, SMALL):
         truths = tuple(sizes[name] for name in proof.truths)

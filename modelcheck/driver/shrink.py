@@ -22,13 +22,13 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInsta
 
 _MOST_TRIES = 5
 _LEAST_SECONDS, _SHARE_OF_TIME, _MOST_SECONDS = 10, 0.25, 60
-"""For all tries together."""
+"""The time for all attempts together: a share of the first search's time, within these bounds."""
 _MOST_STORED = 2_000_000
-"""For each try, where no clock may decide."""
+"""The limit on stored states for each attempt, when the result must not depend on timing."""
 
 
 def is_too_large(outcome: Outcome) -> bool:
-    """Whether states, seconds or memory left the check undecided, and nothing else did."""
+    """Return true if a check is undecided only because of a state, time or memory limit."""
     if outcome.verdict != "unfinished" or outcome.as_expected is not None:
         return False
     reasons = outcome.stop_reasons
@@ -43,12 +43,14 @@ def shrink(
     search: Callable[[dict[str, int], Limits], Proposal],
     clock: Clock = monotonic,
 ) -> SmallerInstances:
-    """From an outcome that was too large for the limits.
+    """Find the largest smaller instance of an unfinished check that fits the limits.
 
-    search  from the sizes that differ, within these limits. It may raise SpecError
+    search  called with the sizes that differ and the limits; may raise SpecError
     """
-    plain, row = first.check.sizes(), list(candidates(first.check.sizes(ranges=True)))
-    limits, found = _allowance(first, limits), SmallerInstances()
+    plain = first.check.sizes()
+    row = list(candidates(first.check.sizes(ranges=True)))
+    limits = _allowance(first, limits)
+    found = SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
     while row and found.tried < _MOST_TRIES:
         if (left := deadline.remaining()) is not None:
@@ -57,7 +59,8 @@ def shrink(
             limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
         middle = len(row) // 2
         sizes, larger, smaller = row[middle], row[:middle], row[middle + 1 :]
-        found, row = evolve(found, tried=found.tried + 1), larger
+        found = evolve(found, tried=found.tried + 1)
+        row = larger
         try:
             tried = search(sizes, limits)
         except SpecError:
@@ -92,10 +95,10 @@ def _allowance(first: Outcome, limits: Limits) -> Limits:
 
 
 def candidates(given: Mapping[str, int]) -> Iterator[dict[str, int]]:
-    """Ever smaller instances, as the sizes that differ. The highest size falls first.
+    """Yield ever smaller instances, each as the sizes that differ from `given`.
 
-    Of equal ones a sort falls last. Nothing falls below two, since one member meets no other; but
-    a fault may happen just once.
+    The largest size is reduced first; among equal sizes, a sort is reduced last. No size goes below
+    two, since a single member interacts with nobody, but a fault budget may go down to one.
     """
     sizes = dict(given)
 
@@ -109,7 +112,7 @@ def candidates(given: Mapping[str, int]) -> Iterator[dict[str, int]]:
 
 
 def at_any_size(check: Check) -> Check:
-    """The check without the numbers of states and steps that it expects."""
+    """Return a copy of a check without its expected state counts and trace lengths."""
     kept = (
         evolve(each, steps=None) if isinstance(each, ExpectProperty) else each
         for each in check.expectations
@@ -119,7 +122,7 @@ def at_any_size(check: Check) -> Check:
 
 
 def _shows_a_flaw(outcome: Outcome) -> bool:
-    """Whether a violation is a surprise. A goal that is out of reach is none."""
+    """Return true if the outcome has an unexpected violation, other than an unreachable goal."""
     check = outcome.check
     unmet = {each.name for each, _ in outcome.unmet if isinstance(each, ExpectProperty)}
     return any(
@@ -132,7 +135,7 @@ def _shows_a_flaw(outcome: Outcome) -> bool:
 
 
 def _lacks_something(small: Outcome, first: Outcome) -> bool:
-    """Whether an action or a line of a property came up in the first search, and does not here."""
+    """Return true if an action or property line was exercised in `first` but not in `small`."""
     if not small.complete:  # it has found the failure that it looked for
         return False
     enabled = dict(small.stats.enabled)

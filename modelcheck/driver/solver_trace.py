@@ -26,11 +26,11 @@ from modelcheck.solver.counterexample import Example
 
 
 class Disagreement(Exception):
-    """The solver and an explicit engine contradict each other: a bug of ours."""
+    """Raised when the solver and an explicit engine disagree, which is a bug in modelcheck."""
 
 
 def replayed(proof: Proof, example: Example) -> Counterexample:
-    """The example as a counterexample with a trace. Raises Disagreement."""
+    """Replay the solver's example, and return it as a counterexample. Raises Disagreement."""
     semantics = Semantics(example.proof.model)
     pairs = pairwise(example.states)
     steps = tuple(_step(_some_instance(semantics, before, after)) for before, after in pairs)
@@ -126,7 +126,7 @@ def _holds(
     last: Instance | None,
     line: int,
 ) -> bool:
-    """Whether the lines up to this one hold, in the last state or of the last step."""
+    """Return true if the property's lines up to `line` hold in the last state or step."""
     if isinstance(each, Invariant):
         return _true(semantics, each.parts[: line + 1], Frame(states[-1], {}))
     assert isinstance(each, StepProperty) and last is not None and last.after is not None

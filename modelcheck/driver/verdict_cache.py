@@ -1,8 +1,8 @@
-"""Keeps the outcomes of searches in a folder, by the content of what was searched.
+"""A disk cache of search outcomes, keyed by the content of the check and the options.
 
-The key holds all that an engine is given, but for doc comments and the positions of spans. An
-outcome refers to actions, terms and spans of its check by number. So when it is read back, it
-points into the text as that is now. Entries are JSON: reading one runs no code.
+The key contains all that an engine is given, except doc comments and source positions. A stored
+outcome refers to the actions, expressions and spans of its check by number, so after loading it
+points into the current text. Entries are JSON, so reading one runs no code.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ _CLASSES = {
 def cached_search(
     folder: Path, check: Check, options_key: str, search: Callable[[], Outcome]
 ) -> Outcome:
-    """What the search finds, or found for an equal check. Raises what it does.
+    """Return the cached outcome of an equal check, or else call `search` and cache its outcome.
 
     options_key  from `SearchOptions.cache_key`
     """
@@ -65,20 +65,20 @@ def cached_search(
 
 
 def _is_final(outcome: Outcome) -> bool:
-    """Whether no limit had a part in it. One may also stop the passes after a search."""
+    """Return true if no limit affected the search or the passes that follow it."""
     left_open = (each for each in outcome.found if each.verdict is Verdict.UNDECIDED)
     return not outcome.limits and all(each.reason is Undecided.ENDED_EARLY for each in left_open)
 
 
 class _Foreign(Exception):
-    """An outcome holds something that is neither a result nor a part of its check."""
+    """Raised when an outcome contains a value that the cache cannot encode."""
 
 
 class _Parts(Content):
-    """Refers to the parts of a check by their numbers."""
+    """Converts outcomes to and from JSON, referring to the check's objects by number."""
 
     def encode(self, part: Any) -> Any:
-        """As JSON has it. Raises _Foreign."""
+        """Convert an outcome, or a value inside one, to JSON data. Raises _Foreign."""
         kind = type(part)
         if kind in PLAIN:
             return part
@@ -92,7 +92,7 @@ class _Parts(Content):
         return {kind.__name__: list(map(self.encode, inside))}
 
     def decode(self, data: Any) -> Any:
-        """The inverse of `encode`."""
+        """Rebuild an outcome, or a value inside one, from the JSON data of `encode`."""
         if isinstance(data, list):
             return tuple(map(self.decode, data))
         if not isinstance(data, dict):

@@ -1,1 +1,1 @@
-"""The language server. docs/editors.md says what it does."""
+"""The language server (LSP) for model files. docs/editors.md lists its features."""

@@ -1,7 +1,8 @@
-"""What may be written at a place.
+"""Code completion: the names and keywords that may be written at the cursor.
 
-A line that is being typed seldom parses. So the declaration is ended by force behind a name that
-nobody uses, and the resolver, which then misses that name, tells what it knows there.
+A line that is being typed seldom parses. So a probe (a name that nobody uses) is inserted at the
+cursor, and the declaration is closed artificially. The resolver then fails to find the probe, and
+records the scope at that position.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ from modelcheck.source import NotAModelFile, Source
 _PROBE: Final = "name_being_completed"
 _ENDINGS: Final = ("", " := 0", "\n{}  lose x", ": true", " then 0 else 0", " else 0", " ~> true")
 _BEFORE_TERM: Final = re.compile(r"^(init|constraint)( |$)|= $| by +rank (?!.* using )")
-"""In a line of a check or proof."""
+"""Matches the text before an expression in a line of a check or proof."""
 _DECLARATION: Final = re.compile(rf"^(?:\w+: *)?({'|'.join(DECLARATIONS)})\b", re.MULTILINE)
 _GIVES_NAMES: Final = (
     *(tree.Import, tree.Parameter, tree.Sort, tree.Alias, tree.Union, tree.State, tree.Let),
@@ -57,7 +58,7 @@ _KINDS: Final[dict[type, str]] = {
 
 
 class Item(NamedTuple):
-    """A word on offer, the kind of thing that it is, and its type if it has one."""
+    """A completion candidate: its text, its kind of symbol, and its type if it has one."""
 
     text: str
     kind: str
@@ -65,9 +66,10 @@ class Item(NamedTuple):
 
 
 def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[Item]]:
-    """Where the word at the offset begins, and what may stand there; the editor filters it.
+    """Return the start of the word at an offset, and the completion candidates for that word.
 
-    It does not wait for the analysis of the last keystroke: an earlier one has the names too.
+    The editor filters the candidates by what has been typed. This function does not wait for the
+    analysis of the last keystroke, because an earlier analysis has the names too.
     """
     text = workspace.source(path).text
     analysis = workspace.latest.get(path) or workspace.analysis(path)
@@ -108,7 +110,7 @@ def _importable(workspace: Workspace, path: str, imported: str) -> Iterator[Item
 
 
 def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
-    """What may stand in a list of names, in this kind of declaration; None where a term stands."""
+    """Return the candidates where a declaration expects a list of names; None elsewhere."""
     table, first = CheckTable(module, Collector()), next(iter(head.split()), "")
     settable = [Item(each, "parameter") for each in table.settable()]
     properties = [Item(each, "property") for each in table.properties]
@@ -145,7 +147,10 @@ def _after(prefix: str, items: Iterable[Item]) -> list[Item]:
 def _probe(
     workspace: Workspace, analysis: Analysis, before: str, after: str
 ) -> tuple[Scope | None, Type | names.GroupEntity | None]:
-    """The scope between these parts of a declaration, and what stands before the dot."""
+    """Return the scope at the cursor, and the type or group before the dot, if any.
+
+    `before` and `after` are the text of the declaration on either side of the cursor.
+    """
     trees = (declaration(Source(analysis.source.path, text)) for text in _ended(before, after))
     typed = next(filter(None, trees), None)
     if typed is None:
@@ -161,12 +166,12 @@ def _probe(
 
 
 def _identity(declared: tree.AnyDeclaration) -> tuple[type, list[str]]:
-    """What is the same for two versions of a declaration."""
+    """Return a key that is equal for two versions of one declaration."""
     return type(declared), [each.name.text for each in declared_by(declared)]
 
 
 def _ended(before: str, after: str) -> Iterator[str]:
-    """Texts of the declaration with the probe in it, of which one may parse."""
+    """Yield ways to complete the declaration around the probe, of which one may parse."""
     yield before + _PROBE + after
     closers = ""
     for token in scan(before):
@@ -181,7 +186,10 @@ def _ended(before: str, after: str) -> Iterator[str]:
 def _in_term(
     module: names.Module, head: str, scope: Scope | None, subject: Type | names.GroupEntity | None
 ) -> Iterator[Item]:
-    """Without a scope it is a type, a pattern, or a term that could not be read."""
+    """Yield the completion candidates inside an expression.
+
+    `scope` is None in a type, a pattern, or an expression that could not be parsed.
+    """
     module = scope.module if scope else module
     if isinstance(subject, names.GroupEntity):
         for variable in subject.declaration.variables:

@@ -1,4 +1,4 @@
-"""What is said of a name: its declaration or type, its doc comment, its range in each check."""
+"""Hover text for a name: its declaration or type, its doc comment, its range in each check."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _MOST_CHECKS = 3
 
 
 def hover(analysis: Analysis, offset: int) -> tuple[Span, str] | None:
-    """The name at the offset, and Markdown about it."""
+    """Return the span of the name at an offset and its hover text in Markdown, if any."""
     symbol = analysis.index.at(analysis.source, offset)
     if symbol is None or not symbol.declared:
         word = word_at(analysis.source, offset)
@@ -58,7 +58,7 @@ def _head(let: tree.Let) -> str:
 
 
 def _comment(declared: Declared) -> str:
-    """The doc comment, or else the comment at the end of the line."""
+    """Return a declaration's doc comment, or else the comment at the end of its line."""
     if declared.kind in (BOUND, "argument"):
         return ""
     if declared.kind != "rule" and (doc := getattr(declared.node, "doc", None)):
@@ -70,7 +70,7 @@ def _comment(declared: Declared) -> str:
 
 
 def _values(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[tuple[str, str]]:
-    """For each check what it sets the name to, or the range of its numbers."""
+    """Yield each check's name with the symbol's value, or its integer range, in that check."""
     name = symbol.name.text
     for check in analysis.file.checks if analysis.file else ():
         if kind in ("parameter", "sort"):

@@ -1,8 +1,8 @@
-"""Which names of a file and its imports mean the same.
+"""The symbol index: which names in a file and its imports refer to the same declaration.
 
-The resolver has noted what the names in terms and types mean (`resolve/symbols/uses.py`). This adds
-the declarations, and the names that are only looked up in a table: those in checks, proofs and
-heads.
+The resolver records what the names in expressions and types refer to (`resolve/symbols/uses.py`).
+This module adds the declarations, and the names that are only looked up in a table: those in
+checks, proofs and the headers of declarations.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Source, Span
 
 Place: TypeAlias = tuple[str, int]
-"""Where a name begins: a path and an offset."""
+"""The position at which a name begins: a file path and a character offset."""
 
 WORD: Final = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 BOUND: Final = "bound name"
@@ -48,12 +48,12 @@ _KINDS: Final[dict[type, str]] = {
     **dict.fromkeys([*tree.HeadParameter.__args__], "argument"),
     **dict.fromkeys([*tree.Property.__args__, *tree.Claim.__args__, tree.Axiom], "property"),
 }
-"""What the trees declare that have one `name`."""
+"""The kind of symbol that is declared by each node class with a single `name` field."""
 
 
 @frozen
 class Declared:
-    """A name where it is declared, and the tree that declares it."""
+    """The declaration of a name: its kind, its span, and the syntax node that declares it."""
 
     kind: str
     name: Span
@@ -61,7 +61,7 @@ class Declared:
 
 
 def declared_by(node: Any) -> Iterator[Declared]:
-    """The names that this very tree declares."""
+    """Yield the names that a syntax node itself declares, ignoring its children."""
     names: Iterable[tree.Node | None]
     match node:
         case _ if type(node) in _KINDS:
@@ -89,10 +89,11 @@ def declared_by(node: Any) -> Iterator[Declared]:
 
 @frozen
 class Symbol:
-    """The name at one place, with all that means the same.
+    """An occurrence of a name, with its declarations and all other occurrences of the symbol.
 
-    declared  several for a rule, a field of several forms, a name that both sides of `or` bind
-    type      with parameters open; None where it has none
+    declared  more than one for a named rule, a field of several variants, or a name that both
+              sides of `or` bind
+    type      the type before parameters are set; None if the symbol has no type
     """
 
     name: Span
@@ -103,14 +104,17 @@ class Symbol:
 
 @define
 class Index:
-    """`same` has for each name all those that mean the same, itself among them."""
+    """The symbol index of a file and its imports, keyed by the position of each name.
+
+    `same` maps each occurrence to all occurrences of its symbol, itself included.
+    """
 
     same: dict[Place, set[Place]] = Factory(dict)
     declared: dict[Place, Declared] = Factory(dict)
     types: dict[Place, Type] = Factory(dict)
 
     def at(self, source: Source, offset: int) -> Symbol | None:
-        """The name that the offset touches; None if there is none that has a meaning."""
+        """Return the symbol at a character offset, or None if no resolved name is there."""
         name = word_at(source, offset)
         if name is None or (here := (source.path, name.start)) not in self.same:
             return None
@@ -120,11 +124,11 @@ class Index:
         return Symbol(name, frozenset(places), declared, next(types, None))
 
     def join(self, use: Span, declared: Span | None, type_: Type | None = None) -> None:
-        """The last name of `use` means what the first one of `declared` does."""
+        """Record that the last name in the span `use` refers to the first name in `declared`."""
         name = None if declared is None else WORD.match(declared.source.text, declared.start)
         if declared is None or name is None:
             return
-        # What the resolver looks up on behalf of another name is not written anywhere.
+        # The resolver also records implicit lookups, whose names do not occur in the text.
         if (written := word_at(use.source, use.end - use.text.endswith("?"))) is None:
             return
         if written.text != name[0]:
@@ -139,7 +143,7 @@ class Index:
 
 
 def word_at(source: Source, offset: int) -> Span | None:
-    """The word that the offset lies in, or at one end of."""
+    """Return the span of the identifier that contains or touches an offset, if any."""
     start, text = offset, source.text
     while start > 0 and (text[start - 1].isalnum() or text[start - 1] == "_"):
         start -= 1
@@ -148,7 +152,7 @@ def word_at(source: Source, offset: int) -> Span | None:
 
 
 def index_of(uses: Uses) -> Index:
-    """Of all the files that the resolver has read."""
+    """Build the symbol index of all files that the resolver has read."""
     index = Index()
     for module in uses.modules.values():
         _Tables(index, module, uses).read()
@@ -158,7 +162,7 @@ def index_of(uses: Uses) -> Index:
     for at, declared, type_ in once.values():
         index.join(at, declared, type_)
         if at is declared and (place := (at.source.path, at.start)) not in index.declared:
-            # No tree tells: the `A` of `type T = A`, and the `n` of a mapping `n.x = ...`.
+            # No syntax node declares the `A` of `type T = A`, or the `n` of a mapping `n.x = ...`.
             kind = "form" if at.text[0].isupper() else BOUND
             index.declared[place] = Declared(kind, at, tree.Node(span=at))
     return index
@@ -166,26 +170,27 @@ def index_of(uses: Uses) -> Index:
 
 @define
 class _Tables:
-    """Enters the declarations of one file, and the names that refer to them outside terms."""
+    """Adds to the index the declarations of one file, and their uses outside expressions."""
 
     index: Index
     module: Module
     uses: Uses
 
     def read(self) -> None:
+        """Add the file's declarations and references to the index."""
         file = self.module.file
         assert file is not None
         self._declare([file])
         parts = [e for e in file.declarations if isinstance(e, tree.Template) and e.members]
         own = tuple(e for e in file.declarations if not any(e is part for part in parts))
-        # A part has its own actions, rules and forms.
+        # A module (a template with state) has its own actions, rules and variants.
         for nodes in (list(tree.nodes(each)) for each in (own, *((part,) for part in parts))):
             names = self._declare(nodes)
             for node in nodes:
                 self._refer(node, names)
 
     def _declare(self, nodes: Iterable[tree.Node]) -> dict[tuple[str, str], Declared]:
-        """Enter what the trees declare. The first of each kind and name."""
+        """Index the nodes' declarations, and return the first one of each kind and name."""
         names: dict[tuple[str, str], Declared] = {}
         for each in (each for node in nodes for each in declared_by(node)):
             first = names.setdefault((each.kind, each.name.text), each)
@@ -243,11 +248,15 @@ class _Tables:
         self._value(node)
 
     def _value(self, node: tree.Node) -> None:
-        """The resolver reads the value of a setting only when it closes the check."""
-        value = (
-            node.value if isinstance(node, tree.Setting) and node.name.name[0].isupper() else None
-        )
-        value = node.bound if isinstance(node, tree.Budget) else value
+        """Resolve the value of a setting or budget, to index the names in it.
+
+        The resolver itself reads these values only when it instantiates the check.
+        """
+        value: tree.Term | None = None
+        if isinstance(node, tree.Setting) and node.name.name[0].isupper():
+            value = node.value
+        elif isinstance(node, tree.Budget):
+            value = node.bound
         if value is not None and not isinstance(value, tree.IntLiteral | tree.BoolLiteral):
             open_elaborator(Collector(), self.uses).term(value, Scope(self.module, SETTING))
 
@@ -270,7 +279,7 @@ class _Tables:
     def _named(
         self, name: tree.Identifier, kind: str, names: dict[tuple[str, str], Declared]
     ) -> tree.Node | None:
-        """Look up `name`, or `part.name`. The tree that declares it."""
+        """Index a use of `name` or `module.name`, and return the node that declares it."""
         part, _, last = name.name.rpartition(".")
         found = [names.get((kind, last))]
         if part:
@@ -283,7 +292,7 @@ class _Tables:
         return None
 
     def _instances(self, name: str) -> Iterator[tuple[tree.Identifier, tree.Template]]:
-        """The uses of templates that go by this name."""
+        """Yield the name and the template of each `use` declaration that is called `name`."""
         for each in self.module.file.declarations if self.module.file else ():
             if isinstance(each, tree.Use) and (called := each.alias or each.template).name == name:
                 entity = self.module.upper.get(each.template.name)
@@ -291,7 +300,7 @@ class _Tables:
                     yield called, entity.declaration
 
     def _property(self, path: tuple[tree.Identifier, ...]) -> None:
-        """`Name` of the file, or `Instance.Name`."""
+        """Index a reference to a property: `Name` in this file, or `Instance.Name`."""
         if len(path) == 2:
             for called, template in self._instances(path[0].name):
                 self._among(path[0], [called])

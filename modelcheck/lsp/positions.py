@@ -1,6 +1,6 @@
-"""Between offsets into a text and the positions of the protocol.
+"""Conversion between character offsets and LSP positions (line and column).
 
-There a line ends in any of `\\n`, `\\r\\n` and `\\r`, and a column counts the code units of the
+In LSP a line ends in any of `\\n`, `\\r\\n` and `\\r`, and a column counts the code units of the
 encoding that client and server have agreed on.
 """
 
@@ -28,19 +28,21 @@ def _units(text: str, encoding: str) -> int:
 
 
 def position_of(text: str, offset: int, encoding: str) -> lsp.Position:
+    """Convert a character offset in `text` to an LSP position."""
     starts = _line_starts(text)
     line = bisect_right(starts, offset) - 1
     return lsp.Position(line, _units(text[starts[line] : offset], encoding))
 
 
 def range_of(span: Span, encoding: str) -> lsp.Range:
+    """Convert a source span to an LSP range."""
     return lsp.Range(
         *(position_of(span.source.text, at, encoding) for at in (span.start, span.end))
     )
 
 
 def offset_of(text: str, position: lsp.Position, encoding: str) -> int:
-    """A position behind the end of its line, or of the text, is that end."""
+    """Convert an LSP position to a character offset, clamped to the end of its line or text."""
     starts = _line_starts(text)
     offset = starts[position.line] if position.line < len(starts) else len(text)
     left = position.character

@@ -1,7 +1,7 @@
-"""All places of a name, also in the files that import it; and another name for them.
+"""Find all references to a symbol, also in the files that import it, and rename the symbol.
 
-A rename is tried before it is offered: the renamed files must have no error, and in them the same
-names must mean the same as before.
+A rename is tried on copies before it is offered: the renamed files must have no new error, and
+every name in them must refer to the same declaration as before.
 """
 
 from __future__ import annotations
@@ -19,18 +19,21 @@ from modelcheck.source import Span
 
 
 class NotRenamed(Exception):
-    """Its text says why not."""
+    """Raised when a rename is rejected; the message gives the reason."""
 
 
 def references(workspace: Workspace, analysis: Analysis, symbol: Symbol) -> list[Span]:
-    """Where the name stands with this meaning, declarations included, sorted."""
+    """Return the spans of all occurrences of a symbol, declarations included, sorted."""
     return _everywhere(workspace, analysis, symbol, symbol.name.text)[1]
 
 
 def _everywhere(
     workspace: Workspace, analysis: Analysis, symbol: Symbol, containing: str
 ) -> tuple[list[Analysis], list[Span]]:
-    """The files that can see the name and contain a text, and the places of the name."""
+    """Return the analyses of the files that can see a symbol, and the symbol's occurrences.
+
+    Files that do not contain the text `containing` are skipped.
+    """
     files, places = {analysis.source.path: analysis}, set(symbol.places)
     local = any(each.kind in (BOUND, "check", "proof") for each in symbol.declared)
     searched = set[str]()
@@ -47,7 +50,7 @@ def _everywhere(
 
 
 def refuse_shipped(symbol: Symbol, places: Collection[Place]) -> None:
-    """Raises NotRenamed if a place is in a shipped file, unless that is the protocol at hand."""
+    """Raise NotRenamed if an occurrence is in a shipped file, other than the edited protocol."""
     for path in sorted({Path(path) for path, _ in places}):
         another = path != Path(symbol.name.source.path)
         if path.is_relative_to(shipped.specs_directory()) or (
@@ -57,7 +60,7 @@ def refuse_shipped(symbol: Symbol, places: Collection[Place]) -> None:
 
 
 def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -> list[Span]:
-    """The places at which to write `new`. Raises NotRenamed."""
+    """Validate a rename and return the spans to replace with `new`. Raises NotRenamed."""
     old = symbol.name.text
     if not WORD.fullmatch(new) or new in {*RESERVED, "_"}:
         raise NotRenamed(f"`{new}` cannot be a name")
@@ -87,7 +90,7 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
             raise NotRenamed(f"{name} has errors: correct them first")
         after = trial.analysis(before.source.path)
         if any(_is_in_a_check(before, at) for at in starts.get(before.source.path, ())):
-            before.close_checks()  # only then are the names in their settings judged
+            before.close_checks()  # only then are the names in their settings resolved
             after.close_checks()
         if after.file is None or len(after.errors) > len(before.errors):
             raise NotRenamed(f"with `{new}`, in {name}: {after.errors[0].headline}")

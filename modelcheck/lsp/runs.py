@@ -1,6 +1,6 @@
-"""Checks and proofs, run by the command line in a process of its own.
+"""Run checks and proofs for the editor, each as a `modelcheck` subprocess.
 
-A verdict belongs to the texts of one analysis, and goes when one of them changes.
+A verdict is valid for the source texts of one analysis, and is dropped when one of them changes.
 """
 
 from __future__ import annotations
@@ -25,19 +25,19 @@ from modelcheck.lsp.workspace import Analysis
 from modelcheck.source import Span
 
 ALL: Final = ""
-"""In place of the name of a check: all of the file."""
+"""Used in place of a check's name to select all checks of the file."""
 
 _MARKS: Final = {True: "✓", False: "✗", None: "?"}
 
 
 @define(eq=False)
 class Runs:
-    """What runs, and what has come out, for one analysis; all by the name of a check or proof.
+    """The running checks and proofs of one analysed file, and their results, keyed by name.
 
-    folder    where pages are written
-    verdicts  a line each
+    folder    the directory in which HTML trace pages are written
+    verdicts  one line of text for each finished check or proof
     traced    the checks that have a trace to show
-    pages     the files that show them, once they are written
+    pages     the HTML files that show these traces, once they are written
     """
 
     analysis: Analysis
@@ -50,18 +50,18 @@ class Runs:
     violations: dict[str, list[Diagnostic]] = Factory(dict)
 
     def found(self) -> list[Diagnostic]:
-        """What the command line has told, and the violations that no check expects."""
+        """Return the diagnostics of all runs, and the violations that no check expects."""
         lists = (*self.diagnostics.values(), *self.violations.values())
         return [each for some in lists for each in some]
 
     def unsaved(self) -> list[str]:
-        """The files of which the command line would read another text."""
+        """Return the paths of the files whose text in the editor differs from that on disk."""
         sources = self.analysis.sources.items()
         lines = {path: source.text.removeprefix("\ufeff").splitlines() for path, source in sources}
         return [path for path in lines if _saved(path) != lines[path]]
 
     async def run(self, name: str, begun: Callable[[], None]) -> tuple[bool, str]:
-        """Whether all is as expected, and a line that says what came out."""
+        """Run a check or proof; return whether the result is as expected, and a summary line."""
         path = self.analysis.source.path
         page = Path(mkdtemp(dir=self.folder), f"{name}.html")
         if name == ALL:
@@ -86,13 +86,13 @@ class Runs:
             good = sum(line.startswith(_MARKS[True]) for line in lines)
             lines = [f"{good} of {len(checks)} checks as expected"]
         errors = [e.headline for e in self.diagnostics[name] if e.severity is Severity.ERROR]
-        said = "; ".join(lines or errors[:1] or [complaint.strip() or "no verdict"])
-        return code == 0, f"{name or Path(path).name}: {said}"
+        summary = "; ".join(lines or errors[:1] or [complaint.strip() or "no verdict"])
+        return code == 0, f"{name or Path(path).name}: {summary}"
 
     async def _call(
         self, name: str, command: list[str], begun: Callable[[], None]
     ) -> tuple[int | None, bytes, str]:
-        """The exit code, the output and the standard error."""
+        """Run a subcommand, and return its exit code, standard output and standard error."""
         self.running[name] = process = None
         self.verdicts.pop(name, None)
         try:
@@ -112,14 +112,14 @@ class Runs:
         return process.returncode, output, complaint.decode(errors="replace")
 
     def stop(self, *names: str) -> None:
-        """End these runs, or all. They tell what they have found by then."""
+        """Terminate the named runs, or all. Each still reports its partial results."""
         for name in names or list(self.running):
             if process := self.running.get(name):
                 with suppress(ProcessLookupError):
                     process.terminate()
 
     def _note(self, document: dict[str, Any], code: int | None) -> Iterator[str]:
-        """Keep the verdicts of a JSON document (docs/json.md), and give their lines."""
+        """Store the verdicts of a JSON report (docs/json.md), and yield a line for each."""
         for file in document["files"]:
             for proof in file.get("proofs", ()):
                 mark = _MARKS[{0: True, 1: False}.get(-1 if code is None else code)]
@@ -135,11 +135,11 @@ class Runs:
                 ]
                 yield self.verdicts[name]
 
-    def _violation(self, check: str, surprise: dict[str, Any]) -> Diagnostic:
-        kind, headline = re.findall(r"\[(.*?)\]: (.*)", surprise["headline"])[0]
-        place = self._label(surprise["place"]) or self._check(check)
+    def _violation(self, check: str, unexpected: dict[str, Any]) -> Diagnostic:
+        kind, headline = re.findall(r"\[(.*?)\]: (.*)", unexpected["headline"])[0]
+        place = self._label(unexpected["place"]) or self._check(check)
         return Diagnostic(
-            kind, headline, place, notes=(f"in the check `{check}`", *surprise["notes"])
+            kind, headline, place, notes=(f"in the check `{check}`", *unexpected["notes"])
         )
 
     def _check(self, name: str) -> Label | None:
@@ -148,11 +148,9 @@ class Runs:
 
     def _diagnostic(self, data: dict[str, Any]) -> Diagnostic:
         labels = tuple(filter(None, map(self._label, data["labels"])))
-        notes, help_, severity = (
-            tuple(data["notes"]),
-            tuple(data["help"]),
-            Severity(data["severity"]),
-        )
+        notes = tuple(data["notes"])
+        help_ = tuple(data["help"])
+        severity = Severity(data["severity"])
         id_, primary = data["id"], self._label(data["primary"])
         return Diagnostic(id_, data["headline"], primary, labels, notes, help_, severity)
 

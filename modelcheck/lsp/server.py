@@ -1,7 +1,7 @@
-"""The protocol: requests in, answers out.
+"""The handlers of the Language Server Protocol's requests and notifications.
 
-Requests are answered on the event loop. After an edit a thread analyses the open files and closes
-their checks, which may take long; it gives up when the next edit comes.
+Requests are answered on the event loop. After an edit, a thread analyses the open files and
+instantiates their checks, which may take long; the thread gives up when the next edit arrives.
 """
 
 from __future__ import annotations
@@ -38,10 +38,10 @@ RUN, STOP, SHOW = "modelcheck.run", "modelcheck.stop", "modelcheck.show"
 """The commands. Each takes the URI of a file and the name of a check or proof, "" for all."""
 
 _PAUSE_SECONDS: Final = 0.02
-"""Between a keystroke and its analysis: a request for completion goes first."""
+"""The delay between a keystroke and its analysis, so that a completion request goes first."""
 
 _LONG_PAUSE_SECONDS: Final = 0.15
-"""Before the checks are closed, which takes several times as long and slows down requests."""
+"""The delay before checks are instantiated, which is expensive and slows down requests."""
 
 _KINDS: Final = {
     kind: (lsp.SymbolKind[symbol], lsp.CompletionItemKind[item])
@@ -65,24 +65,31 @@ _KINDS: Final = {
 
 
 class Server(LanguageServer):
-    """`uris` has those of the open files as the client spells them, by path."""
+    """The language server, with the state of the open files and of their running checks.
+
+    `uris` maps the path of each open file to its URI, as the client spells it.
+    """
 
     def __init__(self, version: str, folder: str) -> None:
         # pygls would apply parts of edits to lines that end at a form feed too.
         super().__init__("modelcheck", version, lsp.TextDocumentSyncKind.Full)
-        self.files, self.folder = Workspace(), folder
+        self.files = Workspace()
+        self.folder = folder
         self.uris: dict[str, str] = {}
         self.runs: dict[str, Runs] = {}
         self._edits = 0
         self._published: dict[str, list[lsp.Diagnostic]] = {}
 
     def report_server_error(self, error: Exception, source: Any) -> None:
-        """A refused request has its answer; anything else is a bug."""
+        """Report an internal error; a rejected request has already had its error response."""
         if not isinstance(error, _Failed):
             super().report_server_error(error, source)
 
     def die(self, number: int, _: object) -> None:
-        """End by a signal, with the runs. pygls would wait for the next line of input."""
+        """Handle a termination signal: stop all runs, remove temporary files, and exit.
+
+        Left to itself, pygls would wait for the next line of input.
+        """
         for runs in self.runs.values():
             runs.stop()
         shutil.rmtree(self.folder, ignore_errors=True)
@@ -93,37 +100,43 @@ class Server(LanguageServer):
 
     @property
     def encoding(self) -> str:
+        """The position encoding that was negotiated with the client; UTF-16 by default."""
         agreed = self.workspace.position_encoding or "utf-16"
         return str(getattr(agreed, "value", agreed))
 
     def uri(self, path: str) -> str:
+        """Return the URI of a path, in the client's spelling if the file is open."""
         return self.uris.get(path) or from_fs_path(path) or path
 
     def range(self, span: Span) -> lsp.Range:
+        """Convert a source span to an LSP range."""
         return positions.range_of(span, self.encoding)
 
     def location(self, span: Span) -> lsp.Location:
+        """Convert a source span to an LSP location (a URI and a range)."""
         return lsp.Location(self.uri(span.source.path), self.range(span))
 
     def analysis(self, uri: str) -> Analysis:
+        """Return the current analysis of a document; fail the request if it is unreadable."""
         try:
             return self.files.analysis(_path(uri))
         except SpecError as refused:
             raise _Failed(str(refused)) from None
 
     def pointed(self, params: Any) -> tuple[Analysis, int]:
-        """The file and the offset that a request is about."""
+        """Return the analysis of a request's document, and the offset of its cursor."""
         analysis = self.analysis(params.text_document.uri)
         return analysis, positions.offset_of(analysis.source.text, params.position, self.encoding)
 
     def symbol(self, params: Any) -> tuple[Analysis, Symbol | None]:
+        """Return the analysis of a request's document, and the symbol at its cursor."""
         analysis, offset = self.pointed(params)
         return analysis, analysis.index.at(analysis.source, offset)
 
     # --- diagnostics ----------------------------------------------------------------
 
     def changed(self, first: str | None = None) -> None:
-        """A text has changed: drop what is no longer true, and analyse the open files."""
+        """Handle an edit: drop stale verdicts, and analyse the open files in a thread."""
         for path, runs in list(self.runs.items()):
             if path not in self.uris or not self.files.is_current(runs.analysis):
                 self.runs.pop(path).stop()
@@ -157,7 +170,7 @@ class Server(LanguageServer):
             soon(self.report_server_error, error, FeatureNotificationError)
 
     def publish(self) -> None:
-        """Send the diagnostics of each file for which they have changed."""
+        """Send the client the diagnostics of each file whose diagnostics have changed."""
         found: dict[str, dict[object, lsp.Diagnostic]] = {path: {} for path in self.uris}
         for path in self.uris:
             if (analysis := self.files.latest.get(path)) is None:
@@ -193,13 +206,14 @@ class Server(LanguageServer):
     # --- runs -----------------------------------------------------------------------
 
     def runs_of(self, analysis: Analysis) -> Runs:
+        """Return the runs of an analysis, stopping those of an older version of the file."""
         path = analysis.source.path
         if path in self.runs and self.runs[path].analysis is not analysis:
             self.runs.pop(path).stop()
         return self.runs.setdefault(path, Runs(analysis, self.folder))
 
     def offers(self, uri: str) -> Iterator[tuple[Span, lsp.Command]]:
-        """What can be done with each check and proof, and with the file."""
+        """Yield the editor commands (run, stop, show) for the file and each check and proof."""
         analysis = self.analysis(uri)
         runs, file = self.runs_of(analysis), analysis.parsed
         named = [e for e in file.declarations if isinstance(e, tree.Check | tree.Proof)]
@@ -207,7 +221,12 @@ class Server(LanguageServer):
         if file.protocol and any(isinstance(each, tree.Check) for each in named):
             places.insert(0, (ALL, file.protocol.span))
         for name, span in places:
-            verb = "Run all checks" if name == ALL else "Prove" if name[0].isupper() else "Run"
+            if name == ALL:
+                verb = "Run all checks"
+            elif name[0].isupper():
+                verb = "Prove"
+            else:
+                verb = "Run"
             if name in runs.running:
                 yield span, lsp.Command("Running: stop", STOP, arguments=[uri, name])
             else:
@@ -216,28 +235,30 @@ class Server(LanguageServer):
                 yield span, lsp.Command("Show the picture", SHOW, arguments=[uri, name])
 
     def refresh_lenses(self) -> None:
+        """Ask the client to request the code lenses again, if the client supports that."""
         able = self.client_capabilities.workspace
         if able and able.code_lens and able.code_lens.refresh_support:
             self.workspace_code_lens_refresh(None)
 
     def say(self, text: str, good: bool = False) -> None:
+        """Show a message in the editor: as information if `good`, otherwise as a warning."""
         kind = lsp.MessageType.Info if good else lsp.MessageType.Warning
         self.window_show_message(lsp.ShowMessageParams(kind, text))
 
 
 class _Failed(JsonRpcException):
-    """A request that is refused, with the reason."""
+    """The error response to a request that cannot be carried out, with the reason."""
 
     CODE = lsp.LSPErrorCodes.RequestFailed.value
 
 
 def _path(uri: str) -> str:
-    """A buffer that was never saved goes by its URI."""
+    """Convert a URI to an absolute path. A buffer that was never saved keeps its URI."""
     path = to_fs_path(uri)
     return uri if path is None else os.path.abspath(path)
 
 
-# --- what the client tells -------------------------------------------------------------
+# --- notifications ---------------------------------------------------------------------
 
 
 def _opened(ls: Server, params: lsp.DidOpenTextDocumentParams) -> None:
@@ -262,14 +283,15 @@ def _saved(ls: Server, _: Any) -> None:
     ls.changed()
 
 
-# --- what it asks ----------------------------------------------------------------------
+# --- requests --------------------------------------------------------------------------
 
 
 def _hover(ls: Server, params: lsp.HoverParams) -> lsp.Hover | None:
-    said = hover(*ls.pointed(params))
-    return said and lsp.Hover(
-        lsp.MarkupContent(lsp.MarkupKind.Markdown, said[1]), ls.range(said[0])
-    )
+    result = hover(*ls.pointed(params))
+    if result is None:
+        return None
+    span, text = result
+    return lsp.Hover(lsp.MarkupContent(lsp.MarkupKind.Markdown, text), ls.range(span))
 
 
 def _definition(ls: Server, params: lsp.DefinitionParams) -> list[lsp.Location]:
@@ -378,7 +400,7 @@ def _lenses(ls: Server, params: lsp.CodeLensParams) -> list[lsp.CodeLens]:
 
 
 def _actions(ls: Server, params: lsp.CodeActionParams) -> list[lsp.Command]:
-    """The lenses of the declaration at hand, for editors that show none."""
+    """Return the code lenses at the cursor as code actions, for editors without lenses."""
     line = params.range.start.line
     offers = [(ls.range(span), command) for span, command in ls.offers(params.text_document.uri)]
     return [command for at, command in offers if at.start.line <= line <= at.end.line]
@@ -431,7 +453,7 @@ _FEATURES: Final[dict[str, Any]] = {
 
 
 def serve(version: str) -> None:
-    """Answer on the standard streams until the client says `exit`, or goes away."""
+    """Run the language server on standard input and output until the client exits."""
     api.allow_deep_recursion()
     threading.stack_size(64 << 20)  # as deep as the main thread, on any system
     with TemporaryDirectory(prefix="modelcheck-", ignore_cleanup_errors=True) as folder:

@@ -1,4 +1,4 @@
-"""The files as the editor has them, saved or not, and what the stages make of each."""
+"""The editor's files, saved or not, and the cached result of parsing and resolving each."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ from modelcheck.source import Source
 
 @define(eq=False)
 class Analysis:
-    """One text of a file, with the texts of its imports.
+    """The result of parsing and resolving one version of a file and its imports.
 
     parsed       the declarations that have no syntax error
-    file         None if it is refused
-    imports      what each import led to, by the importing file and the path as written
-    models       those of the checks that `close_checks` has closed so far
-    diagnostics  all that is known without a search; `close_checks` adds to them
+    file         the resolved file; None if it has errors
+    imports      the source of each import, by the importing file and the path as written
+    models       the models of the checks that `close_checks` has instantiated so far
+    diagnostics  the errors and warnings that need no search; `close_checks` adds to them
     """
 
     source: Source
@@ -57,14 +57,16 @@ class Analysis:
 
     @property
     def errors(self) -> list[Diagnostic]:
+        """The diagnostics whose severity is error."""
         return [each for each in self.diagnostics if each.severity is Severity.ERROR]
 
     @cached_property
     def index(self) -> Index:
+        """The symbol index of the file and its imports, built on first use."""
         return index_of(self.uses)
 
     def close_checks(self, wanted: Callable[[], bool] = lambda: True) -> None:
-        """Find what the settings of each check make wrong, as long as that is wanted."""
+        """Instantiate each check and collect its diagnostics, while `wanted()` is true."""
         if self.file is None:
             return
         with self._closing:
@@ -83,10 +85,12 @@ class Analysis:
 
 @define(eq=False)
 class Workspace:
-    """Paths are absolute. Several threads may ask at once.
+    """The files that the editor works on, with their cached analyses.
 
-    buffers  the texts of the open files; they count instead of what is on disk
-    folders  where to look for the files that import a file
+    Paths are absolute. Several threads may use a workspace at once.
+
+    buffers  the texts of the open files, which take precedence over the files on disk
+    folders  the directories to search for files that import a given file
     """
 
     buffers: dict[str, str] = Factory(dict)
@@ -95,19 +99,22 @@ class Workspace:
     _analysing: threading.Lock = Factory(threading.Lock)
 
     def source(self, path: str) -> Source:
-        """Raises SpecError."""
+        """Return a file's text from its editor buffer, or else from disk. Raises SpecError."""
         text = self.buffers.get(path)
         return Source(path, api.read_source(Path(path)).text if text is None else text)
 
     def analysis(self, path: str) -> Analysis:
-        """Of the present texts; the same object while none changes. Raises SpecError if unread."""
+        """Return the analysis of a file, cached until the file or an import changes.
+
+        Raises SpecError if the file cannot be read.
+        """
         with self._analysing:
             if path not in self.latest or not self.is_current(self.latest[path]):
                 self.latest[path] = self._analyse(self.source(path))
             return self.latest[path]
 
     def is_current(self, analysis: Analysis) -> bool:
-        """Whether it is of the texts that there are now."""
+        """Return true if neither the file nor its imports have changed since the analysis."""
         pairs = ((old, self._text(imported(*key))) for key, old in analysis.imports.items())
         return self._text(analysis.source.path) == analysis.source.text and all(
             (old and old.text) == new for old, new in pairs
@@ -119,7 +126,7 @@ class Workspace:
         return None
 
     def read_import(self, importing: str, written: str) -> Parsed | None:
-        """What an import leads to. Raises SpecError, NotAModelFile."""
+        """Find and parse an imported file; None if absent. Raises SpecError, NotAModelFile."""
         found = shipped.find_import(importing, written)
         if found is None:
             return None
@@ -136,7 +143,7 @@ class Workspace:
             made.imports[importing, written] = None if text is None else Source(path or "", text)
             return self.read_import(importing, written)
 
-        # What parses is resolved for the sake of its names, even if the rest does not.
+        # Resolve the declarations that parse, even if others do not, so that their names are known.
         try:
             made.file = api.load_tree(source, made.parsed, read, made.uses)
             made.diagnostics = (*made.file.warnings, *made.file.proof_errors())
@@ -147,7 +154,7 @@ class Workspace:
         return made
 
     def importers(self, paths: Collection[str]) -> set[str]:
-        """The files that import one of these, directly or not."""
+        """Return the files that import any of `paths`, directly or indirectly."""
         written = {path: _saved_imports(path) for path in set(self._files(paths))}
         written |= {path: shipped.imports_in(text) for path, text in self.buffers.items()}
         found, last = set[str](), set(paths)
@@ -162,7 +169,7 @@ class Workspace:
         return found
 
     def link_among(self, paths: Collection[str]) -> str | None:
-        """A symbolic link by which one of the files has a second name."""
+        """Return a symbolic link in the workspace that points to one of `paths`, if any."""
         real = set(map(os.path.realpath, paths))
         links = filter(os.path.islink, self._files(paths))
         return next((each for each in links if os.path.realpath(each) in real), None)

@@ -1,1 +1,1 @@
-"""From text to a syntax tree."""
+"""The parser, which turns source text into a syntax tree, and the source formatter."""

@@ -1,4 +1,4 @@
-"""Bytes to text: a specification is UTF-8."""
+"""Decodes the bytes of a model file as UTF-8."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from modelcheck.source import Source, Span
 
 
 def decode(path: str, data: bytes) -> Source:
-    """The text of a file, without a byte order mark.
+    """Decode a file's bytes as UTF-8, dropping a byte order mark.
 
     Raises SpecError with `not-utf8`; its place is the first character that cannot be read.
     """

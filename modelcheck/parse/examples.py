@@ -1,4 +1,4 @@
-"""Correct examples of each construct, shown where one could not be read."""
+"""Correct examples of each language construct, for use in syntax error messages."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The canonical layout of a text.
+"""The source formatter, which gives a model file its canonical layout.
 
-It works on the pieces of a text that parses, and on its comments, never on the
+It works on the tokens of a text that parses, and on its comments, never on the
 tree: line breaks, comments and parentheses are the user's. What it decides:
 
 1. Two blanks for each level. A line that goes on from the one above has four
@@ -40,7 +40,7 @@ COMMENT_COLUMN: Final = 44
 """Characters before a comment after code, in a file that has no column of its own."""
 
 CONTINUED: Final = 4
-"""How much further than its first line a statement that goes on is indented."""
+"""The extra indentation of a continuation line, in characters."""
 
 _UPDATES: Final = frozenset([":=", "+=", "-="])
 _INFIX: Final = (INFIX_SYMBOLS - {".."}) | {"="}
@@ -49,7 +49,7 @@ _GLUED: Final = frozenset([".", ".."])
 
 @define
 class _Row:
-    """A line of the result.
+    """One line of the formatter's output.
 
     level     characters before the code or the comment
     column    characters before a comment after code, as the user has it
@@ -66,15 +66,17 @@ class _Row:
 
     @property
     def empty(self) -> bool:
+        """True if the row has neither code nor a comment."""
         return not self.code and not self.comment
 
     @property
     def width(self) -> int:
+        """The number of characters up to the end of the row's code."""
         return self.level + len(self.code)
 
 
 def format_text(source: Source) -> str:
-    """The text of `source` in canonical layout. Raises SpecError if it does not parse.
+    """Return the text of `source` in canonical layout. Raises SpecError if it does not parse.
 
     Formatting a formatted text changes nothing, and formatting never changes the tree.
     """
@@ -112,7 +114,7 @@ def _rows(layout: Layout) -> Iterator[_Row]:
 
 
 def _levels(layout: Layout) -> dict[int, list[tuple[int, int]]]:
-    """For each line the blocks around it: their column in the text, and in the result."""
+    """Map each line's id to its enclosing blocks, as (input column, output column) pairs."""
     levels = {}
     for piece in layout.pieces:
         blocks = [(0, 0)]
@@ -126,7 +128,7 @@ def _levels(layout: Layout) -> dict[int, list[tuple[int, int]]]:
 
 
 def _bar_column(line: Line) -> int | None:
-    """Where the alternatives of a type go: under the `=`, None if the line is no type."""
+    """Return the column of `=` in a type declaration, under which its variants are aligned."""
     if line.first.text != "type" or not any(t.text == "=" for t in line.parts[0].code):
         return None
     code, _ = _code(line, line.parts[0])
@@ -145,7 +147,7 @@ def _comment_level(
     owner: dict[int, Line],
     place: int,
 ) -> int:
-    """Where a comment on its own line goes.
+    """Return the indentation for a comment that is alone on its line.
 
     It belongs to the code below it, unless it is indented more than that and
     closes the block above.
@@ -169,7 +171,7 @@ def _comment_level(
 
 
 def _code(line: Line, part: PhysicalLine) -> tuple[str, int | None]:
-    """The code of a physical line, and where the sign of an update begins in it."""
+    """Return a physical line's formatted code, and the offset of its update operator, if any."""
     first = line.tokens.index(part.code[0])
     text: list[str] = []
     operator: int | None = None
@@ -188,7 +190,7 @@ def _code(line: Line, part: PhysicalLine) -> tuple[str, int | None]:
 
 
 def _blank(line: Line, index: int, before: RawToken) -> bool:
-    """Whether a blank stands before the token at `index`."""
+    """Return true if a space belongs before the token at `index`."""
     token = line.tokens[index]
     if before.text in OPENERS or token.text in CLOSERS or token.text in (",", ":", "'", "?"):
         return False
@@ -203,7 +205,7 @@ def _blank(line: Line, index: int, before: RawToken) -> bool:
 
 
 def _opens_after_sum(line: Line, index: int) -> bool:
-    """Whether `..` ends a slice whose first position is a sum: `s[i + 1 ..]`."""
+    """Return true if the `..` at `index` ends a slice with a compound start: `s[i + 1 ..]`."""
     if line.tokens[index + 1].text != "]":
         return False
     depth = 0
@@ -218,7 +220,7 @@ def _opens_after_sum(line: Line, index: int) -> bool:
 
 
 def _is_sign(line: Line, index: int) -> bool:
-    """Whether the minus at `index` belongs to the operand after it."""
+    """Return true if the minus at `index` is unary."""
     if index == 0:
         return True
     before = line.tokens[index - 1]
@@ -270,7 +272,7 @@ def _place_comments(rows: list[_Row]) -> None:
 
 
 def _runs(rows: list[_Row]) -> list[list[_Row]]:
-    """Consecutive lines of code that have comments."""
+    """Return the groups of consecutive rows that have both code and a comment."""
     runs: list[list[_Row]] = [[]]
     for row in rows:
         if row.code and row.comment:
@@ -281,7 +283,7 @@ def _runs(rows: list[_Row]) -> list[list[_Row]]:
 
 
 def _usual_column(runs: list[list[_Row]]) -> int:
-    """The column of most comments, the least of several, if it is that of more than one."""
+    """Return the leftmost most frequent comment column, or the default if none repeats."""
     columns = Counter(row.column for run in runs for row in run)
     count, column = max(((n, -column) for column, n in columns.items()), default=(0, 0))
     return -column if count > 1 else COMMENT_COLUMN
@@ -291,7 +293,7 @@ def _usual_column(runs: list[list[_Row]]) -> int:
 
 
 def _spaced(rows: list[_Row], layout: Layout) -> Iterator[str]:
-    """The lines of the result, with the empty lines that belong between them."""
+    """Yield the output lines, with the empty lines that belong between them."""
     wanted = _separated(layout)
     starts = {id(piece.lines[0]) for piece in layout.pieces}
     gap: list[_Row] = []
@@ -318,7 +320,7 @@ def _spaced(rows: list[_Row], layout: Layout) -> Iterator[str]:
 
 
 def _separated(layout: Layout) -> set[int]:
-    """The declarations that an empty line has to precede, by their first lines."""
+    """Return the ids of the first lines of declarations that need an empty line above."""
     wanted = set()
     for above, below in zip(layout.pieces, layout.pieces[1:], strict=False):
         short = len(above.lines) == len(below.lines) == 1
@@ -328,14 +330,15 @@ def _separated(layout: Layout) -> set[int]:
 
 
 def _gap(gap: list[_Row], code_above: bool, apart: bool) -> Iterator[str]:
-    """Comments and empty lines between two lines of code; with `apart`, at least one is empty."""
+    """Yield the comments and empty lines between code lines; `apart` forces an empty line."""
     lines: list[str] = []
     missing = apart and not any(row.empty for row in gap)
     for row in gap:
         if missing and row.level == 0:
             lines.append("")
             missing = False
-        if not row.empty or (lines[-1] if lines else "code" if code_above else ""):
+        text_above = bool(lines[-1]) if lines else code_above
+        if not row.empty or text_above:
             lines.append(_text(row))
     if missing:
         lines.append("")

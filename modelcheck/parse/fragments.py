@@ -1,4 +1,4 @@
-"""Pieces of a file that stand on the command line: settings, fault budgets and terms."""
+"""Parses language fragments given on the command line: settings, budgets and expressions."""
 
 from __future__ import annotations
 
@@ -16,23 +16,23 @@ _TAIL = "\n"
 
 
 def parse_settings(text: str, option: str) -> tuple[tree.Setting, ...]:
-    """`MAX = 3, Node = 2`; `option` names the place in diagnostics. Raises SpecError."""
+    """Parse settings such as `MAX = 3, Node = 2`. Raises SpecError, which names `option`."""
     check = _check(text, option)
     if not check.settings or check.faults is not None:
-        raise _refused(text, option, "setting", "write `NAME=value`")
+        raise _option_error(text, option, "setting", "write `NAME=value`")
     return check.settings
 
 
 def parse_budgets(text: str, option: str) -> tuple[tree.Budget, ...]:
-    """`crash = 2, suspect = any`, or `none`, which is empty. Raises SpecError."""
+    """Parse fault budgets such as `crash = 2, suspect = any`, or `none`. Raises SpecError."""
     check = _check(f"faults {text}", option)
     if check.faults is None or check.settings:
-        raise _refused(text, option, "budget", "write `crash=2,suspect=any`, or `none`")
+        raise _option_error(text, option, "budget", "write `crash=2,suspect=any`, or `none`")
     return check.faults
 
 
 def parse_term(text: str, option: str) -> tree.Term:
-    """`size(network.writes)`. Raises SpecError."""
+    """Parse an expression such as `size(network.writes)`. Raises SpecError."""
     term: tree.Term = _declaration("let given = ", text, option).value
     return term
 
@@ -43,9 +43,9 @@ def _check(line: str, option: str) -> tree.Check:
 
 
 def _declaration(head: str, line: str, option: str) -> Any:
-    """What the line completes; its spans, and those of mistakes, lie in the line alone."""
+    """Parse `head + line` as a declaration, with all spans made relative to `line`."""
     if "\n" in line or "\r" in line:
-        raise _refused(line, option, "value", "write it on one line")
+        raise _option_error(line, option, "value", "write it on one line")
     own = Source(option, line)
     try:
         (declared,) = parse(Source(option, f"{head}{line}{_TAIL}")).declarations
@@ -55,7 +55,7 @@ def _declaration(head: str, line: str, option: str) -> Any:
 
 
 def _moved(whole: Any, own: Source, by: int) -> Any:
-    """The tree or diagnostic, each span of it moved from the whole text to the line's own."""
+    """Copy a tree or diagnostic, moving each span `by` characters left and into `own`."""
     if isinstance(whole, Span):
         start = min(max(whole.start - by, 0), len(own.text))
         return Span(own, start, min(max(whole.end - by, start), len(own.text)))
@@ -69,7 +69,7 @@ def _moved(whole: Any, own: Source, by: int) -> Any:
     return whole
 
 
-def _refused(text: str, option: str, what: str, help_: str) -> SpecError:
+def _option_error(text: str, option: str, what: str, help_: str) -> SpecError:
     source = Source(option, text)
     label = Label(Span(source, 0, len(text)))
     return SpecError([Diagnostic("bad-option", f"no {what} in `{text}`", label, help=(help_,))])

@@ -1,7 +1,7 @@
-"""What can be said about a text before it is parsed: characters, brackets, indentation.
+"""Lexical errors, which are found before parsing: bad characters, brackets and indentation.
 
-A piece of the file with such a mistake is not parsed: its syntax errors would
-be consequences.
+A declaration with such an error is not parsed, because its syntax errors would only be
+consequences.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ _LOOK_ALIKES: Final = {
 
 
 def lexical_errors(layout: Layout) -> list[Diagnostic]:
-    """The mistakes of a text that need no grammar, at most one for each line and kind."""
+    """Return the lexical errors of a text, at most one for each line and kind."""
     found = list(_character_errors(layout.source))
     tabs = []
     for piece in layout.pieces:
@@ -84,7 +84,7 @@ def lexical_errors(layout: Layout) -> list[Diagnostic]:
 
 
 def _first(errors: Iterator[Diagnostic | None]) -> Iterator[Diagnostic]:
-    """One mistake for a line is enough: the rest is often its consequence (`// don't`)."""
+    """Yield only a line's first error, since the rest often follow from it (`// don't`)."""
     for error in errors:
         if error is not None:
             yield error
@@ -194,7 +194,7 @@ def _odd_character(token: RawToken, at: Label) -> Diagnostic | None:
 
 
 def _bracket_errors(line: Line, source: Source) -> Iterator[Diagnostic]:
-    """At most one for a line: the next would be its consequence."""
+    """Yield the first bracket error of a line; any further one would be a consequence."""
     stack: list[RawToken] = []
     for token in line.tokens:
         if token.text in OPENERS:

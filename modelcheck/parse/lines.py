@@ -1,4 +1,4 @@
-"""Lines as the grammar sees them: without comments, continued lines joined.
+"""Splits source text into logical lines, removing comments and joining continuation lines.
 
 The grammar is given a *masked* text: comments, and line ends within a
 continued line, are replaced by blanks one for one. So an offset into the
@@ -29,7 +29,7 @@ from modelcheck.source import Source
 
 @frozen
 class Comment:
-    """`# text`; `alone` on its line, or after code; `doc` for `## text` alone on its line."""
+    """A `#` comment. `alone` is true if no code precedes the comment on its line."""
 
     text: str
     start: int
@@ -37,7 +37,7 @@ class Comment:
 
     @property
     def doc(self) -> bool:
-        """Whether it documents what follows. A row of `###` is decoration."""
+        """True for a `##` doc comment on its own line. A row of `###` is only decoration."""
         return self.alone and self.text.startswith("##") and not self.text.startswith("###")
 
     @property
@@ -48,7 +48,7 @@ class Comment:
 
 @frozen
 class PhysicalLine:
-    """One line of the text as it stands: its code, and the comment that ends it."""
+    """One physical line of source text: its code tokens and its trailing comment."""
 
     number: int
     start: int
@@ -58,31 +58,31 @@ class PhysicalLine:
 
     @property
     def indent(self) -> int:
-        """Characters before the first piece of code."""
+        """The number of characters before the line's first token."""
         return self.code[0].start - self.start if self.code else 0
 
 
 @frozen
 class Line:
-    """One or more physical lines that read as one."""
+    """A logical line: a physical line together with its continuation lines."""
 
     parts: tuple[PhysicalLine, ...]
     tokens: tuple[RawToken, ...]
 
     @property
     def indent(self) -> int:
-        """Characters before its first piece of code."""
+        """The number of characters before the line's first token."""
         return self.parts[0].indent
 
     @property
     def first(self) -> RawToken:
-        """The word that says what the line is."""
+        """The first token of the line."""
         return self.tokens[0]
 
 
 @frozen
 class Piece:
-    """A line that is not indented, and the indented lines after it: in general a declaration."""
+    """An unindented line and the indented lines below: normally one top-level declaration."""
 
     lines: tuple[Line, ...]
     start: int
@@ -90,14 +90,14 @@ class Piece:
 
     @property
     def tokens(self) -> Iterator[RawToken]:
-        """All its code in order."""
+        """The tokens of all lines of the piece, in order."""
         for line in self.lines:
             yield from line.tokens
 
 
 @frozen
 class Layout:
-    """A text taken apart.
+    """A source text split into lines, top-level pieces and doc comments, ready for parsing.
 
     masked    the text for the grammar; one line end longer than the source
     docs      doc comments, by the offset of the first piece of code of the line below
@@ -113,7 +113,7 @@ class Layout:
 
 
 def keyword_of(tokens: Sequence[RawToken]) -> str:
-    """The word that says what a line is: its first, or the one after the name of a rule."""
+    """Return the keyword of a line: its first word, or the word after a rule's name."""
     match [token.text for token in tokens[:3]]:
         case [_, ":", word] if word in STATEMENTS | {"action", "fault", "fair", "strongly"}:
             return word
@@ -121,9 +121,9 @@ def keyword_of(tokens: Sequence[RawToken]) -> str:
 
 
 def lay_out(source: Source, names: Container[int] = ()) -> Layout:
-    """Take a text apart; nothing is refused here.
+    """Split a source text into lines and top-level pieces. Reports no errors.
 
-    names  where the words begin that are names, if that is known
+    names  the offsets of the words that are names rather than keywords, if known
     """
     physical = tuple(_physical_lines(source.text, names))
     lines = _join(physical)
@@ -155,7 +155,7 @@ def _physical_lines(text: str, names: Container[int]) -> Iterator[PhysicalLine]:
 
 
 def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
-    """Logical lines, by the rules of the language page."""
+    """Join physical lines into logical lines, by the language's continuation rules."""
     lines: list[Line] = []
     parts: list[PhysicalLine] = []
     open_brackets = 0

@@ -1,4 +1,4 @@
-"""Text to tree.
+"""The parser: turns the text of a model file into a syntax tree, using Lark.
 
 A file is parsed piece by piece: a piece is a line without indentation and the
 indented lines below it. So every declaration with a syntax error is reported,
@@ -38,7 +38,7 @@ from modelcheck.source import Source, Span
 
 
 def parse(source: Source) -> t.File:
-    """The tree of a file.
+    """Parse a source file into its syntax tree.
 
     Raises SpecError with all syntax errors, in general at most one for each declaration.
     """
@@ -49,7 +49,7 @@ def parse(source: Source) -> t.File:
 
 
 def parse_partly(source: Source, collector: Collector) -> t.File:
-    """The tree of the declarations that have no syntax error. The errors go to the collector."""
+    """Parse the declarations that have no syntax error, and report errors to `collector`."""
     layout = lay_out(source)
     for diagnostic in lexical_errors(layout):
         collector.report(diagnostic)
@@ -63,7 +63,7 @@ def parse_partly(source: Source, collector: Collector) -> t.File:
         if any(piece.start <= offset < piece.end for offset in damaged):
             pass
         elif not known:
-            # A run of them has one cause, such as a body that is not indented.
+            # Consecutive unknown lines have one cause, such as a body that is not indented.
             if not unknown_before:
                 collector.report(unknown_start(source, piece))
         else:
@@ -83,7 +83,7 @@ def parse_partly(source: Source, collector: Collector) -> t.File:
 
 
 def declaration(source: Source) -> t.AnyDeclaration | None:
-    """The one declaration that a text is; None if it is none. Quick, since it says no reason."""
+    """Parse a text as one declaration, or return None without diagnosing the error."""
     try:
         _raw(lay_out(source).masked)
     except UnexpectedInput:
@@ -99,11 +99,11 @@ def _parse_piece(
     except UnexpectedInput as error:
         stopped = _situation(layout.source, piece, error)
         found = diagnose(stopped)
-        if not _told_before(found, stopped, collector):
+        if not _already_reported(found, stopped, collector):
             collector.report(found)
         return None
     item = builder.build(raw, piece.start)
-    # A term is at most as high as its line has tokens, so that few need a look.
+    # An expression is no deeper than its line has tokens, so only long lines need this check.
     if max(len(line.tokens) for line in piece.lines) > DEEPEST_TERM // 2:
         too_deep = _too_deep(item)
         if too_deep is not None:
@@ -113,12 +113,14 @@ def _parse_piece(
 
 @functools.lru_cache(maxsize=1024)
 def _raw(piece: str) -> lark.Tree[Token]:
-    """Kept, since an edit leaves most pieces of a file as they were."""
+    """Parse one piece with Lark. Cached, because an edit leaves most pieces unchanged."""
     return grammar().parse(piece)
 
 
-def _told_before(found: Diagnostic, stopped: situation.Situation, collector: Collector) -> bool:
-    """Whether it is a use of a reserved word that was reported where it was declared."""
+def _already_reported(
+    found: Diagnostic, stopped: situation.Situation, collector: Collector
+) -> bool:
+    """Return true if the error is a use of a reserved word that has already been reported."""
     words = {d.primary.span.text for d in collector.found if d.id == "reserved-word" and d.primary}
     if found.id == "reserved-word":
         return stopped.found in words
@@ -233,7 +235,7 @@ def _texts() -> dict[str, tuple[str, ...]]:
 
 
 def keywords() -> frozenset[str]:
-    """All words that the grammar has. Most are names where it does not have them."""
+    """Return all keywords of the grammar. Most of them may be used as names elsewhere."""
     texts = (text for each in _texts().values() for text in each)
     return frozenset(text for text in texts if re.fullmatch("[a-z][a-z-]+", text))
 
@@ -242,15 +244,15 @@ def keywords() -> frozenset[str]:
 
 
 class Blocks(PostLex):
-    """Turns the indentation of lines into _INDENT and _DEDENT.
+    """A Lark post-lexer that turns indentation into _INDENT and _DEDENT tokens.
 
-    A dedent to a column where no block began has been refused before.
+    A dedent to a column where no block began has already been rejected by `lexical_errors`.
     """
 
     always_accept = ("_NL",)
 
     def process(self, stream: Iterator[Token]) -> Iterator[Token]:
-        """The tokens of one piece of a file, which begins without indentation."""
+        """Yield the tokens of one top-level declaration, with indents and dedents inserted."""
         columns = [0]
         for token in stream:
             yield token
@@ -266,7 +268,7 @@ class Blocks(PostLex):
 
 
 def is_code(child: object) -> bool:
-    """Whether a token or tree counts for the place of the tree that contains it."""
+    """Return true if a Lark token or subtree counts towards the span of its parent."""
     return not (isinstance(child, Token) and child.type.startswith("_"))
 
 
@@ -280,7 +282,7 @@ def whole_words(terminal: TerminalDef) -> None:
 
 
 def compose(text: str, *, strict: bool = False) -> Lark:
-    """The parser for a grammar's text. With `strict`, an ambiguity of terminals is an error."""
+    """Build a Lark parser from a grammar. With `strict`, ambiguous terminals are an error."""
     # Where interegular is installed, Lark compares all terminals, which takes two seconds. It has
     # no option against that.
     can_compare = lark.lexer.has_interegular
@@ -306,7 +308,7 @@ def grammar_text() -> str:
 
 @functools.cache
 def grammar() -> Lark:
-    """The parser of the language."""
+    """Return the Lark parser of the language, with its tables loaded from the cache."""
 
     def make() -> bytes:
         compose(grammar_text()).save(written := io.BytesIO())

@@ -1,4 +1,4 @@
-"""Syntax trees from the cache. Reading one needs neither the grammar nor Lark."""
+"""A disk cache of syntax trees. A cache hit needs neither the grammar nor Lark."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from modelcheck.source import Source
 
 
 def parse(source: Source) -> tree.File:
-    """As `parser.parse`. Spans refer to this very source, which is not stored."""
+    """Parse a file like `parser.parse`, but use the disk cache. Raises SpecError.
+
+    The source is not stored in the cache: the spans of the result refer to the given `source`.
+    """
 
     class Reader(pickle.Unpickler):
         def find_class(self, module: str, name: str) -> object:
@@ -36,7 +39,10 @@ def parse(source: Source) -> tree.File:
 
 @cache
 def parser_source() -> str:
-    """All the code that a tree depends on. A version number would be stale while it is edited."""
+    """Return the parser's own source code, for use in cache keys.
+
+    A version number would not change while the parser is being edited.
+    """
     here = Path(__file__).parent
     paths = [*sorted(here.rglob("*.py")), here / "grammar.lark"]
     paths += [here.parent / "source.py", here.parent / "lazy_attrs.py"]

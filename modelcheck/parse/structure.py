@@ -1,7 +1,7 @@
-"""What the grammar admits and the language does not, found while trees are built.
+"""Structural errors that the grammar accepts, detected while the syntax tree is built.
 
-Each of these could be a syntax error, but is clearer as a remark on a
-statement that was understood.
+The grammar could reject each of these, but the message is clearer if the statement has been parsed
+first.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ from modelcheck.source import Span
 
 @frozen
 class Structure:
-    """Reports to `collector`; nothing is raised here."""
+    """Validates the structure of declarations, and reports errors to `collector`."""
 
     collector: Collector
 
     def guards(self, body: Iterable[t.Statement]) -> None:
-        """Guards come before limits, and both before updates."""
+        """Report a guard that follows an update, and a `when` that follows a `limit`."""
         first: t.Statement | None = None
         limit: t.When | None = None
         for statement in body:
@@ -59,7 +59,7 @@ class Structure:
                     first = first or statement
 
     def no_guards(self, body: Iterable[t.Statement], where: str) -> None:
-        """Guards stand in the body of an action or operation itself."""
+        """Report each guard in a block that allows none; `where` names the block."""
         for statement in body:
             if isinstance(statement, t.When):
                 self.collector.error(
@@ -71,7 +71,7 @@ class Structure:
                 )
 
     def place_name(self, name: t.Identifier, kind: Literal["group", "effect"]) -> None:
-        """A line of a body may begin with the name, so no statement may begin so."""
+        """Report a group or effect whose name would be parsed as a statement keyword."""
         if name.name in STATEMENTS or (kind == "group" and name.name == "channel"):
             article = "a group" if kind == "group" else "an effect"
             self.collector.error(
@@ -83,7 +83,7 @@ class Structure:
             )
 
     def bound_on_action(self, name: t.Identifier, bound: t.Term) -> None:
-        """`at most` is the budget of a fault."""
+        """Report `at most` on an action: only a fault can have a budget."""
         self.collector.error(
             "bound-on-action",
             f"the action `{name.name}` has a bound",
@@ -93,7 +93,7 @@ class Structure:
         )
 
     def fair_fault(self, name: t.Identifier, fairness: t.Fairness) -> None:
-        """Nothing obliges the environment to fail."""
+        """Report a fault that is declared fair: a fault never has to happen."""
         self.collector.error(
             "fair-fault",
             f"the fault `{name.name}` is declared fair",
@@ -103,7 +103,7 @@ class Structure:
         )
 
     def second_faults(self, first: Span, second: Span) -> None:
-        """One `faults` line in a check."""
+        """Report a second `faults` line in a check."""
         self.collector.error(
             "second-faults-line",
             "two `faults` lines in one check",
@@ -113,7 +113,7 @@ class Structure:
         )
 
     def missing_expect(self, name: t.Identifier) -> None:
-        """A check says what it expects."""
+        """Report a check that has no `expect` line."""
         self.collector.error(
             "missing-expect",
             f"the check `{name.name}` expects nothing",
@@ -123,9 +123,9 @@ class Structure:
         )
 
     def number(self, digits: str, span: Span) -> int:
-        """The value of a literal, or 0 if it is outside 64 bits."""
+        """Return the value of an integer literal; report it and return 0 if it exceeds 64 bits."""
         digits = digits.lstrip("0") or "0"
-        # The length is looked at first: int() refuses thousands of digits.
+        # Test the length first, because int() raises an error on thousands of digits.
         if len(digits) <= 19 and int(digits) <= LARGEST_LITERAL:
             return int(digits)
         self.collector.error(

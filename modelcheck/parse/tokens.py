@@ -1,8 +1,8 @@
-"""Words, numbers, symbols and comments of a text, before any grammar.
+"""A context-free scanner that splits text into words, numbers, symbols and comments.
 
-Lark lexes by context and stops at the first surprise. This scanner never
-stops: it serves what needs all of a text, right or wrong: joining lines,
-wording of mistakes, and the formatter.
+Lark's lexer depends on the parser's state and stops at the first error. This scanner never fails,
+so it serves the code that needs all of a text, valid or not: line joining, syntax error messages,
+and the formatter.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ FOREIGN: Final = words(
 
 
 class RawToken(NamedTuple):
-    """A piece of text; `start` and `end` are offsets into it.
+    """A token from `scan`; `start` and `end` are character offsets into the source text.
 
     A word may be a keyword in one place and a name in another, so `scan` calls none a "name".
     """
@@ -39,7 +39,7 @@ class RawToken(NamedTuple):
     end: int
 
     def span(self, source: Source) -> Span:
-        """The piece as a place in `source`."""
+        """Return the token's span in `source`."""
         return Span(source, self.start, self.end)
 
 
@@ -66,7 +66,7 @@ _PATTERN: Final = re.compile(
 
 
 def scan(text: str) -> Iterator[RawToken]:
-    """The pieces of `text` in order, without blanks; a leading byte order mark is a blank."""
+    """Yield the tokens of `text` in order, skipping spaces and a leading byte order mark."""
     for match in _PATTERN.finditer(text, 1 if text.startswith("\ufeff") else 0):
         kind = match.lastgroup
         if kind == "space":

@@ -1,4 +1,4 @@
-"""What was written: frozen trees with spans, and no meaning.
+"""The syntax tree: immutable nodes with source spans, before names are resolved.
 
 Every node has a `span`, which takes no part in equality: two texts that
 differ only in layout have equal trees. Case tells kinds apart, as in the
@@ -19,21 +19,24 @@ from modelcheck.source import Span
 
 @frozen
 class Node:
-    """What all trees share. The parser gives every tree its span."""
+    """The base class of all syntax tree nodes. The parser gives every node its source span."""
 
     span: Span = field(eq=False, repr=False, kw_only=True)
 
 
 @frozen
 class Identifier(Node):
-    """A word that names something, where it is declared or referred to."""
+    """An identifier in the source, in a declaration or in a reference."""
 
     name: str
 
 
 @frozen
 class MayBeRule(Node):
-    """What a check can leave out if it has a name: `fenced: when ...`. The span lacks the name."""
+    """The base class of syntax nodes that can be named rules, such as `fenced: when ...`.
+
+    A check can remove a named rule with `without`. The span does not include the name.
+    """
 
     rule: Identifier | None = field(default=None, kw_only=True)
 
@@ -43,7 +46,7 @@ class MayBeRule(Node):
 
 @frozen
 class NamedType(Node):
-    """`Node`, `Token?`"""
+    """A reference to a type by name, possibly optional: `Node`, `Token?`."""
 
     name: str
     optional: bool = False
@@ -51,7 +54,7 @@ class NamedType(Node):
 
 @frozen
 class BasicType(Node):
-    """`int`, `bool`, `bool?`"""
+    """A built-in type, possibly optional: `int`, `bool`, `bool?`."""
 
     name: Literal["int", "bool"]
     optional: bool = False
@@ -59,7 +62,7 @@ class BasicType(Node):
 
 @frozen
 class RangeType(Node):
-    """`0..MAX`"""
+    """An integer range type: `0..MAX`."""
 
     low: Term
     high: Term
@@ -67,7 +70,7 @@ class RangeType(Node):
 
 @frozen
 class SetType(Node):
-    """`set of T`, `set of T up to k`"""
+    """A set type, with or without a capacity: `set of T`, `set of T up to k`."""
 
     element: ElementType
     bound: Term | None = None
@@ -75,7 +78,7 @@ class SetType(Node):
 
 @frozen
 class BagType(Node):
-    """`bag of T up to k`"""
+    """A bag (multiset) type: `bag of T up to k`."""
 
     element: ElementType
     bound: Term | None
@@ -83,7 +86,7 @@ class BagType(Node):
 
 @frozen
 class SeqType(Node):
-    """`seq of T up to k`"""
+    """A sequence type: `seq of T up to k`."""
 
     element: ElementType
     bound: Term | None
@@ -91,7 +94,7 @@ class SeqType(Node):
 
 @frozen
 class MapType(Node):
-    """`map K to V`"""
+    """A map type: `map K to V`."""
 
     key: ElementType
     value: TypeRef
@@ -106,14 +109,14 @@ TypeRef: TypeAlias = NamedType | BasicType | RangeType | SetType | BagType | Seq
 
 @frozen
 class InTerm(Node):
-    """A domain given by a term: a type, a set, a bag, a sequence."""
+    """A binder's domain that is given by an expression: a type, set, bag or sequence."""
 
     term: Term
 
 
 @frozen
 class InRange(Node):
-    """`1..len(s)`"""
+    """A binder's domain that is an integer range: `1..len(s)`."""
 
     low: Term
     high: Term
@@ -121,24 +124,24 @@ class InRange(Node):
 
 @frozen
 class InSubsets(Node):
-    """`subset of D`"""
+    """A binder's domain that consists of all subsets of another domain: `subset of D`."""
 
     of: Domain
 
 
 @frozen
 class InBool(Node):
-    """`bool`"""
+    """The binder domain `bool`."""
 
 
 @frozen
 class InInt(Node):
-    """`int`, which is parsed so that it can be refused with a reason."""
+    """The binder domain `int`, which is parsed only to be rejected with an explanation."""
 
 
 @frozen
 class InMaps(Node):
-    """`map K to V`"""
+    """A binder's domain that consists of all maps of a type: `map K to V`."""
 
     type: MapType
 
@@ -148,7 +151,7 @@ Domain: TypeAlias = InMaps | InTerm | InRange | InSubsets | InBool | InInt
 
 @frozen
 class Binder(Node):
-    """`x in domain where P`"""
+    """A bound variable with its domain and an optional filter: `x in domain where P`."""
 
     name: Identifier
     domain: Domain
@@ -160,7 +163,7 @@ class Binder(Node):
 
 @frozen
 class FormPattern(Node):
-    """`Write(a, _, 3)`, `Idle`: a constructor or (without arguments) a parameter.
+    """A pattern that matches a variant (`Write(a, _, 3)`, `Idle`) or a parameter's value.
 
     arguments  None when no parentheses were written
     """
@@ -171,40 +174,40 @@ class FormPattern(Node):
 
 @frozen
 class SomePattern(Node):
-    """`some(p)`"""
+    """The pattern `some(p)`, which matches an optional value that is present."""
 
     item: Pattern
 
 
 @frozen
 class NonePattern(Node):
-    """`none`"""
+    """The pattern `none`, which matches an absent optional value."""
 
 
 @frozen
 class BindPattern(Node):
-    """A lower-case name, which binds, or `_`, which does not."""
+    """A pattern that matches any value: a lower-case name, which binds the value, or `_`."""
 
     name: str
 
 
 @frozen
 class IntPattern(Node):
-    """`3`, `-1`"""
+    """An integer literal as a pattern: `3`, `-1`."""
 
     value: int
 
 
 @frozen
 class BoolPattern(Node):
-    """`true`, `false`"""
+    """A Boolean literal as a pattern: `true`, `false`."""
 
     value: bool
 
 
 @frozen
 class SeqPattern(Node):
-    """`[a, b]`; `[a, ..]` if there may be more"""
+    """A sequence pattern: `[a, b]`, or `[a, ..]` if more elements may follow."""
 
     items: tuple[Pattern, ...]
     more: bool
@@ -220,21 +223,21 @@ Pattern: TypeAlias = (
 
 @frozen
 class Name(Node):
-    """A lower-case word: a group, a bound name, or a `let` without parameters."""
+    """A lower-case name as an expression: a group, a bound name, or a `let` without parameters."""
 
     name: str
 
 
 @frozen
 class Upper(Node):
-    """An upper-case word: a parameter, a constructor without fields, or a type (its values)."""
+    """An upper-case name as an expression: a parameter, a variant without fields, or a type."""
 
     name: str
 
 
 @frozen
 class Call(Node):
-    """`f(a, b)`: a `let` or a built-in function."""
+    """A call of a `let` function or a built-in function: `f(a, b)`."""
 
     function: Identifier
     arguments: tuple[Term, ...]
@@ -242,7 +245,7 @@ class Call(Node):
 
 @frozen
 class Make(Node):
-    """`Write(n, t, v)`: a constructor with arguments."""
+    """An expression that constructs a variant from its fields: `Write(n, t, v)`."""
 
     form: Identifier
     arguments: tuple[Term, ...]
@@ -250,50 +253,54 @@ class Make(Node):
 
 @frozen
 class IntLiteral(Node):
+    """An integer literal: `3`."""
+
     value: int
 
 
 @frozen
 class BoolLiteral(Node):
+    """A Boolean literal: `true` or `false`."""
+
     value: bool
 
 
 @frozen
 class NoneLiteral(Node):
-    """`none`"""
+    """The literal `none`, the absent value of an optional type."""
 
 
 @frozen
 class SetLiteral(Node):
-    """`{a, b}`, `{}`"""
+    """A set literal: `{a, b}`, `{}`."""
 
     items: tuple[Term, ...]
 
 
 @frozen
 class SeqLiteral(Node):
-    """`[a, b]`, `[]`"""
+    """A sequence literal: `[a, b]`, `[]`."""
 
     items: tuple[Term, ...]
 
 
 @frozen
 class TupleTerm(Node):
-    """`(a, b)`, two or more; only for comparison."""
+    """A tuple of two or more expressions, `(a, b)`, which can only be compared."""
 
     items: tuple[Term, ...]
 
 
 @frozen
 class Parenthesized(MayBeRule):
-    """`(t)`, kept so that the formatter keeps it; it means what `t` means."""
+    """An expression in parentheses, `(t)`, which has the value of `t`."""
 
     inner: Term
 
 
 @frozen
 class Comprehension(Node):
-    """`{head | x in D where P, ...}`"""
+    """A set comprehension: `{head | x in D where P, ...}`."""
 
     head: Term
     binders: tuple[Binder, ...]
@@ -301,7 +308,7 @@ class Comprehension(Node):
 
 @frozen
 class Get(Node):
-    """`subject.field`"""
+    """An access to a field or a state variable: `subject.field`."""
 
     subject: Term
     field: Identifier
@@ -309,14 +316,14 @@ class Get(Node):
 
 @frozen
 class Next(Node):
-    """`subject'`"""
+    """A primed expression, `subject'`: its value in the state after the step."""
 
     subject: Term
 
 
 @frozen
 class Index(Node):
-    """`subject[index]`"""
+    """An indexing expression: `subject[index]`."""
 
     subject: Term
     index: Term
@@ -324,7 +331,7 @@ class Index(Node):
 
 @frozen
 class Slice(Node):
-    """`subject[low .. high]`, `subject[low ..]`"""
+    """A slice of a sequence: `subject[low .. high]`, `subject[low ..]`."""
 
     subject: Term
     low: Term
@@ -333,7 +340,7 @@ class Slice(Node):
 
 @frozen
 class Negative(Node):
-    """`-t`"""
+    """An arithmetic negation: `-t`."""
 
     operand: Term
 
@@ -345,6 +352,8 @@ BinaryOperator: TypeAlias = Literal[
 
 @frozen
 class Binary(Node):
+    """A binary operation on integers or collections: `a + b`, `s ++ t`, `S union T`."""
+
     operator: BinaryOperator
     left: Term
     right: Term
@@ -355,6 +364,8 @@ CompareOperator: TypeAlias = Literal["==", "!=", "<", "<=", ">", ">="]
 
 @frozen
 class Compare(Node):
+    """A comparison of two expressions: `a == b`, `a < b`."""
+
     operator: CompareOperator
     left: Term
     right: Term
@@ -362,7 +373,7 @@ class Compare(Node):
 
 @frozen
 class Is(Node):
-    """`v is P`, `v is not P`"""
+    """A pattern match test: `v is P`, `v is not P`."""
 
     subject: Term
     pattern: Pattern
@@ -371,7 +382,7 @@ class Is(Node):
 
 @frozen
 class In(Node):
-    """`x in S`, `x not in S`"""
+    """A membership test: `x in S`, `x not in S`."""
 
     element: Term
     collection: Term
@@ -380,7 +391,7 @@ class In(Node):
 
 @frozen
 class Subset(Node):
-    """`S subset T`"""
+    """A subset test: `S subset T`."""
 
     left: Term
     right: Term
@@ -388,7 +399,7 @@ class Subset(Node):
 
 @frozen
 class With(Node):
-    """`r with (a = 1, b = 2)`"""
+    """A copy of a record with some fields replaced: `r with (a = 1, b = 2)`."""
 
     subject: Term
     fields: tuple[tuple[Identifier, Term], ...]
@@ -396,30 +407,38 @@ class With(Node):
 
 @frozen
 class Not(Node):
+    """A logical negation: `not p`."""
+
     operand: Term
 
 
 @frozen
 class And(Node):
+    """A conjunction: `p and q`."""
+
     left: Term
     right: Term
 
 
 @frozen
 class Or(Node):
+    """A disjunction: `p or q`."""
+
     left: Term
     right: Term
 
 
 @frozen
 class Implies(Node):
+    """An implication: `p implies q`."""
+
     left: Term
     right: Term
 
 
 @frozen
 class Quantified(Node):
-    """`forall x in D, y in E where P: body`"""
+    """A quantifier or aggregate expression: `forall x in D, y in E where P: body`."""
 
     quantifier: Literal["forall", "exists", "count", "sum", "the"]
     binders: tuple[Binder, ...]
@@ -428,7 +447,7 @@ class Quantified(Node):
 
 @frozen
 class If(Node):
-    """`if a then b else c`"""
+    """A conditional expression: `if a then b else c`."""
 
     condition: Term
     then: Term
@@ -437,7 +456,7 @@ class If(Node):
 
 @frozen
 class Each(Node):
-    """`each k in K: t`: a map term."""
+    """An expression that builds a map from a value for each key: `each k in K: t`."""
 
     binder: Binder
     body: Term
@@ -445,7 +464,7 @@ class Each(Node):
 
 @frozen
 class Extreme(Node):
-    """`max v in S by v.ballot`"""
+    """An expression for the element with the largest or smallest key: `max v in S by v.ballot`."""
 
     which: str
     binder: Binder
@@ -454,7 +473,7 @@ class Extreme(Node):
 
 @frozen
 class SeqComprehension(Node):
-    """`[head | x in s where P]`"""
+    """A sequence comprehension: `[head | x in s where P]`."""
 
     head: Term
     binder: Binder
@@ -501,7 +520,7 @@ Term: TypeAlias = (
 
 @frozen
 class When(MayBeRule):
-    """`when P`, `limit P`"""
+    """A guard statement, `when P`, or a limit on the search, `limit P`."""
 
     condition: Term
     limit: bool = False
@@ -509,7 +528,7 @@ class When(MayBeRule):
 
 @frozen
 class LocalLet(MayBeRule):
-    """`let x = t` in a body"""
+    """A local definition in a block of statements: `let x = t`."""
 
     name: Identifier
     value: Term
@@ -517,7 +536,7 @@ class LocalLet(MayBeRule):
 
 @frozen
 class Update(MayBeRule):
-    """`place := t`, `place += t`, `place -= t`"""
+    """An assignment statement: `place := t`, `place += t`, `place -= t`."""
 
     place: Term
     operator: Literal[":=", "+=", "-="]
@@ -526,7 +545,7 @@ class Update(MayBeRule):
 
 @frozen
 class IfStatement(MayBeRule):
-    """`if` with its `elif`s in order, and the block of `else`, None if there is none"""
+    """An `if` statement: its `if` and `elif` branches in order, and its `else` block or None."""
 
     branches: tuple[tuple[Term, tuple[Statement, ...]], ...]
     otherwise: tuple[Statement, ...] | None
@@ -534,7 +553,7 @@ class IfStatement(MayBeRule):
 
 @frozen
 class For(MayBeRule):
-    """`for x in D` over a block"""
+    """A `for x in D` statement with its block."""
 
     binders: tuple[Binder, ...]
     body: tuple[Statement, ...]
@@ -542,14 +561,14 @@ class For(MayBeRule):
 
 @frozen
 class Lose(MayBeRule):
-    """`lose n`, `lose coordinator`"""
+    """A statement that resets an owner's volatile variables: `lose n`, `lose coordinator`."""
 
     owner: Term
 
 
 @frozen
 class EffectCall(MayBeRule):
-    """`decide(true, e)` as a statement"""
+    """A statement that calls an effect: `decide(true, e)`."""
 
     effect: Identifier
     arguments: tuple[Term, ...]
@@ -557,7 +576,7 @@ class EffectCall(MayBeRule):
 
 @frozen
 class CallMarker(MayBeRule):
-    """`call reg.write(v) by c`"""
+    """A statement that records the start of an operation on an object: `call reg.write(v) by c`."""
 
     object: Identifier
     operation: Identifier
@@ -567,7 +586,7 @@ class CallMarker(MayBeRule):
 
 @frozen
 class ReturnMarker(MayBeRule):
-    """`return v by c`, `return by c`"""
+    """A statement that records the end of a caller's operation: `return v by c`, `return by c`."""
 
     value: Term | None
     caller: Term
@@ -575,14 +594,14 @@ class ReturnMarker(MayBeRule):
 
 @frozen
 class Abandon(MayBeRule):
-    """`abandon c`"""
+    """A statement by which a caller gives up its pending operation: `abandon c`."""
 
     caller: Term
 
 
 @frozen
 class Returns(MayBeRule):
-    """`returns t`, in an operation of an object"""
+    """The statement that gives the result of an object's operation: `returns t`."""
 
     value: Term
 
@@ -607,14 +626,14 @@ Statement: TypeAlias = (
 
 @frozen
 class Declaration(Node):
-    """What all declarations share: the doc comment above them, without the `##`, or None."""
+    """The base class of declarations. `doc` is the doc comment without its `##`, or None."""
 
     doc: str | None = field(default=None, kw_only=True)
 
 
 @frozen
 class Import(Declaration):
-    """`import "path" (a, B)`
+    """An import declaration: `import "path" (a, B)`.
 
     path  the text between the quotes; path_span is the quoted string
     """
@@ -626,7 +645,7 @@ class Import(Declaration):
 
 @frozen
 class Parameter(Declaration):
-    """`param A, B: int = 3`; an `axis` is a parameter too"""
+    """A declaration of model parameters, with `param` or `axis`: `param A, B: int = 3`."""
 
     names: tuple[Identifier, ...]
     type: TypeRef
@@ -636,21 +655,21 @@ class Parameter(Declaration):
 
 @frozen
 class RuleAxis(Declaration):
-    """`axis fenced, logged`"""
+    """A declaration of named rules as axes of the result matrix: `axis fenced, logged`."""
 
     names: tuple[Identifier, ...]
 
 
 @frozen
 class Sort(Declaration):
-    """`sort A, B`"""
+    """A declaration of sorts (finite sets of interchangeable values): `sort A, B`."""
 
     names: tuple[Identifier, ...]
 
 
 @frozen
 class FieldDeclaration(Node):
-    """`token: Token`"""
+    """The declaration of one field of a variant: `token: Token`."""
 
     name: Identifier
     type: TypeRef
@@ -658,7 +677,7 @@ class FieldDeclaration(Node):
 
 @frozen
 class Form(Node):
-    """One alternative of a union: `Leading(token: Token, seen: Value)`"""
+    """One variant of a union type: `Leading(token: Token, seen: Value)`."""
 
     name: Identifier
     fields: tuple[FieldDeclaration, ...] = ()
@@ -666,7 +685,7 @@ class Form(Node):
 
 @frozen
 class Alias(Declaration):
-    """`type T = A`: an alias if `A` is a type, else a union with the one form `A`"""
+    """The declaration `type T = A`: an alias if `A` is a type, else a union with one variant."""
 
     name: Identifier
     type: TypeRef
@@ -674,7 +693,10 @@ class Alias(Declaration):
 
 @frozen
 class Union(Declaration):
-    """`type T = A | B(x: X)`; `type T = A(x: X)`; `type T(x: X)` is the form `T` of the type `T`"""
+    """A declaration of a union type: `type T = A | B(x: X)`, `type T = A(x: X)`.
+
+    The record `type T(x: X)` is a union whose only variant is also named `T`.
+    """
 
     name: Identifier
     forms: tuple[Form, ...]
@@ -682,7 +704,7 @@ class Union(Declaration):
 
 @frozen
 class ValueParameter(Node):
-    """`n: Node`, in the head of a let, effect, operation, object or template"""
+    """A value parameter of a `let`, effect, operation, object or template: `n: Node`."""
 
     name: Identifier
     type: TypeRef
@@ -690,7 +712,7 @@ class ValueParameter(Node):
 
 @frozen
 class TypeParameter(Node):
-    """`Event: type`, `Node: sort`"""
+    """A type or sort parameter of an object or template: `Event: type`, `Node: sort`."""
 
     name: Identifier
     kind: Literal["sort", "type"]
@@ -698,7 +720,7 @@ class TypeParameter(Node):
 
 @frozen
 class FunctionParameter(Node):
-    """`effects(e: Event): int`"""
+    """A parameter that is itself a function: `effects(e: Event): int`."""
 
     name: Identifier
     parameters: tuple[HeadParameter, ...]
@@ -707,7 +729,7 @@ class FunctionParameter(Node):
 
 @frozen
 class UpperParameter(Node):
-    """`MAX: int`: an upper-case value, in the head of an object or template"""
+    """An upper-case constant parameter of an object or template: `MAX: int`."""
 
     name: Identifier
     type: TypeRef
@@ -718,7 +740,7 @@ HeadParameter: TypeAlias = ValueParameter | TypeParameter | FunctionParameter | 
 
 @frozen
 class Let(Declaration):
-    """`let leads(n: Node): bool = t`
+    """A top-level definition of a named expression or function: `let leads(n: Node): bool = t`.
 
     parameters  None when no parentheses were written
     """
@@ -731,9 +753,10 @@ class Let(Declaration):
 
 @frozen
 class Variable(Declaration, MayBeRule):
-    """`volatile role: Role = Idle`
+    """The declaration of a state variable: `volatile role: Role = Idle`.
 
-    initial  the term after `=`; choice  the domain after `in`; at most one of the two
+    initial  the initial value, after `=`
+    choice   the domain of initial values, after `in`; at most one of the two is given
     """
 
     name: Identifier
@@ -745,7 +768,7 @@ class Variable(Declaration, MayBeRule):
 
 @frozen
 class Group(Declaration):
-    """The variables of one owner: `store`, `each n in Node`, `channel network`"""
+    """A group of state variables with one owner: `store`, `each n in Node`, `channel network`."""
 
     kind: Literal["single", "each", "channel"]
     name: Identifier
@@ -755,21 +778,21 @@ class Group(Declaration):
 
 @frozen
 class State(Declaration):
-    """`state` and its groups"""
+    """A `state` declaration with its groups of variables."""
 
     groups: tuple[Group, ...]
 
 
 @frozen
 class Init(Declaration):
-    """`init` and its predicates"""
+    """An `init` declaration: predicates that every initial state must satisfy."""
 
     body: tuple[Term, ...]
 
 
 @frozen
 class Fairness(Node):
-    """`fair`, `strongly fair`, with the names after `per`, None if there was no `per`"""
+    """A fairness annotation, `fair` or `strongly fair`; `per` is None if not written."""
 
     strong: bool
     per: tuple[Identifier, ...] | None = None
@@ -777,7 +800,10 @@ class Fairness(Node):
 
 @frozen
 class Action(Declaration, MayBeRule):
-    """`fair action accept(w in network.writes)`, `fault crash(n in Node) at most 2`"""
+    """The declaration of an action or a fault, with its parameters, guards and updates.
+
+    Examples: `fair action accept(w in network.writes)`, `fault crash(n in Node) at most 2`.
+    """
 
     name: Identifier
     fault: bool
@@ -789,7 +815,7 @@ class Action(Declaration, MayBeRule):
 
 @frozen
 class FairGroup(Declaration):
-    """`fair one of deliver, drop`"""
+    """A fairness declaration for several actions taken together: `fair one of deliver, drop`."""
 
     fairness: Fairness
     actions: tuple[Identifier, ...]
@@ -797,7 +823,7 @@ class FairGroup(Declaration):
 
 @frozen
 class Effect(Declaration):
-    """`effect decide(commit: bool)`"""
+    """The declaration of an effect, a reusable block of updates: `effect decide(commit: bool)`."""
 
     name: Identifier
     parameters: tuple[HeadParameter, ...]
@@ -806,7 +832,7 @@ class Effect(Declaration):
 
 @frozen
 class Operation(Declaration):
-    """`operation write(v: Value)`"""
+    """The declaration of an operation of a sequential object: `operation write(v: Value)`."""
 
     name: Identifier
     parameters: tuple[HeadParameter, ...]
@@ -816,7 +842,7 @@ class Operation(Declaration):
 
 @frozen
 class Object(Declaration):
-    """A sequential object: state without groups, and operations"""
+    """The declaration of a sequential object, the specification for a consistency property."""
 
     name: Identifier
     parameters: tuple[HeadParameter, ...]
@@ -826,7 +852,7 @@ class Object(Declaration):
 
 @frozen
 class Invariant(Declaration):
-    """`invariant P`; `lemma L` is one that is stated to strengthen an induction"""
+    """An `invariant` declaration, or a `lemma`: an invariant that strengthens an induction."""
 
     name: Identifier
     body: tuple[Term, ...]
@@ -835,13 +861,15 @@ class Invariant(Declaration):
 
 @frozen
 class Axiom(Declaration):
+    """An `axiom` declaration: facts about parameters, which proofs assume."""
+
     name: Identifier
     body: tuple[Term, ...]
 
 
 @frozen
 class Event(Node):
-    """`accept(w, _)` after `on`
+    """An action named after `on` in a step property, with its arguments: `accept(w, _)`.
 
     names  None when no parentheses were written
     """
@@ -852,7 +880,7 @@ class Event(Node):
 
 @frozen
 class Step(Declaration):
-    """`step P on a(x), b(y)`; events is None without `on`"""
+    """A property of transitions: `step P on a(x), b(y)`. `events` is None without `on`."""
 
     name: Identifier
     events: tuple[Event, ...] | None
@@ -861,19 +889,23 @@ class Step(Declaration):
 
 @frozen
 class Reachable(Declaration):
+    """A `reachable` property: some reachable state satisfies the body."""
+
     name: Identifier
     body: tuple[Term, ...]
 
 
 @frozen
 class AlwaysPossible(Declaration):
+    """An `always possible` property: from every state, one that satisfies the body is reachable."""
+
     name: Identifier
     body: tuple[Term, ...]
 
 
 @frozen
 class LeadsTo(Node):
-    """`p ~> q`"""
+    """The temporal formula `p ~> q` (p leads to q)."""
 
     premise: Term
     conclusion: Term
@@ -881,7 +913,7 @@ class LeadsTo(Node):
 
 @frozen
 class Modal(Node):
-    """`always eventually p`, `eventually always p`, `eventually p`"""
+    """A temporal formula `always eventually p`, `eventually always p` or `eventually p`."""
 
     operator: Literal["always eventually", "eventually always", "eventually"]
     body: Term
@@ -889,7 +921,7 @@ class Modal(Node):
 
 @frozen
 class ForallTemporal(Node):
-    """`forall n in Node: p ~> q`"""
+    """A universally quantified temporal formula: `forall n in Node: p ~> q`."""
 
     binders: tuple[Binder, ...]
     body: Temporal
@@ -900,23 +932,29 @@ Temporal: TypeAlias = LeadsTo | Modal | ForallTemporal
 
 @frozen
 class Liveness(Declaration):
+    """A `liveness` property, whose body is a list of temporal formulas."""
+
     name: Identifier
     body: tuple[Temporal, ...]
 
 
 @frozen
 class StopsWhen(Declaration):
+    """A `stops when` declaration: the states in which termination is not a deadlock."""
+
     condition: Term
 
 
 @frozen
 class Constraint(Declaration):
+    """A `constraint` declaration: a state predicate that bounds the search."""
+
     condition: Term
 
 
 @frozen
 class Mapping(Node):
-    """`Acceptor = Node`, `service.granted = t`, `value = t`: one entry after `with`
+    """One entry of a refinement mapping: `Acceptor = Node`, `service.granted = t`.
 
     name   the sort, parameter, or group (for a variable)
     field  the variable's name, None for a sort or parameter
@@ -929,7 +967,7 @@ class Mapping(Node):
 
 @frozen
 class Refines(Declaration):
-    """`refines Voting with (...) and its liveness`"""
+    """A refinement declaration: `refines Voting with (...) and its liveness`."""
 
     protocol: Identifier
     mappings: tuple[Mapping, ...]
@@ -938,7 +976,7 @@ class Refines(Declaration):
 
 @frozen
 class TypeBinding(Node):
-    """`Event = Record`, `MAX = 3`: an upper-case parameter and a type, or a term
+    """An argument for an upper-case template or object parameter: `Event = Record`, `MAX = 3`.
 
     value  a BasicType for `Value = bool`, else a term (an Upper may name a type)
     """
@@ -949,7 +987,7 @@ class TypeBinding(Node):
 
 @frozen
 class ValueBinding(Node):
-    """`done = t`, `effects(r) = t`
+    """An argument for a lower-case template or object parameter: `done = t`, `effects(r) = t`.
 
     parameters  None when no parentheses were written
     """
@@ -964,7 +1002,7 @@ Binding: TypeAlias = TypeBinding | ValueBinding
 
 @frozen
 class Linearizable(Declaration):
-    """`linearizable reg: Register(Value = Stamp, first = 0)`"""
+    """A linearizability property: `linearizable reg: Register(Value = Stamp, first = 0)`."""
 
     name: Identifier
     object: Identifier
@@ -973,7 +1011,7 @@ class Linearizable(Declaration):
 
 @frozen
 class SequentiallyConsistent(Declaration):
-    """`sequentially consistent reg: Register(Value = Stamp, first = 0)`"""
+    """A sequential consistency property: `sequentially consistent reg: Register(first = 0)`."""
 
     name: Identifier
     object: Identifier
@@ -988,16 +1026,21 @@ Property: TypeAlias = Invariant | Step | Reachable | AlwaysPossible | Liveness
 
 @frozen
 class Template(Declaration):
+    """A `template` declaration: parameterised properties, and optionally state and actions."""
+
     name: Identifier
     parameters: tuple[HeadParameter, ...]
     properties: tuple[Property, ...]
     members: tuple[AnyDeclaration, ...] = ()
-    """All but the properties. With any, it is a part of a protocol."""
+    """The declarations other than properties. A template that has any is a module."""
 
 
 @frozen
 class Use(Declaration):
-    """`use ExactlyOnce(Event = Record) as Sink`; alias is None without `as`"""
+    """An instantiation of a template: `use ExactlyOnce(Event = Record) as Sink`.
+
+    `alias` is None without `as`.
+    """
 
     template: Identifier
     bindings: tuple[Binding, ...]
@@ -1006,7 +1049,10 @@ class Use(Declaration):
 
 @frozen
 class Setting(Node):
-    """`MAX_TOKEN = 2`, `Node = 3`; of `without fenced`, the value is the Name `without`"""
+    """A setting of a parameter or a sort's size in a check or proof: `MAX = 2`, `Node = 3`.
+
+    `without fenced` is a setting of `fenced` whose value is the Name `without`.
+    """
 
     name: Identifier
     value: Term
@@ -1014,7 +1060,10 @@ class Setting(Node):
 
 @frozen
 class Budget(Node):
-    """`crash = 2`, `suspect = any` (bound is None); after `faults only`, no others happen"""
+    """A fault budget in a check: `crash = 2`, or `suspect = any`, whose `bound` is None.
+
+    `only` is true after `faults only`, which disables all faults that are not listed.
+    """
 
     fault: Identifier
     bound: Term | None
@@ -1023,7 +1072,7 @@ class Budget(Node):
 
 @frozen
 class Restriction(Node):
-    """`init P` or `constraint P`, in a check"""
+    """An `init P` or `constraint P` line that restricts the states of one check."""
 
     word: str
     condition: Term
@@ -1031,12 +1080,12 @@ class Restriction(Node):
 
 @frozen
 class ExpectHolds(Node):
-    """`holds`"""
+    """The expectation `holds` in the `expect` line of a check."""
 
 
 @frozen
 class ExpectProperty(Node):
-    """`Sink.NoLoss fails in 3 steps`: the names joined by dots, as written"""
+    """A check's expected verdict for one property: `Sink.NoLoss fails in 3 steps`."""
 
     path: tuple[Identifier, ...]
     verdict: Literal["holds", "fails", "blocks", "livelocks"]
@@ -1044,19 +1093,20 @@ class ExpectProperty(Node):
 
     @property
     def name(self) -> str:
+        """The property's qualified name, with its components joined by dots."""
         return ".".join(part.name for part in self.path)
 
 
 @frozen
 class ExpectError(Node):
-    """`deadlock`, `range`, `capacity`, `undefined`, `two-writes`"""
+    """A check's expectation of a deadlock or a runtime error, such as `range` or `undefined`."""
 
     kind: Literal["deadlock", "range", "capacity", "undefined", "two-writes"]
 
 
 @frozen
 class ExpectCount(Node):
-    """`distinct 288`"""
+    """A check's expected number of states, or expected search depth: `distinct 288`."""
 
     kind: Literal["distinct", "generated", "depth"]
     count: int
@@ -1067,7 +1117,7 @@ Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCoun
 
 @frozen
 class Check(Declaration):
-    """`check name like other`
+    """A `check` declaration: its settings, fault budgets and expectations.
 
     faults  None without a `faults` line; an empty tuple for `faults none`
     """
@@ -1082,10 +1132,10 @@ class Check(Declaration):
 
 @frozen
 class Goal(Node):
-    """`FenceWasGranted, Sink.OneEffect by induction using L`
+    """One goal of a proof, with its method: `FenceWasGranted by induction using L`.
 
     method   "induction", "k-induction" (then k is given), "pdr" or "rank" (then `rank` is given)
-    lasting  what stands after `while`
+    lasting  the condition after `while`
     """
 
     names: tuple[tuple[Identifier, ...], ...]
@@ -1098,6 +1148,8 @@ class Goal(Node):
 
 @frozen
 class Proof(Declaration):
+    """A `proof` declaration: the names after `for any`, the settings, and the goals."""
+
     name: Identifier
     generalised: tuple[Identifier, ...]
     settings: tuple[Setting, ...]
@@ -1138,7 +1190,7 @@ AnyDeclaration: TypeAlias = (
 
 @frozen
 class File(Node):
-    """A file: `protocol X` (None in a library, with its doc comment) and declarations in order."""
+    """The syntax tree of a file: its protocol name (None in a library) and its declarations."""
 
     protocol: Identifier | None
     declarations: tuple[AnyDeclaration, ...]
@@ -1146,7 +1198,7 @@ class File(Node):
 
 
 def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:
-    """All trees in a tree or in several, from the root down, in the order of the text."""
+    """Yield all nodes of one or more syntax trees in pre-order, which is the order of the text."""
     stack: list[object] = [part]
     while stack:
         each = stack.pop()
@@ -1159,7 +1211,7 @@ def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:
 
 
 def children(node: Node) -> Iterator[Node]:
-    """The trees directly below a tree, in the order of the text."""
+    """Yield the direct children of a syntax node, in the order of the text."""
     kind: Any = type(node)
     stack: list[object] = [getattr(node, name) for name in _parts(kind)]
     while stack:
@@ -1172,5 +1224,5 @@ def children(node: Node) -> Iterator[Node]:
 
 @cache
 def _parts(kind: Any) -> list[str]:
-    """The fields that may hold trees, the last first."""
+    """Return the names of a node class's fields that may hold nodes, in reverse order."""
     return [each.name for each in reversed(fields(kind)) if each.type not in ("Span", "str")]

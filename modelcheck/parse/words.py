@@ -1,4 +1,4 @@
-"""The words of the language, by the place they may stand in.
+"""The keywords and operators of the language, grouped by where they may occur.
 
 The grammar decides what parses; these sets serve what happens around it:
 joining lines, finding the next declaration after an error, and wording
@@ -11,12 +11,12 @@ from typing import Final
 
 
 def words(text: str) -> frozenset[str]:
-    """The words of a text, separated by blanks."""
+    """Split a text at whitespace into a set of words."""
     return frozenset(text.split())
 
 
 def steps(number: str) -> str:
-    """The canonical word after a number of steps: `1 step`, `2 steps`."""
+    """Return "step" or "steps", whichever is correct after the given number."""
     return "step" if int(number) == 1 else "steps"
 
 
@@ -24,20 +24,20 @@ RESERVED: Final = words(
     """and or not implies in is union minus intersect subset div mod if then else
     forall exists count sum the each true false none"""
 )
-"""Words that name nothing, anywhere."""
+"""Reserved words, which can never be used as names."""
 
 PREFIXES: Final = words("forall exists count sum the each if")
-"""Words that begin a term which reaches as far right as it can."""
+"""Keywords that begin an expression which extends as far to the right as possible."""
 
 INFIX_WORDS: Final = words("and or implies is in union minus intersect subset div mod")
 
 INFIX_SYMBOLS: Final = words("== != < <= > >= + - * ++ ~> .. := += -= |")
 
 LINE_GOES_ON_AFTER: Final = INFIX_WORDS | INFIX_SYMBOLS | {":", ",", "=", "then"}
-"""A line that ends in one of these goes on in the next."""
+"""A line that ends in one of these tokens continues on the next line."""
 
 LINE_GOES_ON_BEFORE: Final = words("| and or implies then ~> == !=")
-"""A line goes on before a line that begins with one of these."""
+"""A line that begins with one of these tokens continues the previous line."""
 
 DECLARATIONS: Final = words(
     """protocol import param axis sort type let state init action fault fair strongly
@@ -65,7 +65,7 @@ DEEPEST_BLOCKS: Final = 50
 """How deeply blocks of lines may nest."""
 
 DEEPEST_TERM: Final = 400
-"""How high a tree may grow. Later stages recurse over trees."""
+"""The maximum depth of a syntax tree. Later stages recurse over trees."""
 
 LARGEST_LITERAL: Final = 2**63
-"""The largest magnitude of a 64-bit number: with a minus in front of it, it is one."""
+"""The largest integer literal. It fits into 64 bits only when it is negated."""

@@ -1,6 +1,6 @@
-"""Lark's trees to ours.
+"""Converts Lark's parse trees into the syntax nodes of `parse/tree.py`.
 
-A walk from the leaves up, without recursion, so that no nesting can exhaust
+The builder works from the leaves up, without recursion, so that no nesting can exhaust
 Python's stack. Each rule (or alias) of grammar.lark is either listed in `plain_rules.py` or has a
 method of its name, which gets the span and the children: trees already built, `Identifier`s for
 names, Lark's tokens for the rest, and None where something optional is absent.
@@ -26,10 +26,10 @@ Item: TypeAlias = t.AnyDeclaration | Protocol
 
 
 class Builder(ClaimMaker):
-    """Builds the trees of one source. What the grammar cannot refuse, it reports."""
+    """Builds the syntax nodes of one source file, and reports errors that the grammar accepts."""
 
     def build(self, root: Tree[Token], start: int) -> Item:
-        """The declaration that Lark's tree stands for, whose text begins at `start`."""
+        """Convert the Lark tree of a declaration at offset `start` into its syntax node."""
         self.start = start
         order: list[Tree[Token]] = []
         stack = [root]

@@ -1,4 +1,4 @@
-"""What the makers of trees share: places, doc comments, numbers."""
+"""Helpers shared by the syntax tree builders: spans, doc comments and integer literals."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ Block: TypeAlias = tuple[t.Statement, ...]
 
 
 class Maker:
-    """Makes the trees of one source; what the grammar cannot refuse, it reports."""
+    """The base class of the syntax tree builders, with the source and its doc comments."""
 
     def __init__(self, source: Source, docs: dict[int, str], collector: Collector) -> None:
         self.source = source
         self.docs = docs
-        self.start = 0  # of the piece from which Lark counts
+        self.start = 0  # the offset of the current piece; Lark's positions are relative to it
         self.structure = Structure(collector)
 
     def _leaf(self, token: Token | None) -> Token | t.Identifier | None:
@@ -42,5 +42,5 @@ class Maker:
 
 
 def present(items: tuple[Any, ...]) -> tuple[Any, ...]:
-    """The items that were written: an empty list in brackets is one None to Lark."""
+    """Return the items that are not None. Lark represents an absent optional item as None."""
     return tuple(item for item in items if item is not None)

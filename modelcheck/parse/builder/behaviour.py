@@ -1,4 +1,4 @@
-"""Trees of names, state and actions."""
+"""Builds the syntax nodes for declarations of names, state and actions, and for statements."""
 
 from __future__ import annotations
 
@@ -16,25 +16,27 @@ from modelcheck.source import Span
 
 @frozen
 class Protocol(t.Node):
-    """The line `protocol X`."""
+    """The syntax node for the header line `protocol X`."""
 
     name: t.Identifier
 
 
 def modifier_of(token: Token | None) -> Any:
-    """The word before a variable."""
+    """Return the text of a variable's modifier, such as `volatile`, or None."""
     return None if token is None else str(token)
 
 
 class BehaviourMaker(TermMaker):
-    """Methods for the rules of a declaration that says what can happen, and of a statement."""
+    """Builder methods for the grammar rules of types, state, actions and statements."""
 
     # --- declarations of names ---------------------------------------------------
 
     def protocol(self, span: Span, name: t.Identifier) -> Protocol:
+        """Build the node for the header line `protocol X`."""
         return Protocol(name, span=span)
 
     def import_(self, span: Span, path: Token, *names: t.Identifier) -> t.Import:
+        """Build the node for an `import` declaration."""
         return t.Import(
             str(path)[1:-1], names, path_span=self._span(path), doc=self._doc(span), span=span
         )
@@ -42,38 +44,47 @@ class BehaviourMaker(TermMaker):
     def param(
         self, span: Span, word: Token, names: Names, type: t.TypeRef, default: t.Term | None
     ) -> t.Parameter:
+        """Build the node for a `param` or `axis` declaration of parameters."""
         axis = word.type == "AXIS"
         return t.Parameter(names, type, default, axis, doc=self._doc(span), span=span)
 
     def rule_axis(self, span: Span, word: Token, *names: t.Identifier) -> t.RuleAxis:
+        """Build the node for an `axis` declaration that lists named rules."""
         return t.RuleAxis(names, doc=self._doc(span), span=span)
 
     def named(self, span: Span, rule: t.Identifier, part: Any) -> Any:
+        """Attach a rule name to the node of a statement or declaration."""
         doc = {"doc": self._doc(span)} if isinstance(part, t.Declaration) else {}
         return evolve(part, rule=rule, **doc)
 
     def named_variable(self, span: Span, rule: t.Identifier, *parts: Any) -> t.Variable:
+        """Build the node for a state variable whose declaration is a named rule."""
         return evolve(self.variable_with_initial(span, *parts), rule=rule)
 
     def dotted(self, span: Span, *names: t.Identifier | None) -> t.Identifier:
+        """Build one identifier from names that are joined by dots."""
         return t.Identifier(".".join(each.name for each in present(names)), span=span)
 
     def union(self, span: Span, name: t.Identifier, *forms: t.Form) -> t.Union:
+        """Build the node for the declaration of a union type."""
         return t.Union(name, forms, doc=self._doc(span), span=span)
 
     def record(
         self, span: Span, name: t.Identifier, fields: tuple[t.FieldDeclaration, ...]
     ) -> t.Union:
+        """Build the node for `type T(x: X)`: a union with the single variant `T`."""
         form_span = Span(self.source, name.span.start, span.end)
         form = t.Form(name, fields, span=form_span)
         return t.Union(name, (form,), doc=self._doc(span), span=span)
 
     def type_parameter(self, span: Span, name: t.Identifier, kind: Token) -> t.TypeParameter:
+        """Build the node for a parameter `T: type` or `T: sort`."""
         return t.TypeParameter(name, "sort" if kind.type == "SORT" else "type", span=span)
 
     # --- state -------------------------------------------------------------------
 
     def state(self, span: Span, *groups: t.Group) -> t.State:
+        """Build the node for a `state` declaration."""
         return t.State(groups, doc=self._doc(span), span=span)
 
     def each_group(
@@ -83,23 +94,27 @@ class BehaviourMaker(TermMaker):
         name: t.Identifier,
         variables: tuple[t.Variable, ...],
     ) -> t.Group:
+        """Build the node for an `each` group, whose variables exist once for each member."""
         return t.Group("each", name, variables, member, doc=self._doc(span), span=span)
 
     def single_group(
         self, span: Span, name: t.Identifier, variables: tuple[t.Variable, ...]
     ) -> t.Group:
+        """Build the node for a group of variables with a single owner."""
         self.structure.place_name(name, "group")
         return t.Group("single", name, variables, doc=self._doc(span), span=span)
 
     def channel_group(
         self, span: Span, name: t.Identifier, variables: tuple[t.Variable, ...]
     ) -> t.Group:
+        """Build the node for a `channel` group of variables."""
         self.structure.place_name(name, "group")
         return t.Group("channel", name, variables, doc=self._doc(span), span=span)
 
     def variable(
         self, span: Span, modifier: Token | None, name: t.Identifier, type: t.TypeRef
     ) -> t.Variable:
+        """Build the node for a state variable without an initial value."""
         return t.Variable(name, type, modifier_of(modifier), doc=self._doc(span), span=span)
 
     def variable_with_initial(
@@ -110,6 +125,7 @@ class BehaviourMaker(TermMaker):
         type: t.TypeRef,
         initial: t.Term,
     ) -> t.Variable:
+        """Build the node for a state variable with an initial value."""
         doc = self._doc(span)
         return t.Variable(name, type, modifier_of(modifier), initial=initial, doc=doc, span=span)
 
@@ -121,6 +137,7 @@ class BehaviourMaker(TermMaker):
         type: t.TypeRef,
         choice: t.Domain,
     ) -> t.Variable:
+        """Build the node for a state variable whose initial value is chosen from a domain."""
         doc = self._doc(span)
         return t.Variable(name, type, modifier_of(modifier), choice=choice, doc=doc, span=span)
 
@@ -135,6 +152,7 @@ class BehaviourMaker(TermMaker):
         at_most: t.Term | None,
         body: Block,
     ) -> t.Action:
+        """Build the node for an action, and report misplaced guards or an `at most`."""
         self.structure.guards(body)
         if at_most is not None:
             self.structure.bound_on_action(name, at_most)
@@ -151,6 +169,7 @@ class BehaviourMaker(TermMaker):
         at_most: t.Term | None,
         body: Block,
     ) -> t.Action:
+        """Build the node for a fault, and report misplaced guards or a fairness annotation."""
         self.structure.guards(body)
         if fairness is not None:
             self.structure.fair_fault(name, fairness)
@@ -159,25 +178,31 @@ class BehaviourMaker(TermMaker):
         )
 
     def fairness(self, span: Span, strongly: Token | None, per: Names | None) -> t.Fairness:
+        """Build the node for a `fair` or `strongly fair` annotation."""
         return t.Fairness(strongly is not None, per, span=span)
 
     def fair_group(self, span: Span, fairness: t.Fairness, *names: t.Identifier) -> t.FairGroup:
+        """Build the node for a `fair one of` declaration."""
         return t.FairGroup(fairness, names, doc=self._doc(span), span=span)
 
     def choices(self, span: Span, binders: tuple[t.Binder, ...]) -> tuple[t.Binder, ...]:
+        """Return the binders in an action's parameter list unchanged."""
         return binders
 
     def effect(
         self, span: Span, name: t.Identifier, parameters: Parameters, body: Block
     ) -> t.Effect:
+        """Build the node for an `effect` declaration, and report any guard in its body."""
         self.structure.place_name(name, "effect")
         self.structure.no_guards(body, "an effect")
         return t.Effect(name, parameters, body, doc=self._doc(span), span=span)
 
     def limit(self, span: Span, word: Token, condition: t.Term) -> t.When:
+        """Build the node for a `limit` statement."""
         return t.When(condition, limit=True, span=span)
 
     def update(self, span: Span, place: t.Term, operator: Token, value: t.Term) -> t.Update:
+        """Build the node for an assignment with `:=`, `+=` or `-=`."""
         match str(operator):
             case "+=":
                 return t.Update(place, "+=", value, span=span)
@@ -188,6 +213,7 @@ class BehaviourMaker(TermMaker):
     def if_statement(
         self, span: Span, condition: t.Term, block: Block, *rest: Any
     ) -> t.IfStatement:
+        """Build the node for an `if` statement; `rest` is its `elif`s, then its `else` block."""
         elifs: list[tuple[t.Term, Block]] = list(rest[:-1])
         otherwise: Block | None = rest[-1]
         branches = ((condition, block), *elifs)
@@ -197,18 +223,22 @@ class BehaviourMaker(TermMaker):
         return t.IfStatement(branches, otherwise, span=span)
 
     def elif_(self, span: Span, condition: t.Term, block: Block) -> tuple[t.Term, Block]:
+        """Return the condition and the block of an `elif` branch as a pair."""
         return condition, block
 
     def for_(self, span: Span, binders: tuple[t.Binder, ...], body: Block) -> t.For:
+        """Build the node for a `for` statement, and report any guard in its body."""
         self.structure.no_guards(body, "a `for` block")
         return t.For(binders, body, span=span)
 
     def effect_call(
         self, span: Span, effect: t.Identifier, arguments: tuple[t.Term, ...] | None
     ) -> t.EffectCall:
+        """Build the node for a statement that calls an effect."""
         return t.EffectCall(effect, arguments or (), span=span)
 
     def part_effect(self, span: Span, *parts: Any) -> t.EffectCall:
+        """Build the node for a statement that calls a module's effect: `module.effect(x)`."""
         call = self.part_call(span, *parts)
         return t.EffectCall(call.function, call.arguments, span=span)
 
@@ -220,7 +250,9 @@ class BehaviourMaker(TermMaker):
         arguments: tuple[t.Term, ...] | None,
         caller: t.Term,
     ) -> t.CallMarker:
+        """Build the node for the statement `call object.operation(x) by caller`."""
         return t.CallMarker(object, operation, arguments or (), caller, span=span)
 
     def return_nothing(self, span: Span, caller: t.Term) -> t.ReturnMarker:
+        """Build the node for the statement `return by caller`, which has no value."""
         return t.ReturnMarker(None, caller, span=span)

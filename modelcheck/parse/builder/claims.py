@@ -1,4 +1,4 @@
-"""Trees of objects, templates, properties, checks and proofs."""
+"""Builds the syntax nodes for objects, templates, properties, checks and proofs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from modelcheck.source import Span
 
 @frozen
 class Faults:
-    """A `faults` line."""
+    """The parsed `faults` line of a check, with its fault budgets."""
 
     span: Span
     budgets: tuple[t.Budget, ...]
@@ -24,14 +24,14 @@ class Faults:
 
 @frozen
 class Settings:
-    """A line of settings."""
+    """One parsed line of settings in a check or proof."""
 
     settings: tuple[t.Setting, ...]
 
 
 @frozen
 class Expect:
-    """An `expect` line."""
+    """One parsed `expect` line of a check."""
 
     expectations: tuple[t.Expectation, ...]
 
@@ -41,7 +41,7 @@ _COUNT_DIGITS = 600
 
 
 class ClaimMaker(BehaviourMaker):
-    """Methods for the rules of a declaration that says what has to hold."""
+    """Builder methods for the grammar rules of objects, templates, properties, checks, proofs."""
 
     # --- objects, templates ------------------------------------------------------
 
@@ -53,6 +53,7 @@ class ClaimMaker(BehaviourMaker):
         variables: tuple[t.Variable, ...],
         *operations: t.Operation,
     ) -> t.Object:
+        """Build the node for an `object` declaration."""
         doc = self._doc(span)
         return t.Object(name, parameters or (), variables, operations, doc=doc, span=span)
 
@@ -64,6 +65,7 @@ class ClaimMaker(BehaviourMaker):
         result: t.TypeRef | None,
         body: Block,
     ) -> t.Operation:
+        """Build the node for an object's operation, and report misplaced guards."""
         self.structure.guards(body)
         return t.Operation(name, parameters, result, body, doc=self._doc(span), span=span)
 
@@ -74,6 +76,7 @@ class ClaimMaker(BehaviourMaker):
         parameters: Parameters | None,
         *body: t.AnyDeclaration,
     ) -> t.Template:
+        """Build the node for a `template`, separating its properties from its other members."""
         properties = tuple(each for each in body if isinstance(each, t.Property))
         members = tuple(each for each in body if not isinstance(each, t.Property))
         return t.Template(
@@ -87,6 +90,7 @@ class ClaimMaker(BehaviourMaker):
         bindings: tuple[t.Binding, ...] | None,
         alias: t.Identifier | None,
     ) -> t.Use:
+        """Build the node for a `use` declaration, which instantiates a template."""
         return t.Use(template, bindings or (), alias, doc=self._doc(span), span=span)
 
     def linearizable(
@@ -96,6 +100,7 @@ class ClaimMaker(BehaviourMaker):
         object: t.Identifier,
         bindings: tuple[t.Binding, ...] | None,
     ) -> t.Linearizable:
+        """Build the node for a `linearizable` property."""
         return t.Linearizable(name, object, bindings or (), doc=self._doc(span), span=span)
 
     def sequentially_consistent(
@@ -105,31 +110,39 @@ class ClaimMaker(BehaviourMaker):
         object: t.Identifier,
         bindings: tuple[t.Binding, ...] | None,
     ) -> t.SequentiallyConsistent:
+        """Build the node for a `sequentially consistent` property."""
         doc = self._doc(span)
         return t.SequentiallyConsistent(name, object, bindings or (), doc=doc, span=span)
 
     def basic_binding(self, span: Span, name: t.Identifier, value: Token) -> t.TypeBinding:
+        """Build the node for a type argument that is `int` or `bool`, such as `Value = bool`."""
         type = t.BasicType("int" if value == "int" else "bool", span=self._span(value))
         return t.TypeBinding(name, type, span=span)
 
     def name_or_blank(self, span: Span, name: t.Identifier | Token) -> t.Identifier:
+        """Return the identifier for a name or for the wildcard `_`."""
         return t.Identifier("_", span=span) if isinstance(name, Token) else name
 
     # --- properties --------------------------------------------------------------
 
     def lemma(self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]) -> t.Invariant:
+        """Build the node for a `lemma`: an invariant that is marked as a lemma."""
         return t.Invariant(name, body, True, doc=self._doc(span), span=span)
 
     def liveness(self, span: Span, name: t.Identifier, *body: t.Temporal) -> t.Liveness:
+        """Build the node for a `liveness` property."""
         return t.Liveness(name, body, doc=self._doc(span), span=span)
 
     def always_eventually(self, span: Span, body: t.Term) -> t.Modal:
+        """Build the node for the temporal formula `always eventually p`."""
         return t.Modal("always eventually", body, span=span)
 
     def eventually_always(self, span: Span, body: t.Term) -> t.Modal:
+        """Build the node for the temporal formula `eventually always p`."""
         return t.Modal("eventually always", body, span=span)
 
     def eventually(self, span: Span, body: t.Term) -> t.Modal:
+        """Build the node for the temporal formula `eventually p`."""
         return t.Modal("eventually", body, span=span)
 
     def refines(
@@ -139,13 +152,16 @@ class ClaimMaker(BehaviourMaker):
         mappings: tuple[t.Mapping, ...] | None,
         liveness: bool | None,
     ) -> t.Refines:
+        """Build the node for a `refines` declaration."""
         doc = self._doc(span)
         return t.Refines(protocol, mappings or (), liveness is not None, doc=doc, span=span)
 
     def upper_mapping(self, span: Span, name: t.Identifier, value: t.Term) -> t.Mapping:
+        """Build the node for a refinement mapping's entry for a sort or parameter."""
         return t.Mapping(name, None, value, span=span)
 
     def its_liveness(self, span: Span) -> bool:
+        """Return true, to mark that a `refines` declaration ends in `and its liveness`."""
         return True
 
     # --- checks, proofs ----------------------------------------------------------
@@ -157,6 +173,7 @@ class ClaimMaker(BehaviourMaker):
         like: t.Identifier | None,
         *lines: Settings | Faults | Expect | t.Restriction,
     ) -> t.Check:
+        """Build the node for a `check`; report a second `faults` line or a missing `expect`."""
         settings: list[t.Setting] = []
         expectations: list[t.Expectation] = []
         faults: Faults | None = None
@@ -184,38 +201,47 @@ class ClaimMaker(BehaviourMaker):
         )
 
     def settings(self, span: Span, *settings: t.Setting) -> Settings:
+        """Collect the settings on one line of a check or proof."""
         return Settings(settings)
 
     def rules(self, span: Span, word: Token, *names: t.Identifier) -> Settings:
+        """Convert a `with` or `without` line into one setting for each named rule."""
         value = t.Name(str(word), span=self._span(word))
         return Settings(
             tuple(t.Setting(name, value, span=value.span.to(name.span)) for name in names)
         )
 
     def faults(self, span: Span, only: Token | None = None, *budgets: t.Budget) -> Faults:
+        """Collect the fault budgets on the `faults` line of a check."""
         return Faults(span, tuple(evolve(each, only=bool(only)) for each in budgets))
 
     def restriction(self, span: Span, word: Token, condition: t.Term) -> t.Restriction:
+        """Build the node for an `init` or `constraint` line of a check."""
         return t.Restriction(str(word), condition, span=span)
 
     def unbounded(self, span: Span, fault: t.Identifier) -> t.Budget:
+        """Build the node for the unlimited fault budget `fault = any`."""
         return t.Budget(fault, None, span=span)
 
     def expect(self, span: Span, *expectations: t.Expectation) -> Expect:
+        """Collect the expectations on one `expect` line."""
         return Expect(expectations)
 
     def expect_property(
         self, span: Span, path: Names, verdict: Token, steps: Token | None = None
     ) -> t.ExpectProperty:
+        """Build the node for a property's expected verdict, such as `P fails in 3 steps`."""
         number = None if steps is None else self._number(steps)
         word: Any = str(verdict)
         return t.ExpectProperty(path, word, number, span=span)
 
     def expect_error(self, span: Span, kind: Token) -> t.ExpectError:
+        """Build the node for an expected deadlock or runtime error."""
         word: Any = str(kind)
         return t.ExpectError(word, span=span)
 
     def expect_count(self, span: Span, kind: Token, count: Token) -> t.ExpectCount:
+        """Build the node for an expected count, such as `distinct 288`."""
         word: Any = str(kind)
         number = int(count) if len(count) <= _COUNT_DIGITS else self._number(count)
         return t.ExpectCount(word, number, span=span)
@@ -228,6 +254,7 @@ class ClaimMaker(BehaviourMaker):
         settings: Settings | None,
         *goals: t.Goal,
     ) -> t.Proof:
+        """Build the node for a `proof` declaration."""
         return t.Proof(
             name,
             generalised or (),
@@ -238,11 +265,14 @@ class ClaimMaker(BehaviourMaker):
         )
 
     def goal(self, span: Span, *parts: Any) -> t.Goal:
+        """Build the node for a proof goal from its property names, method and `using` list."""
         *names, (method, k, *rank), using = parts
         return t.Goal(tuple(names), method, k, using or (), *rank, span=span)
 
     def rank(self, span: Span, rank: t.Term, lasting: t.Term | None) -> tuple[Any, ...]:
+        """Return the fields of `Goal` for a proof by a ranking function (`by rank`)."""
         return "rank", None, rank, lasting
 
     def method(self, span: Span, word: Token, k: Token | None = None) -> tuple[str, int | None]:
+        """Return the name of a proof method, and its depth k if one was written."""
         return str(word), None if k is None else self._number(k)

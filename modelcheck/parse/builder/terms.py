@@ -1,4 +1,4 @@
-"""Trees of types, binders, terms and patterns."""
+"""Builds the syntax nodes for types, binders, expressions and patterns."""
 
 from __future__ import annotations
 
@@ -12,22 +12,26 @@ from modelcheck.source import Span
 
 
 class TermMaker(Maker):
-    """Methods for the rules of a type, binder, term or pattern."""
+    """Builder methods for the grammar rules of types, binders, expressions and patterns."""
 
     # --- types -------------------------------------------------------------------
 
     def named_type(self, span: Span, name: t.Identifier, option: Token | None) -> t.NamedType:
+        """Build the node for a type that is referred to by name, such as `Node` or `Node?`."""
         return t.NamedType(name.name, option is not None, span=span)
 
     def basic_type(self, span: Span, name: Token, option: Token | None) -> t.BasicType:
+        """Build the node for the type `int` or `bool`, possibly optional."""
         return t.BasicType("int" if name == "int" else "bool", option is not None, span=span)
 
     # --- binders -----------------------------------------------------------------
 
     def in_maps(self, span: Span, word: Token, key: t.ElementType, value: t.TypeRef) -> t.InMaps:
+        """Build the node for the binder domain `map K to V`."""
         return t.InMaps(t.MapType(key, value, span=span), span=span)
 
     def in_basic(self, span: Span, name: Token) -> t.InBool | t.InInt:
+        """Build the node for the binder domain `int` or `bool`."""
         return t.InInt(span=span) if name == "int" else t.InBool(span=span)
 
     # --- terms -------------------------------------------------------------------
@@ -35,86 +39,111 @@ class TermMaker(Maker):
     def quantified(
         self, span: Span, word: Token, binders: tuple[t.Binder, ...], body: t.Term
     ) -> t.Quantified:
+        """Build the node for a `forall`, `exists`, `count`, `sum` or `the` expression."""
         quantifier: Any = str(word)
         return t.Quantified(quantifier, binders, body, span=span)
 
     def extreme(self, span: Span, word: Token, binder: t.Binder, key: t.Term) -> t.Extreme:
+        """Build the node for `max x in S by key` or `min x in S by key`."""
         return t.Extreme(str(word), binder, key, span=span)
 
     def compare(self, span: Span, left: t.Term, operator: Token, right: t.Term) -> t.Compare:
+        """Build the node for a comparison such as `a <= b`."""
         sign: Any = str(operator)
         return t.Compare(sign, left, right, span=span)
 
     def is_not(self, span: Span, subject: t.Term, pattern: t.Pattern) -> t.Is:
+        """Build the node for the negated pattern test `v is not P`."""
         return t.Is(subject, pattern, True, span=span)
 
     def not_in(self, span: Span, element: t.Term, collection: t.Term) -> t.In:
+        """Build the node for the negated membership test `x not in S`."""
         return t.In(element, collection, True, span=span)
 
     def with_(self, span: Span, subject: t.Term, *changes: tuple[t.Identifier, t.Term]) -> t.With:
+        """Build the node for the record update `r with (a = 1)`."""
         return t.With(subject, changes, span=span)
 
     def change(self, span: Span, name: t.Identifier, value: t.Term) -> tuple[t.Identifier, t.Term]:
+        """Return the field name and the new value of one entry in a `with` expression."""
         return name, value
 
     def binary(self, span: Span, left: t.Term, operator: Token, right: t.Term) -> t.Binary:
+        """Build the node for a binary operation such as `a + b` or `S union T`."""
         sign: Any = str(operator)
         return t.Binary(sign, left, right, span=span)
 
     def negative(self, span: Span, minus: Token, operand: t.Term) -> t.Negative:
+        """Build the node for the arithmetic negation `-t`."""
         return t.Negative(operand, span=span)
 
     def name(self, span: Span, name: t.Identifier) -> t.Name:
+        """Build the node for a lower-case name that is used as an expression."""
         return t.Name(name.name, span=span)
 
     def upper(self, span: Span, name: t.Identifier) -> t.Upper:
+        """Build the node for an upper-case name that is used as an expression."""
         return t.Upper(name.name, span=span)
 
     def call(
         self, span: Span, function: t.Identifier, arguments: tuple[t.Term, ...] | None
     ) -> t.Call:
+        """Build the node for a function call."""
         return t.Call(function, arguments or (), span=span)
 
     def part_call(
         self, span: Span, part: t.Term, name: t.Identifier, arguments: tuple[t.Term, ...] | None
     ) -> t.Call:
+        """Build the node for a call with a qualified name: `module.f(x)`."""
         whole = f"{''.join(part.span.text.split())}.{name.name}"
         return self.call(span, t.Identifier(whole, span=part.span.to(name.span)), arguments)
 
     def int_literal(self, span: Span, digits: Token) -> t.IntLiteral:
+        """Build the node for an integer literal."""
         return t.IntLiteral(self._number(digits), span=span)
 
     def bool_literal(self, span: Span, word: Token) -> t.BoolLiteral:
+        """Build the node for the literal `true` or `false`."""
         return t.BoolLiteral(word == "true", span=span)
 
     def set_literal(self, span: Span, items: tuple[t.Term, ...] | None) -> t.SetLiteral:
+        """Build the node for a set literal such as `{a, b}`."""
         return t.SetLiteral(items or (), span=span)
 
     def seq_literal(self, span: Span, items: tuple[t.Term, ...] | None) -> t.SeqLiteral:
+        """Build the node for a sequence literal such as `[a, b]`."""
         return t.SeqLiteral(items or (), span=span)
 
     def named_term(self, span: Span, rule: t.Identifier, inner: t.Term) -> t.Parenthesized:
+        """Build the node for a parenthesized expression that is a named rule."""
         return t.Parenthesized(inner, rule=rule, span=span)
 
     def tuple_term(self, span: Span, first: t.Term, rest: tuple[t.Term, ...]) -> t.TupleTerm:
+        """Build the node for a tuple such as `(a, b)`."""
         return t.TupleTerm((first, *rest), span=span)
 
     # --- patterns ----------------------------------------------------------------
 
     def seq_pattern(self, span: Span, *items: t.Pattern | None) -> t.SeqPattern:
+        """Build the node for a sequence pattern of fixed length, such as `[a, b]`."""
         return t.SeqPattern(present(items), False, span=span)
 
     def head_pattern(self, span: Span, *items: t.Pattern) -> t.SeqPattern:
+        """Build the node for a pattern that matches a prefix of a sequence: `[a, ..]`."""
         return t.SeqPattern(items, True, span=span)
 
     def bind_pattern(self, span: Span, name: t.Identifier | Token) -> t.BindPattern:
+        """Build the node for a pattern that is a lower-case name or `_`."""
         return t.BindPattern("_" if isinstance(name, Token) else name.name, span=span)
 
     def int_pattern(self, span: Span, digits: Token) -> t.IntPattern:
+        """Build the node for a pattern that is a non-negative integer."""
         return t.IntPattern(self._number(digits), span=span)
 
     def negative_pattern(self, span: Span, minus: Token, digits: Token) -> t.IntPattern:
+        """Build the node for a pattern that is a negative integer."""
         return t.IntPattern(-self._number(digits), span=span)
 
     def bool_pattern(self, span: Span, word: Token) -> t.BoolPattern:
+        """Build the node for the pattern `true` or `false`."""
         return t.BoolPattern(word == "true", span=span)

@@ -1,9 +1,8 @@
-"""Syntax errors, in terms of the language.
+"""Turns the parser's errors into messages that explain the mistake in terms of the language.
 
-The parser stops at one piece of text and knows what it could have accepted
-there. A `Situation` says both, and where it happened; `RULES` are tried in
-order, and the first that recognises the mistake words it. A rule that
-recognises a mistake by more than its place goes before one that does not.
+The parser stops at one token and knows what it could have accepted there. A `Situation` holds both.
+`RULES` are tried in order, and the first that recognises the mistake writes the message. Rules that
+use more evidence than the position come first.
 """
 
 from __future__ import annotations
@@ -42,7 +41,7 @@ RULES: Final[tuple[Rule, ...]] = (
 
 
 def diagnose(situation: Situation) -> Diagnostic:
-    """What went wrong, as well as it can be told."""
+    """Return the most specific diagnostic for a syntax error."""
     for rule in RULES:
         found = rule(situation)
         if found is not None:

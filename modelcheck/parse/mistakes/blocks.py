@@ -1,4 +1,4 @@
-"""Mistakes of lines and blocks: bodies, indentation, `else`."""
+"""Diagnoses syntax errors in lines and blocks: bodies, indentation and `else`."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from modelcheck.parse.words import DECLARATIONS, STATEMENTS
 
 
 def missing_body(s: Situation) -> Diagnostic | None:
+    """Diagnose a header line that has no indented block below."""
     if s.accepted != {INDENT}:
         return None
     # The parser noticed at the line below, or at the end of the piece.
@@ -33,6 +34,7 @@ def missing_body(s: Situation) -> Diagnostic | None:
 
 
 def unexpected_indent(s: Situation) -> Diagnostic | None:
+    """Diagnose a line that is indented although no block begins there."""
     if s.where != "indent":
         return None
     return s.report(
@@ -46,6 +48,7 @@ def unexpected_indent(s: Situation) -> Diagnostic | None:
 
 
 def lone_else(s: Situation) -> Diagnostic | None:
+    """Diagnose a missing `else`, an `else` at the end of a line, or one without an `if`."""
     if s.where == "line end" and "else" in s.accepted:
         return s.report(
             "if-without-else",
@@ -72,6 +75,7 @@ def lone_else(s: Situation) -> Diagnostic | None:
 
 
 def indented_declaration(s: Situation) -> Diagnostic | None:
+    """Diagnose a top-level declaration that is indented."""
     # In a block of statements the word was read as the name of a place.
     if s.in_header or s.index > 1 or s.head not in DECLARATIONS:
         return None
@@ -86,6 +90,7 @@ def indented_declaration(s: Situation) -> Diagnostic | None:
 
 
 def body_on_header_line(s: Situation) -> Diagnostic | None:
+    """Diagnose a block that begins with `{`, `:` or `then`, or on its header's line."""
     if (
         s.found == "{"
         and LINE_END in s.accepted
@@ -134,6 +139,7 @@ def body_on_header_line(s: Situation) -> Diagnostic | None:
 
 
 def trailing(s: Situation) -> Diagnostic | None:
+    """Diagnose a trailing comma or empty parentheses."""
     closes = s.found in (")", "]", "}")
     if s.before == "," and (closes or s.where == "line end" or s.where == "dedent"):
         return s.report(

@@ -1,4 +1,4 @@
-"""What other languages write, answered with ours."""
+"""Diagnoses syntax that belongs to other languages, and suggests the equivalent in ours."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ _BINDERS = {
 
 
 def foreign(s: Situation) -> Diagnostic | None:
+    """Diagnose a construct from another language, such as `x++`, `|S|` or `else if`."""
     words = [token.text for token in s.line.tokens]
     opener = s.line.tokens.index(s.enclosing) if s.enclosing and s.enclosing.text == "(" else 0
     called = words[opener - 1] if opener else ""
@@ -37,10 +38,10 @@ def foreign(s: Situation) -> Diagnostic | None:
         and s.found in ("=", ":")
         and s.declaration not in _WITH_BINDINGS
     ):
-        way = (
+        advice = (
             f"give the fields of `{called}` in their order; `r with ({s.before} = ...)` changes one"
         )
-        return _answer(s, s.index - 1, "a named argument", way)
+        return _answer(s, s.index - 1, "a named argument", advice)
     if s.found == "|" and s.wants_term and "|" in words[s.index + 2 :] and s.declaration != "type":
         return _answer(s, s.index, "`|S|`", "write `size(S)`")
     if s.found == "++" and s.accepted >= UPDATES:
@@ -51,8 +52,8 @@ def foreign(s: Situation) -> Diagnostic | None:
     if s.found in ("subseteq", "issubset") and "subset" in s.accepted:
         return _answer(s, s.index, f"`{s.found}`", "write `subset`; it allows equal sets")
     if s.declaration == "proof" and s.before == "without" and s.word():
-        way = f"leave the rule out for one call: `modelcheck prove FILE --without {s.found}`"
-        return _answer(s, s.index - 1, "`without` in a proof", way)
+        advice = f"leave the rule out for one call: `modelcheck prove FILE --without {s.found}`"
+        return _answer(s, s.index - 1, "`without` in a proof", advice)
     if (s.before, s.found) == ("else", "if"):
         return _answer(s, s.index - 1, "`else if`", "write `elif`")
     return None

@@ -1,4 +1,4 @@
-"""Mistakes of names and of signs beside them: case, `=`, `:`, types."""
+"""Diagnoses syntax errors in names and punctuation: letter case, `=`, `:` and types."""
 
 from __future__ import annotations
 
@@ -27,6 +27,7 @@ _CONNECTORS: Final = words("on in by like as with of at where using to up per is
 
 
 def names(s: Situation) -> Diagnostic | None:
+    """Diagnose a name that is missing, reserved, or begins with a letter of the wrong case."""
     names = s.accepted & {LOWER, UPPER}
     if not names or s.wants_term:
         return None
@@ -77,7 +78,10 @@ def _case_of_name(s: Situation, names: frozenset[str]) -> Diagnostic | None:
 
 
 def lower_constructor(s: Situation) -> Diagnostic | None:
-    """`type T = idle | busy`: the lower-case name was read as the start of a range."""
+    """Diagnose a lower-case variant name, as in `type T = idle | busy`.
+
+    The parser has read the name as the start of a range.
+    """
     if s.declaration != "type" or s.found not in ("|", "") or not s.before[:1].islower():
         return None
     if ".." not in s.accepted:
@@ -92,7 +96,7 @@ def lower_constructor(s: Situation) -> Diagnostic | None:
 
 
 def each_basic(s: Situation) -> Diagnostic | None:
-    """`each bool`, `each 0..3`"""
+    """Diagnose an `each` group over an invalid type, as in `each bool` or `each 0..3`."""
     if s.declaration != "state" or s.head != "each" or len(s.line.tokens) < 2 or s.index > 2:
         return None
     s = evolve(s, index=1, where="token")  # a word was read as the name of the member
@@ -111,7 +115,7 @@ def each_basic(s: Situation) -> Diagnostic | None:
 
 
 def second_on_line(s: Situation) -> Diagnostic | None:
-    """`Node = 2 MAX = 2`, `crash = 1 restart = 2`, `expect A holds B holds`"""
+    """Diagnose a missing comma in a check or proof, as in `Node = 2 MAX = 2`."""
     if s.declaration not in ("check", "proof") or s.in_header or "," not in s.accepted:
         return None
     if not s.word() or s.enclosing is not None or s.index == 0 or s.before == ",":
@@ -126,6 +130,7 @@ def second_on_line(s: Situation) -> Diagnostic | None:
 
 
 def equals(s: Situation) -> Diagnostic | None:
+    """Diagnose a confusion of `=`, `:=` and `==`, or an update on another statement's line."""
     if s.found not in ("=", ":=", "==", ":", "+=", "-=") or s.index == 0:
         return None
     if s.found == "=" and s.accepted >= UPDATES:
@@ -158,6 +163,7 @@ def equals(s: Situation) -> Diagnostic | None:
 
 
 def colons(s: Situation) -> Diagnostic | None:
+    """Diagnose a confusion of `:` and `in` or of `,` and `|`, or a missing type or group."""
     if s.found == ":" and "in" in s.accepted and ":" not in s.accepted and s.before[:1].isalpha():
         return s.report(
             "colon-for-in",
@@ -197,7 +203,7 @@ def colons(s: Situation) -> Diagnostic | None:
 
 
 def missing_type(s: Situation, name: str) -> Diagnostic:
-    """A declaration without a type."""
+    """Build the diagnostic for a name that is declared without a type."""
     return s.report(
         "missing-type",
         f"`{name}` has no type",
@@ -208,6 +214,7 @@ def missing_type(s: Situation, name: str) -> Diagnostic:
 
 
 def element_types(s: Situation) -> Diagnostic | None:
+    """Diagnose an option of an option, or a collection type written inside another."""
     if s.before == "?" and s.found == "?":
         return s.report(
             "nested-option",

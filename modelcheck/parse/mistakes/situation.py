@@ -1,4 +1,4 @@
-"""Where the parser stopped, and the words of the language for it."""
+"""The context of a syntax error, and helpers for writing its message."""
 
 from __future__ import annotations
 
@@ -32,13 +32,13 @@ Where: TypeAlias = Literal["token", "line end", "indent", "dedent"]
 
 @frozen
 class Situation:
-    """Where the parser stopped, and what it could have gone on with.
+    """The context of a syntax error: where the parser stopped, and what it expected there.
 
-    where     at a token, or at an end of line, or before or after a block
+    where     at a token, at the end of a line, or at the start or end of a block
     line      the logical line
-    index     of the token in the line; its length at the line's end
-    split     the parser went on with a part of the token: with `:` of `:=`
-    accepted  texts of keywords and symbols, and the classes above
+    index     the token's index in the line; the number of tokens at the line's end
+    split     true if the parser consumed a part of the token, such as the `:` of `:=`
+    accepted  the expected keywords and symbols, and token classes such as `LOWER`
     """
 
     source: Source
@@ -51,59 +51,59 @@ class Situation:
 
     @property
     def found(self) -> str:
-        """The token that could not be read; empty at the end of a line."""
+        """The text of the unexpected token; empty if the parser did not stop at a token."""
         return self.line.tokens[self.index].text if self.where == "token" else ""
 
     @property
     def token(self) -> RawToken:
-        """The token that could not be read, or the last one of the line."""
+        """The unexpected token, or the line's last token if the parser stopped at its end."""
         return self.line.tokens[min(self.index, len(self.line.tokens) - 1)]
 
     @property
     def before(self) -> str:
-        """The token before, on the same line."""
+        """The text of the token before the error on its line, or the empty string."""
         return self.line.tokens[self.index - 1].text if self.index > 0 else ""
 
     @property
     def after(self) -> str:
-        """The token after, on the same line."""
+        """The text of the token after the error on its line, or the empty string."""
         following = self.line.tokens[self.index + 1 : self.index + 2]
         return following[0].text if following else ""
 
     @property
     def declaration(self) -> str:
-        """The word that the piece begins with."""
+        """The keyword of the declaration that contains the error."""
         return keyword_of(self.piece.lines[0].tokens)
 
     @property
     def head(self) -> str:
-        """The word that the line begins with."""
+        """The first word of the line that contains the error."""
         return self.line.first.text
 
     @property
     def in_header(self) -> bool:
-        """Whether it is the first line of the piece."""
+        """True if the error is in the first line of its declaration."""
         return self.line is self.piece.lines[0]
 
     @property
     def in_body(self) -> bool:
-        """Whether the line is one of a block of statements."""
+        """True if the error is in the body of an action, fault, effect or object."""
         return self.declaration in BODIES and not self.in_header
 
     @property
     def next_line(self) -> Line | None:
-        """The logical line below."""
+        """The logical line after the error, or None at the end of the declaration."""
         number = self.piece.lines.index(self.line) + 1
         return self.piece.lines[number] if number < len(self.piece.lines) else None
 
     @property
     def wants_term(self) -> bool:
-        """Whether a term may begin here."""
+        """True if the parser would have accepted the start of an expression."""
         return {"(", NUMBER, "none"} <= self.accepted
 
     @property
     def enclosing(self) -> RawToken | None:
-        """The innermost bracket that is open here."""
+        """The innermost bracket that is open at the error, if any."""
         stack: list[RawToken] = []
         for token in self.line.tokens[: self.index]:
             if token.text in OPENERS:
@@ -113,7 +113,7 @@ class Situation:
         return stack[-1] if stack else None
 
     def word(self, kind: str = "") -> bool:
-        """Whether a word was found, or one that begins with such a letter."""
+        """Return true if the unexpected token is a word, of the case `kind` if that is given."""
         letter = self.found[:1]
         if kind == LOWER:
             return letter.islower()
@@ -132,7 +132,7 @@ class Situation:
         note: str = "",
         help: str = "",
     ) -> Diagnostic:
-        """A diagnostic at the token, or at the end of the line."""
+        """Build a diagnostic at `at`, or by default at the position of the syntax error."""
         token = at or self.token
         span = token.span(self.source)
         if at is None and self.where != "token":
@@ -148,7 +148,7 @@ class Situation:
 
 
 Rule: TypeAlias = Callable[[Situation], Diagnostic | None]
-"""Words a mistake that it recognises, and returns None for others."""
+"""A function that returns the diagnostic for a mistake that it recognises, and otherwise None."""
 
 
 LOWER_THINGS: Final = (
@@ -162,6 +162,7 @@ UPPER_THINGS: Final = (
 
 
 def examples(declaration: str, statement: str = "") -> str:
+    """Return a note that shows a correct example of a declaration or statement."""
     statement = {"elif": "if", "else": "if"}.get(statement, statement)
     if statement and declaration in BODIES:
         example = STATEMENT_EXAMPLES.get(statement, STATEMENT_EXAMPLES["update"])
@@ -177,14 +178,17 @@ def examples(declaration: str, statement: str = "") -> str:
 
 
 def indented(text: str) -> str:
+    """Indent every line of a text by two spaces."""
     return textwrap.indent(text, "  ")
 
 
 def did_you_mean(words: list[str]) -> str:
+    """Return a "did you mean ...?" hint, or the empty string if there are no suggestions."""
     return f"did you mean {listing(words, 'or')}?" if words else ""
 
 
 def lower_case(name: str) -> str:
+    """Convert a name to snake_case."""
     letters = [
         ("_" if i and c.isupper() and not name[i - 1].isupper() and name[i - 1] != "_" else "") + c
         for i, c in enumerate(name)
@@ -193,4 +197,5 @@ def lower_case(name: str) -> str:
 
 
 def upper_case(name: str) -> str:
+    """Convert a name to UpperCamelCase."""
     return "".join(part[:1].upper() + part[1:] for part in name.split("_") if part) or "X"

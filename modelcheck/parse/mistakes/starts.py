@@ -1,4 +1,4 @@
-"""Mistakes of the word that begins a line: statements, expectations, declarations."""
+"""Diagnoses syntax errors in the keywords of statements, expectations and declarations."""
 
 from __future__ import annotations
 
@@ -31,6 +31,7 @@ _FOREIGN_STATEMENTS: Final = {
 
 
 def statements(s: Situation) -> Diagnostic | None:
+    """Diagnose an unknown statement keyword, or an expression that is used as a statement."""
     if not s.in_body:
         return None
     known = [w for w, others in _FOREIGN_STATEMENTS.items() if s.head in others]
@@ -65,6 +66,7 @@ _OTHER_VERDICTS: Final = {
 
 
 def expectations(s: Situation) -> Diagnostic | None:
+    """Diagnose an unknown or missing verdict, or a missing property, in an `expect` line."""
     if s.declaration != "check" or s.head != "expect" or not s.accepted >= _OTHER_VERDICTS.keys():
         return None
     if s.before == "expect" or s.before == ",":
@@ -111,7 +113,7 @@ _FOREIGN_DECLARATIONS: Final = {
 
 
 def unknown_start(source: Source, piece: Piece) -> Diagnostic:
-    """A line in the first column that no declaration begins with."""
+    """Diagnose an unindented line that does not begin with a declaration keyword."""
     line = piece.lines[0]
     word = line.first.text
     at = Label(line.first.span(source))

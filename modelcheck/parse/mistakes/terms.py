@@ -1,4 +1,4 @@
-"""Mistakes inside terms: operators, quantifiers, comparisons, missing words."""
+"""Diagnoses syntax errors in expressions: operators, quantifiers, comparisons, missing words."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from modelcheck.parse.words import OPENERS, PREFIXES, RESERVED, STATEMENTS, STEP
 
 
 def operators(s: Situation) -> Diagnostic | None:
+    """Diagnose two operators in a row, or an operator that lacks an operand."""
     infix_found = s.found in INFIX and s.found != "-"
     if not s.wants_term:
         return None
@@ -49,6 +50,7 @@ def operators(s: Situation) -> Diagnostic | None:
 
 
 def prefixes(s: Situation) -> Diagnostic | None:
+    """Diagnose a quantifier, `if` or `not` that needs parentheses."""
     if s.found in PREFIXES | {"not"} and s.wants_term and s.before:
         extent = (
             "it reaches as far right as it can"
@@ -73,6 +75,7 @@ def prefixes(s: Situation) -> Diagnostic | None:
 
 
 def range_as_term(s: Situation) -> Diagnostic | None:
+    """Diagnose a range `a..b` that is used as an expression."""
     if s.found != "..":
         return None
     return s.report(
@@ -84,6 +87,7 @@ def range_as_term(s: Situation) -> Diagnostic | None:
 
 
 def relations(s: Situation) -> Diagnostic | None:
+    """Diagnose a chained comparison, or an invalid pattern after `is`."""
     if s.found in RELATIONS and s.found not in s.accepted and s.accepted & {"and", "or"}:
         earlier = _earlier_relation(s)
         if earlier is not None:
@@ -115,7 +119,7 @@ def relations(s: Situation) -> Diagnostic | None:
 
 
 def _compared_inside(s: Situation, earlier: RawToken, aggregate: RawToken) -> Diagnostic:
-    """`count x in S: a == b <= c`, where the number is to be compared."""
+    """Diagnose `count x in S: a == b <= c`, where the count was meant to be compared."""
     whole = " ".join(s.source.text[aggregate.start : s.token.start].split())
     if len(whole) > 60:
         whole = f"{aggregate.text} ..."
@@ -129,7 +133,7 @@ def _compared_inside(s: Situation, earlier: RawToken, aggregate: RawToken) -> Di
 
 
 def _aggregate_before(s: Situation, earlier: RawToken) -> RawToken | None:
-    """The `count` or its like in whose body the comparison with `earlier` stands."""
+    """Return the `count`, `sum` or `the` whose body contains the comparison `earlier`."""
     depth = 0
     for token in reversed(s.line.tokens[: s.line.tokens.index(earlier)]):
         if token.text in OPENERS.values():
@@ -162,6 +166,7 @@ def _earlier_relation(s: Situation) -> RawToken | None:
 
 
 def temporal(s: Situation) -> Diagnostic | None:
+    """Diagnose a temporal operator outside `liveness`, or a malformed liveness property."""
     temporal = s.found == "~>" or (
         s.before in ("always", "eventually") and s.where == "token" and LINE_END in s.accepted
     )
@@ -196,7 +201,7 @@ def temporal(s: Situation) -> Diagnostic | None:
 
 
 def shared_domain(s: Situation) -> Diagnostic | None:
-    """`forall n, m in Node: ...`"""
+    """Diagnose several bound names that share one domain, as in `forall n, m in Node: ...`."""
     if s.found != "," or s.accepted != {"in"}:
         return None
     names, rest = [s.before], list(s.line.tokens[s.index :])
@@ -218,6 +223,7 @@ def shared_domain(s: Situation) -> Diagnostic | None:
 
 
 def missing_words(s: Situation) -> Diagnostic | None:
+    """Diagnose a missing keyword, parenthesis, comma or operator."""
     if "then" in s.accepted and s.found != "then" and "if" in {t.text for t in s.line.tokens}:
         return s.report(
             "missing-then",

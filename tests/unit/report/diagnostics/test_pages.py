@@ -55,7 +55,7 @@ def ids_in_the_code() -> set[str]:
 
 def _makes_diagnostic(function: ast.expr) -> bool:
     name = function.attr if isinstance(function, ast.Attribute) else ast.unparse(function)
-    return name in ("Diagnostic", "note", "error", "report", "_refused", "twice")
+    return name in ("Diagnostic", "note", "error", "report", "_file_error", "twice")
 
 
 def _slugs(argument: ast.expr) -> Iterator[str]:
