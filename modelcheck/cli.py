@@ -27,8 +27,8 @@ from modelcheck.commands.options import Output, Seconds, reports, selection, sha
 from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
+    INVALID_INPUT,
     NOT_DECIDED,
-    REFUSED,
     OutputClosed,
     OutputLost,
     Printer,
@@ -63,7 +63,7 @@ def _run(arguments: list[str] | None) -> int:
         return code if isinstance(code, int) else 0
     except click.ClickException as error:
         error.show()
-        return REFUSED
+        return INVALID_INPUT
     except (click.Abort, KeyboardInterrupt):
         complain(interruption.name)
         return interruption.code
@@ -422,7 +422,7 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
     "--format",
     "--color",
 )
-def why_not(options: Options, out: Console, file: str, check: str, **question: Any) -> None:
+def why_not(options: Options, out: Console, file: str, check: str, **query: Any) -> None:
     """Explain why an action is disabled.
 
     Also finds the nearest state that enables it. An ARGUMENT is a value as traces show it, or `_`
@@ -433,7 +433,7 @@ def why_not(options: Options, out: Console, file: str, check: str, **question: A
 
     out.answer["why_not"] = None
     for each in _single(out, file, "the question is about one file"):
-        WhyNot(options, out).ask(each, check, WhyNotQuery(**question))
+        WhyNot(options, out).ask(each, check, WhyNotQuery(**query))
 
 
 # --- prove -----------------------------------------------------------------------------

@@ -120,7 +120,7 @@ class Collector:
             (d for d in self.found if d.severity is Severity.WARNING), key=lambda d: d.order
         )
 
-    def refuse_if_any(self) -> None:
+    def raise_if_errors(self) -> None:
         """Raise `SpecError` if an error was reported."""
         if self.errors:
             raise SpecError(self.errors)

@@ -371,9 +371,9 @@ def _failure(
             assert isinstance(node, ProofItem)
             text = describe(proved, command=node.command, width=width)
             message = f"{proved.status.value}: {title(proved.proof)}"
-        case SpecError() as refused:
-            text = describe(refused, width=width)
-            first, *others = refused.diagnostics
+        case SpecError() as error:
+            text = describe(error, width=width)
+            first, *others = error.diagnostics
             message = f"error[{first.id}]: {first.headline}"
             message += f" (and {len(others)} more)" if others else ""
             if first.primary is not None:

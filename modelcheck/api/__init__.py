@@ -63,7 +63,7 @@ def allow_deep_recursion() -> None:
 
 
 @contextmanager
-def _refusing_long_chains() -> Iterator[None]:
+def _rejecting_long_chains() -> Iterator[None]:
     """Turn a RecursionError from a very long chain of definitions into a SpecError.
 
     Each definition is shallow by itself, so the parser cannot detect such a chain.
@@ -157,7 +157,7 @@ class File:
                 return each
         raise SpecError([unknown_check(name, [self])])
 
-    @_refusing_long_chains()
+    @_rejecting_long_chains()
     def proof_errors(self) -> tuple[Diagnostic, ...]:
         """Return the errors for which `prove` would reject a proof. They do not affect checks.
 
@@ -170,8 +170,8 @@ class File:
         for each in self.proofs:
             try:
                 open_proof(self.resolved, each.name)
-            except SpecError as refused:
-                for error in refused.diagnostics:
+            except SpecError as spec_error:
+                for error in spec_error.diagnostics:
                     errors.setdefault(error.order, error)
         return tuple(errors.values())
 
@@ -179,7 +179,7 @@ class File:
         """Instantiate the check `name` with the file's own settings. Raises SpecError."""
         return self.instance(name)
 
-    @_refusing_long_chains()
+    @_rejecting_long_chains()
     def instance(
         self,
         name: str,
@@ -367,7 +367,7 @@ def load_source(source: Source) -> File:
     return load_tree(source, parse(source), _read_import)
 
 
-@_refusing_long_chains()
+@_rejecting_long_chains()
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
     """Resolve a file that is already parsed, using `read` for its imports. Raises SpecError."""
     from modelcheck.parse.tree import Import
@@ -376,10 +376,10 @@ def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None =
 
     try:
         resolved = resolve(source, parsed, read, shipped.importable, uses or UNWANTED)
-    except SpecError as refused:
+    except SpecError as error:
         imports = (each for each in parsed.declarations if isinstance(each, Import))
         origins = {name.name: each.path for each in imports for name in each.names}
-        raise shipped.noting_hidden(refused, source.path, origins) from None
+        raise shipped.noting_hidden(error, source.path, origins) from None
     return File(source.path, resolved)
 
 
@@ -467,7 +467,7 @@ def check(
     return check_with(check, options, progress)
 
 
-@_refusing_long_chains()
+@_rejecting_long_chains()
 def check_with(check: Check, options: SearchOptions, progress: Progress | None = None) -> Outcome:
     """Search a check's model, as `check` does, with the options given as one value.
 
@@ -497,7 +497,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     return with_possible_causes(outcome)
 
 
-@_refusing_long_chains()
+@_rejecting_long_chains()
 def simulate(
     check: Check,
     settings: Settings | None = None,
@@ -512,7 +512,7 @@ def simulate(
     ('fails', 50)
     """
     from modelcheck.driver.capacities import with_enough_capacity
-    from modelcheck.driver.search import refusing_uncompiled
+    from modelcheck.driver.search import rejecting_uncompiled
     from modelcheck.native.simulation import simulate as engine
 
     tries = []
@@ -522,12 +522,12 @@ def simulate(
         tries.append(engine.simulate(sized, settings, progress, deadline))
         return tries[-1].outcome
 
-    with refusing_uncompiled():
+    with rejecting_uncompiled():
         outcome = with_enough_capacity(check, walk)
     return evolve(tries[-1], outcome=outcome)
 
 
-@_refusing_long_chains()
+@_rejecting_long_chains()
 def prove(
     file: File,
     name: str | None = None,
@@ -569,7 +569,7 @@ def prove(
     )
 
 
-@_refusing_long_chains()
+@_rejecting_long_chains()
 def bounded(
     check: Check,
     steps: int,
@@ -590,7 +590,7 @@ def bounded(
     return with_enough_capacity(check, search, probe=search)
 
 
-@_refusing_long_chains()
+@_rejecting_long_chains()
 def cross_check(outcome: Outcome, proved: Sequence[ProofResult] = ()) -> Agreement | Disagreement:
     """Compare a search's outcome with bounded model checking and with proof results.
 
@@ -637,19 +637,19 @@ def processors() -> int:
 
 def emit_ir(check: Check) -> str:
     """Return the unoptimised LLVM IR for a check's search. Raises SpecError."""
-    from modelcheck.driver.search import refusing_uncompiled
+    from modelcheck.driver.search import rejecting_uncompiled
     from modelcheck.native.search.prepare import text_of
 
-    with refusing_uncompiled():
+    with rejecting_uncompiled():
         return text_of(check.model)
 
 
 def emit_layout(check: Check) -> str:
     """Return a table of the memory layout of a check's packed states. Raises SpecError."""
-    from modelcheck.driver.search import refusing_uncompiled
+    from modelcheck.driver.search import rejecting_uncompiled
     from modelcheck.native.layout import layout_of
 
-    with refusing_uncompiled():
+    with rejecting_uncompiled():
         return layout_of(check.model).table()
 
 

@@ -256,9 +256,11 @@ def describe(
 def _outcome(outcome: Outcome, command: str, width: int) -> str:
     parts = ["\n".join([line(outcome, Columns.of([]), width), *remarks(outcome)])]
     for group in by_trace(unexpected_violations(outcome)):
-        for number, found in enumerate(group):
-            again = f"{command} {found.name}" if command else ""
-            parts.append(report(outcome, found, command=again, width=width, with_trace=number == 0))
+        for number, result in enumerate(group):
+            again = f"{command} {result.name}" if command else ""
+            parts.append(
+                report(outcome, result, command=again, width=width, with_trace=number == 0)
+            )
     return "\n\n".join(parts)
 
 

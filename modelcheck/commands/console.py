@@ -17,9 +17,9 @@ from attrs import Factory
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
+    INVALID_INPUT,
     NOT_AS_EXPECTED,
     NOT_DECIDED,
-    REFUSED,
     OutputClosed,
     OutputLost,
     Printer,
@@ -144,7 +144,7 @@ class Console:
         self._apart = self._has_printed
         self.say(text, blank_after=True)
 
-    def report(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+    def report(self, diagnostics: Iterable[Diagnostic], code: int = INVALID_INPUT) -> None:
         """Print diagnostics without duplicates, and record the exit code `code` for errors."""
         for diagnostic in diagnostics:
             if diagnostic.severity is Severity.ERROR:
@@ -195,8 +195,8 @@ class Console:
             interruption.leave()
             self.codes.append(NOT_DECIDED)
             complain(f"stopped by --seconds: {stage}")
-        except SpecError as refused:
-            self.report(refused.diagnostics)
+        except SpecError as spec_error:
+            self.report(spec_error.diagnostics)
         except MemoryError:
             self.codes.append(NOT_DECIDED)
             complain(f"out of memory: {visible(stage)}")

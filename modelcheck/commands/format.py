@@ -13,8 +13,8 @@ from pathlib import Path
 from modelcheck import api, shipped
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
+    INVALID_INPUT,
     NOT_AS_EXPECTED,
-    REFUSED,
     complain,
     worst,
     write,
@@ -33,15 +33,15 @@ def format_files(arguments: Sequence[str], only_check: bool) -> int:
                 codes.append(_format_input(only_check))
             else:
                 codes += [_format_file(path, only_check) for path in shipped.files(argument)]
-        except SpecError as refused:
-            codes.append(_report_error(refused))
+        except SpecError as error:
+            codes.append(_report_error(error))
     return worst(codes)
 
 
-def _report_error(refused: SpecError) -> int:
-    for diagnostic in refused.diagnostics:
+def _report_error(error: SpecError) -> int:
+    for diagnostic in error.diagnostics:
         complain(snippet.diagnostic(diagnostic) + "\n")
-    return REFUSED
+    return INVALID_INPUT
 
 
 def _format_input(only_check: bool) -> int:
@@ -64,8 +64,8 @@ def _format_file(path: Path, only_check: bool) -> int:
             return AS_EXPECTED
         if not only_check:
             _replace(path, formatted)
-    except SpecError as refused:
-        return _report_error(refused)
+    except SpecError as error:
+        return _report_error(error)
     write(f"{'would format' if only_check else 'formatted'} {visible(path.as_posix())}\n")
     return NOT_AS_EXPECTED if only_check else AS_EXPECTED
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from importlib.util import find_spec
 
-from modelcheck.commands.terminal import AS_EXPECTED, REFUSED, complain
+from modelcheck.commands.terminal import AS_EXPECTED, INVALID_INPUT, complain
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.report import snippet
 
@@ -20,7 +20,7 @@ def serve(version: str) -> int:
             ),
         )
         complain(snippet.diagnostic(missing))
-        return REFUSED
+        return INVALID_INPUT
     from modelcheck.lsp import server
 
     server.serve(version)

@@ -94,9 +94,9 @@ class MatrixSearch:
         self.out.say_apart(tables.markdown(matrix) if markdown else tables.table(matrix, width))
         if self.traces:
             for cell, outcome in matrix.cells:
-                found = tables.nearest(outcome)
-                if found is not None:
-                    self._show_cell(called, name, matrix, cell, outcome, found)
+                result = tables.nearest(outcome)
+                if result is not None:
+                    self._show_cell(called, name, matrix, cell, outcome, result)
         self._show_others(matrix)
         closing = tables.closing(called, matrix)
         self.out.say_apart(markup.plain(closing) if markdown else closing)
@@ -116,7 +116,7 @@ class MatrixSearch:
         matrix: Matrix,
         cell: Cell,
         outcome: Outcome,
-        found: PropertyResult,
+        result: PropertyResult,
     ) -> None:
         """The trace of a violated cell, below its name."""
         place = tables.at(matrix, cell)
@@ -124,7 +124,10 @@ class MatrixSearch:
         if not cell.named:
             options, check = evolve(options, settings=(*options.settings, *place)), name
         text = violation.report(
-            outcome, found, command=options.command(path, check, found.name), width=terminal_width()
+            outcome,
+            result,
+            command=options.command(path, check, result.name),
+            width=terminal_width(),
         )
         title = settings(place)
         if self.out.format == "markdown":

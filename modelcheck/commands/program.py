@@ -6,7 +6,7 @@ import os
 
 import click
 
-from modelcheck.commands.terminal import REFUSED, complain
+from modelcheck.commands.terminal import INVALID_INPUT, complain
 
 _START = """\
 modelcheck explores every state a protocol can reach, and shows the shortest way it goes wrong.
@@ -31,7 +31,7 @@ class Program(click.Group):
         """Parse the arguments; if there are none, print an introduction and exit with 2."""
         if not args and not ctx.resilient_parsing:
             complain(_START)
-            ctx.exit(REFUSED)  # `modelcheck $FILES` without files has checked nothing
+            ctx.exit(INVALID_INPUT)  # `modelcheck $FILES` without files has checked nothing
         return super().parse_args(ctx, args)
 
     def resolve_command(

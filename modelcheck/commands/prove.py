@@ -17,9 +17,9 @@ from modelcheck.commands.reports import STATUS
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
+    INVALID_INPUT,
     NOT_AS_EXPECTED,
     NOT_DECIDED,
-    REFUSED,
     asking,
     complain,
     line_width,
@@ -104,7 +104,7 @@ class Proving:
         except OSError as error:
             if "certificate" not in self.given:
                 raise
-            self.out.codes.append(REFUSED)
+            self.out.codes.append(INVALID_INPUT)
             complain(f"cannot write the certificate: {error}")
         else:
             self._show(file, proved, early)
@@ -153,9 +153,9 @@ class Proving:
         self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))
         with self.out.guarded(f"report of {check.name} of {file.path}"):
             self.out.say(bounded.line(outcome, bound, line_width()))
-            found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
+            violated = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = self._command(file, check.name, "--bounded", str(bound))
-            self.out.show_findings(outcome, found, lambda _: command)
+            self.out.show_findings(outcome, violated, lambda _: command)
             if self.out.wants_cases:
                 text = f"{bounded.verdict(outcome, bound)}: {bounded.result_text(outcome, bound)}"
                 case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], text)

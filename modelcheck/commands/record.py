@@ -130,12 +130,12 @@ def _counted(written: Sequence[PropertyResult]) -> str:
 
 def violations(outcome: Outcome) -> list[PropertyResult]:
     """Return the violations that the check lists and that have a trace, shortest first."""
-    found = [
+    listed = [
         each
         for each in outcome.found
         if each.verdict in VIOLATED and each.trace and is_listed(outcome.check, each.name)
     ]
-    return sorted(found, key=lambda each: each.steps or 0)
+    return sorted(listed, key=lambda each: each.steps or 0)
 
 
 def known(directory: Path) -> list[tuple[Path, Recorded]]:

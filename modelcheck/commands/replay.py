@@ -95,8 +95,8 @@ class Replay:
             if called not in self._files:
                 self._files[called] = api.load(called)
             file = self._files[called]
-        except SpecError as refused:
-            first = refused.diagnostics[0]
+        except SpecError as error:
+            first = error.diagnostics[0]
             where = ""
             if first.id == "no-such-file":
                 where = ", neither above the record nor from here"

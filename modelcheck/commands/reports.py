@@ -16,7 +16,13 @@ from pathlib import Path
 from modelcheck import shipped
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import AS_EXPECTED, BUG, NOT_AS_EXPECTED, NOT_DECIDED, REFUSED
+from modelcheck.commands.terminal import (
+    AS_EXPECTED,
+    BUG,
+    INVALID_INPUT,
+    NOT_AS_EXPECTED,
+    NOT_DECIDED,
+)
 from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.report import summary
 from modelcheck.report.ci import cases, github
@@ -31,7 +37,7 @@ STATUS: dict[int, Status] = {
     AS_EXPECTED: "passed",
     NOT_AS_EXPECTED: "failed",
     NOT_DECIDED: "not decided",
-    REFUSED: "error",
+    INVALID_INPUT: "error",
     BUG: "error",
 }
 _BUG = "a bug in modelcheck: see the log"
@@ -54,11 +60,11 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     `code` is the exit code of the search together with `--cross-check` and `--grow`.
     """
     # If the check is as expected, whatever else is violated does not count.
-    found = summary.result_text(outcome, with_others=not outcome.as_expected)
+    result_text = summary.result_text(outcome, with_others=not outcome.as_expected)
     grown = outcome.grown
     if outcome.verdict != "violated" and not outcome.unmet:
-        found = f"{outcome.verdict}: {found}"
-    messages = [_BUG, found] if code == BUG else [found]
+        result_text = f"{outcome.verdict}: {result_text}"
+    messages = [_BUG, result_text] if code == BUG else [result_text]
     if grown is not None:
         messages += map(str.strip, grown_lines(grown))
     case = cases.of_check(path, outcome, STATUS[code], "; ".join(messages))
@@ -71,32 +77,34 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
 
 def completed(so_far: Iterable[Case], code: int) -> list[Case]:
     """Return the test cases, plus an error case for an interruption, bug or early exit."""
-    found = list(so_far)
+    all_cases = list(so_far)
     if interruption.came or isinstance(sys.exception(), KeyboardInterrupt):
         message = interruption.name
     elif code == BUG:
         message = _BUG
-    elif sys.exception() or (code and all(each.status in ("passed", "warning") for each in found)):
+    elif sys.exception() or (
+        code and all(each.status in ("passed", "warning") for each in all_cases)
+    ):
         message = "did not run to its end: see the log"
     else:
-        return found
-    return [*found, cases.plain("", "modelcheck", None, "error", message)]
+        return all_cases
+    return [*all_cases, cases.plain("", "modelcheck", None, "error", message)]
 
 
-def written(format: str, found: list[Case]) -> str:
+def written(format: str, all_cases: list[Case]) -> str:
     """Render test cases as "junit", "sarif", "markdown", "summary" or "github" (annotations)."""
     root = Path(os.environ.get("GITHUB_WORKSPACE", "")).resolve()
     match format:
         case "junit":
-            return junit(found)
+            return junit(all_cases)
         case "sarif":
-            return sarif(found, root, _version())
+            return sarif(all_cases, root, _version())
         case "markdown":
-            return github.markdown(found)
+            return github.markdown(all_cases)
         case "summary":
-            return github.markdown(found, github.SUMMARY_BYTES)
+            return github.markdown(all_cases, github.SUMMARY_BYTES)
         case _:
-            return "\n".join(github.annotate(found, root))
+            return "\n".join(github.annotate(all_cases, root))
 
 
 def _version() -> str:

@@ -44,9 +44,9 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
         out.files[file.path] = {"checks": [sampled.record(result)]}
         with out.guarded(f"report of {name} of {file.path}"):
             out.say(sampled.line(result, line_width()))
-            found = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
+            violated = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = partial(_command, options, path, result)
-            out.show_findings(outcome, found, command, partial(sampled.origin, result))
+            out.show_findings(outcome, violated, command, partial(sampled.origin, result))
             out.say(summary.closing(path, 1, [outcome.as_expected]))
         if result.interrupted:
             raise KeyboardInterrupt

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 AS_EXPECTED = 0
 NOT_AS_EXPECTED = 1
-REFUSED = 2
+INVALID_INPUT = 2
 NOT_DECIDED = 3
 BUG = 70
 CLOSED = 141
@@ -38,7 +38,7 @@ NARROWEST = 40
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 """All control characters but the tab and the line feed."""
 
-_BY_WEIGHT = (AS_EXPECTED, NOT_DECIDED, NOT_AS_EXPECTED, REFUSED, BUG)
+_BY_WEIGHT = (AS_EXPECTED, NOT_DECIDED, NOT_AS_EXPECTED, INVALID_INPUT, BUG)
 
 
 def worst(codes: Iterable[int]) -> int:
@@ -186,17 +186,17 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
         return
     from modelcheck.report.words import finding
 
-    for found in so_far.violated:
-        if found.name not in reported:
-            reported.add(found.name)
-            yield f"violated    {label}  {finding(found)}; the search goes on"
+    for result in so_far.violated:
+        if result.name not in reported:
+            reported.add(result.name)
+            yield f"violated    {label}  {finding(result)}; the search goes on"
 
 
 def _counts(so_far: Snapshot) -> dict[str, str]:
     """Return the fields that follow the state count on the progress line."""
     shown = {"depth": str(so_far.depth)}
     if so_far.violated:
-        shown["violated"] = ", ".join(found.name for found in so_far.violated)
+        shown["violated"] = ", ".join(result.name for result in so_far.violated)
     if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "judging": so_far.checking, "this pass": f"{done:.0%}"}

@@ -73,8 +73,8 @@ class Tracing:
         self.out.report(unknown_property(outcome, name) for name in wanted if name not in known)
         return [known[name] for name in wanted if name in known]
 
-    def _picture(self, check: Check, found: PropertyResult) -> Picture:
-        return picture_of_finding(check.model, found, full=self.full, only=self.only)
+    def _picture(self, check: Check, result: PropertyResult) -> Picture:
+        return picture_of_finding(check.model, result, full=self.full, only=self.only)
 
     def _write(self, file: api.File, check: Check, traced: Sequence[PropertyResult]) -> None:
         if not traced or (trace := traced[0].trace) is None:

@@ -23,9 +23,9 @@ from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
     BUG,
+    INVALID_INPUT,
     NOT_AS_EXPECTED,
     NOT_DECIDED,
-    REFUSED,
     write,
 )
 from modelcheck.diagnostics import SpecError
@@ -39,7 +39,7 @@ _BY_CODE = {
     AS_EXPECTED: "all as expected",
     NOT_AS_EXPECTED: "NOT AS EXPECTED",
     NOT_DECIDED: "not decided",
-    REFUSED: "refused",
+    INVALID_INPUT: "refused",
     BUG: "a bug in modelcheck",
 }
 

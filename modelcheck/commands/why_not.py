@@ -119,16 +119,16 @@ class WhyNot:
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
             self.out.say("not decided: a limit stopped the search before it had the trace")
             return None
-        found = traced_result(outcome, query.trace)
-        assert found.trace is not None
-        last = len(found.trace.states) - 1
+        result = traced_result(outcome, query.trace)
+        assert result.trace is not None
+        last = len(result.trace.states) - 1
         at = last if query.at is None else query.at
         if at > last:
-            raise SpecError([no_such_step(found, at, last)])
+            raise SpecError([no_such_step(result, at, last)])
         heading = (
-            f"after step {at} of the trace of `{found.name}`" if at else "in the initial state"
+            f"after step {at} of the trace of `{result.name}`" if at else "in the initial state"
         )
-        return _Place(found.trace.states[at], heading, at == 0, found.name, at)
+        return _Place(result.trace.states[at], heading, at == 0, result.name, at)
 
     # --- the answer ---
 
@@ -175,9 +175,9 @@ class WhyNot:
         threads = self.options.search.threads
         self.out.start_item()
         with progress(check.name) as advance:
-            found = first_taken(check, action, wanted, limits, threads, advance)
-        if found.trace is None:
-            self._never(semantics, action, wanted, found, name)
+            enabling = first_taken(check, action, wanted, limits, threads, advance)
+        if enabling.trace is None:
+            self._never(semantics, action, wanted, enabling, name)
             return
         if not place.initial:
             after, sure = nearest_from(semantics, place.state, action, wanted, _MOST_FROM_STATE)
@@ -190,11 +190,11 @@ class WhyNot:
             else:
                 first = f"the first {_MOST_FROM_STATE:,} states"
                 self.out.say_apart(f"from there on it is taken in none of {first}")
-        shown = with_proof_variables(check.model, found.trace)
+        shown = with_proof_variables(check.model, enabling.trace)
         self._record("from_start", json_output.run_of(*shown))
-        count = len(found.trace.steps) - 1
+        count = len(enabling.trace.steps) - 1
         where = f"after {plural(count, 'step')} from the start" if count else "at the start"
-        self._show_path(check, found.trace, where, "init")
+        self._show_path(check, enabling.trace, where, "init")
 
     def _record(self, key: str, value: Any) -> None:
         assert self.out.answer["why_not"] is not None
@@ -205,14 +205,14 @@ class WhyNot:
         self.out.say_apart(table(check.model, trace, width=terminal_width(), start=start))
 
     def _never(
-        self, semantics: Semantics, action: Action, wanted: Wanted, found: Enabling, name: str
+        self, semantics: Semantics, action: Action, wanted: Wanted, enabling: Enabling, name: str
     ) -> None:
-        if found.why_open is not None:
+        if enabling.why_open is not None:
             self.out.codes.append(NOT_DECIDED)
-            heading = f"{name} is taken in no state visited: {reason_text(found.why_open)}"
+            heading = f"{name} is taken in no state visited: {reason_text(enabling.why_open)}"
         else:
             heading = f"{name} can be taken in no reachable state"
-        states, everything = found.states(_MOST_COUNTED)
+        states, everything = enabling.states(_MOST_COUNTED)
         counted: Counter[str] = Counter()
         first: dict[str, Span | None] = {}
         for number, state in enumerate(states):
@@ -228,8 +228,8 @@ class WhyNot:
             counted[text] += 1
             first.setdefault(text, span)
         ordered = sorted(counted.items(), key=lambda each: (-each[1], _start(first[each[0]])))
-        complete = everything and found.why_open is None
-        self._record("undecided", reason_text(found.why_open) or None)
+        complete = everything and enabling.why_open is None
+        self._record("undecided", reason_text(enabling.why_open) or None)
         stops = [{"reason": text, "states": count} for text, count in ordered]
         self._record("never", {"complete": complete, "states": len(states), "stops": stops})
         self.out.say_apart("\n".join([heading, *shares(ordered, len(states), everything=complete)]))

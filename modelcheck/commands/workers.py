@@ -26,7 +26,7 @@ from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import BUG, NOT_DECIDED, REFUSED
+from modelcheck.commands.terminal import BUG, INVALID_INPUT, NOT_DECIDED
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import StopReason
@@ -123,7 +123,7 @@ class _Recorder(Console):
         """Save a text for the main process to print between empty lines."""
         self.calls.append(("say_apart", text, {}))
 
-    def report(self, diagnostics: Iterable[Diagnostic], code: int = REFUSED) -> None:
+    def report(self, diagnostics: Iterable[Diagnostic], code: int = INVALID_INPUT) -> None:
         """Save diagnostics for the main process to report."""
         self.calls.append(("report", list(diagnostics), {"code": code}))
 

@@ -62,27 +62,29 @@ def check(
     """
     settings = settings or Settings()
     try:
-        found = bounded.search(
+        result = bounded.search(
             check, most, settings, progress, settings.deadline.remaining(seconds)
         )
     except Unsupported as unsupported:
         return outcome(check, Bounded(-1, {}, {}), NoFormula(unsupported.what))
-    return outcome(check, found)
+    return outcome(check, result)
 
 
-def outcome(check: Check, found: Bounded, nothing: Reason = Undecided.NO_TIME) -> Outcome:
+def outcome(check: Check, result: Bounded, nothing: Reason = Undecided.NO_TIME) -> Outcome:
     """Convert the solver's results into an outcome with replayed traces. Raises NotARun.
 
     nothing  the reason to give if not even the initial states were queried
     """
-    replayed = retraced(check.model, found.met)
+    replayed = retraced(check.model, result.met)
     results = tuple(
         replayed.get(name)
-        or PropertyResult(name, kind, Verdict.UNDECIDED, reason=_open(name, kind, found) or nothing)
+        or PropertyResult(
+            name, kind, Verdict.UNDECIDED, reason=_open(name, kind, result) or nothing
+        )
         for name, kind in _result_kinds(check)
     )
-    stats = Stats(0, 0, 0, (), found.seconds)
-    return conclude(check, results, stats, complete=False, limits=found.limits, outside=0)
+    stats = Stats(0, 0, 0, (), result.seconds)
+    return conclude(check, results, stats, complete=False, limits=result.limits, outside=0)
 
 
 def _result_kinds(check: Check) -> list[tuple[str, PropertyKind]]:
@@ -93,13 +95,13 @@ def _result_kinds(check: Check) -> list[tuple[str, PropertyKind]]:
     return [*names, ("deadlock", "deadlock"), *((kind, kind) for kind in ERROR_KINDS)]
 
 
-def _open(name: str, kind: PropertyKind, found: Bounded) -> Reason | None:
+def _open(name: str, kind: PropertyKind, result: Bounded) -> Reason | None:
     """Return the reason why a property is undecided; None if no query was made."""
     if kind in ("always possible", "liveness", "refines"):
         return Undecided.BEYOND_BOUNDED
-    if name in found.unsolved:
-        return SolverGaveUp(*found.unsolved[name])
-    return None if found.steps < 0 else NotWithinSteps(found.steps)
+    if name in result.unsolved:
+        return SolverGaveUp(*result.unsolved[name])
+    return None if result.steps < 0 else NotWithinSteps(result.steps)
 
 
 def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResult]:
@@ -108,8 +110,8 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResu
     semantics = Semantics(evolve(model, properties=tuple(properties)))
     walk = _Walk(semantics, met)
     walk.run()
-    found = find_all(Case(walk.seen, Undecided.ONLY_SOME_RUNS))
-    replayed = {each.name: evolve(each, coverage=()) for each in found if each.trace is not None}
+    results = find_all(Case(walk.seen, Undecided.ONLY_SOME_RUNS))
+    replayed = {each.name: evolve(each, coverage=()) for each in results if each.trace is not None}
     for name, each in met.items():
         steps = replayed[name].steps if name in replayed else None
         if steps != each.steps:

@@ -145,7 +145,7 @@ class _Sizing:
             if isinstance(error.reason, SolverGaveUp):
                 reason = error.reason
         unconfirmed = {each.kind for each in self.sizes} - self.real
-        found, warnings = [], list(outcome.warnings)
+        results, warnings = [], list(outcome.warnings)
         for each in outcome.found:
             if not _stands(each, first) or (each.kind in unconfirmed and each.verdict in VIOLATED):
                 each = PropertyResult(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
@@ -153,9 +153,9 @@ class _Sizing:
                 each = evolve(each, shortest=False)
                 if matters(self.check, each.name):
                     warnings.append(_maybe_not_shortest(each))
-            found.append(each)
-        as_expected, unmet = check_expectations(self.check, found, outcome.stats, complete=False)
-        outcome = evolve(outcome, found=tuple(found), complete=False, warnings=tuple(warnings))
+            results.append(each)
+        as_expected, unmet = check_expectations(self.check, results, outcome.stats, complete=False)
+        outcome = evolve(outcome, found=tuple(results), complete=False, warnings=tuple(warnings))
         return evolve(outcome, as_expected=as_expected, unmet=unmet)
 
     def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
@@ -183,11 +183,11 @@ def _too_small(error: PropertyResult, sizes: Mapping[Inferred, int]) -> list[Inf
     return too_small(error.failure.overflow.type, sizes)
 
 
-def _steps_claimed(found: PropertyResult) -> int:
+def _steps_claimed(result: PropertyResult) -> int:
     """Return the run length that a result depends on: its trace's length or its bound."""
-    if isinstance(found.reason, NotWithinSteps):
-        return found.reason.steps
-    return found.steps or 0
+    if isinstance(result.reason, NotWithinSteps):
+        return result.reason.steps
+    return result.steps or 0
 
 
 def _is_absent(error: PropertyResult, depth: int | None) -> bool:
@@ -203,21 +203,21 @@ def _is_absent(error: PropertyResult, depth: int | None) -> bool:
             return False
 
 
-def _stands(found: PropertyResult, first: float) -> bool:
+def _stands(result: PropertyResult, first: float) -> bool:
     """Return true if a verdict is valid even when runs of `first` or more steps are missing."""
-    if isinstance(found.reason, NotWithinSteps):
-        return found.reason.steps < first
-    if found.verdict is Verdict.UNDECIDED:
+    if isinstance(result.reason, NotWithinSteps):
+        return result.reason.steps < first
+    if result.verdict is Verdict.UNDECIDED:
         return True
     # A finite run is evidence in any larger model. That a goal is out of reach is not.
-    shown_by_a_run = Verdict.HOLDS if found.kind == "reachable" else Verdict.FAILS
-    return found.verdict is shown_by_a_run and found.kind != "always possible"
+    shown_by_a_run = Verdict.HOLDS if result.kind == "reachable" else Verdict.FAILS
+    return result.verdict is shown_by_a_run and result.kind != "always possible"
 
 
-def _maybe_not_shortest(found: PropertyResult) -> Diagnostic:
+def _maybe_not_shortest(result: PropertyResult) -> Diagnostic:
     return note(
         "maybe-not-shortest",
-        f"`{found.name}` may have a shorter trace: an inferred bound may have been too small",
+        f"`{result.name}` may have a shorter trace: an inferred bound may have been too small",
     )
 
 

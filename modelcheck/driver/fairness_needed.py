@@ -96,7 +96,7 @@ class _Rechecker:
         weak = None
         if action.fairness.strong:
             weak = self.under([action], weak=True)
-            if all(found.verdict is not Verdict.HOLDS for found in weak.values()):
+            if all(result.verdict is not Verdict.HOLDS for result in weak.values()):
                 return weak, {}
         return weak, self.under([action], weak=False)
 

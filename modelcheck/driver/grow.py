@@ -43,8 +43,8 @@ def grow(
         changed = {name: n for name, n in zip(given, sizes, strict=True) if n != given[name]}
         try:
             outcome = search(changed, round(left / 2 if waiting else left, 1))
-        except SpecError as refused:
-            skipped.append((sizes, refused.diagnostics[0].headline))
+        except SpecError as error:
+            skipped.append((sizes, error.diagnostics[0].headline))
             continue
         if INTERRUPTION in outcome.limits:
             break

@@ -11,7 +11,7 @@ from itertools import islice
 
 from attrs import evolve
 
-from modelcheck.driver.search import refusing_uncompiled
+from modelcheck.driver.search import rejecting_uncompiled
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.arguments import Wanted, fits
 from modelcheck.model.constant import constant
@@ -46,13 +46,13 @@ class Enabling:
 
     def states(self, most: int) -> tuple[list[State], bool]:
         """Return the first visited states, up to `most`, and whether these are all."""
-        found: list[State] = []
+        collected: list[State] = []
         for level in self.levels:
-            states = list(islice(level, most - len(found) + 1))
-            if len(found) + len(states) > most:
-                return found or states[:most], False
-            found += states
-        return found, True
+            states = list(islice(level, most - len(collected) + 1))
+            if len(collected) + len(states) > most:
+                return collected or states[:most], False
+            collected += states
+        return collected, True
 
 
 def first_taken(
@@ -67,16 +67,16 @@ def first_taken(
     step_check = _check_for_step(check, action, wanted)
     options = SearchOptions(limits=limits, threads=threads, symmetry=False)
     try:
-        with refusing_uncompiled():
+        with rejecting_uncompiled():
             run = Run(step_check, options, progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
-    (found,) = run.property_results()
+    (result,) = run.property_results()
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     # Without time for its trace, a step that was found must not look like one that is never taken.
     reason = why_open(False, run.trace_cut) if run.trace_cut else run.why_open
-    return Enabling(None if found is None else found.trace, reason, levels)
+    return Enabling(None if result is None else result.trace, reason, levels)
 
 
 def _check_for_step(check: Check, action: Action, wanted: Wanted) -> Check:

@@ -86,17 +86,17 @@ def with_searches(
         outcome = search_instance(instance, names, settings, progress=advance)
         if outcome is None:
             continue
-        found = first_finding(outcome, names)
+        result = first_finding(outcome, names)
         if not outcome.complete:
             too_large.append(sizes)
-        ends = found is not None and (found.name in goals or found.failure is not None)
-        if found is None and outcome.stats.distinct:
+        ends = result is not None and (result.name in goals or result.failure is not None)
+        if result is None and outcome.stats.distinct:
             complete = _is_exhaustive(outcome) and not instance.sampled
             each = evolve(
                 each, searched=(*each.searched, Searched(shown, outcome.stats.distinct, complete))
             )
-        elif found is not None and (ends or each.status is not ProofStatus.VIOLATED):
-            met = as_counterexample(shown, outcome.check.model, found)
+        elif result is not None and (ends or each.status is not ProofStatus.VIOLATED):
+            met = as_counterexample(shown, outcome.check.model, result)
             each = evolve(each, status=ProofStatus.VIOLATED, counterexample=met, reason=None)
         yield each
         if ends:
@@ -139,14 +139,14 @@ def first_finding(outcome: Outcome, names: Sequence[str]) -> PropertyResult | No
     for name in names:
         if name == NO_RUNTIME_ERRORS.name:
             real = (each for each in errors if not _is_artificial(each))
-            found = min(real, key=lambda each: each.steps or 0, default=None)
+            result = min(real, key=lambda each: each.steps or 0, default=None)
         else:
-            found = outcome[name]
-        if found is None or found.verdict not in VIOLATED or found.trace is None:
+            result = outcome[name]
+        if result is None or result.verdict not in VIOLATED or result.trace is None:
             continue
         # A step with an error is not taken, and its absence may be all that blocks a run.
-        if found.kind != "liveness" or not errors:
-            return found
+        if result.kind != "liveness" or not errors:
+            return result
     return None
 
 
@@ -173,21 +173,21 @@ def searchable_liveness(instance: Proof, name: str) -> bool:
 
 
 def as_counterexample(
-    instance: tuple[tuple[str, str], ...], model: Model, found: PropertyResult
+    instance: tuple[tuple[str, str], ...], model: Model, result: PropertyResult
 ) -> Counterexample:
     """Convert a violation or runtime error found in an instance into a proof counterexample."""
-    assert found.trace is not None
-    if found.failure is not None:
+    assert result.trace is not None
+    if result.failure is not None:
         name = NO_RUNTIME_ERRORS.name
         return Counterexample(
-            instance, model, found.trace, name, 0, True, Reach.REACHABLE, found=found
+            instance, model, result.trace, name, 0, True, Reach.REACHABLE, found=result
         )
-    each = model.property(found.name)
+    each = model.property(result.name)
     assert isinstance(each, Invariant | StepProperty | Liveness)
     parts = each.obligations if isinstance(each, Liveness) else each.parts
-    line = next((i for i, part in enumerate(parts) if part is found.part), 0)
-    met = Counterexample(instance, model, found.trace, found.name, line, True, Reach.REACHABLE)
-    return evolve(met, found=found) if isinstance(each, Liveness) else met
+    line = next((i for i, part in enumerate(parts) if part is result.part), 0)
+    met = Counterexample(instance, model, result.trace, result.name, line, True, Reach.REACHABLE)
+    return evolve(met, found=result) if isinstance(each, Liveness) else met
 
 
 def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, Trace | None]:
@@ -198,11 +198,11 @@ def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, T
     outcome = _searched(check, settings, LIMITS, symmetry=False)
     if outcome is None:
         return Reach.UNKNOWN, None
-    found = outcome[FIRST]
-    if found.verdict is Verdict.HOLDS and found.trace is not None:
+    result = outcome[FIRST]
+    if result.verdict is Verdict.HOLDS and result.trace is not None:
         # Budgets of faults are part of a state, and no term reads them.
-        exact = found.trace.states[-1] == state
-        return (Reach.REACHABLE, found.trace) if exact else (Reach.UNKNOWN, None)
+        exact = result.trace.states[-1] == state
+        return (Reach.REACHABLE, result.trace) if exact else (Reach.UNKNOWN, None)
     return (Reach.NOT_IN_SCOPE if _is_exhaustive(outcome) else Reach.UNKNOWN), None
 
 

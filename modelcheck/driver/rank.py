@@ -175,8 +175,8 @@ def _violated(
         outcome = search_instance(instance, [ranking.name], settings)
         if outcome is None:
             break
-        if (found := first_finding(outcome, [ranking.name])) is not None:
-            return as_counterexample(proof.shown(sizes), outcome.check.model, found)
+        if (result := first_finding(outcome, [ranking.name])) is not None:
+            return as_counterexample(proof.shown(sizes), outcome.check.model, result)
         if not outcome.complete:
             break
     return None

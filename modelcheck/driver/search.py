@@ -41,7 +41,7 @@ _MANY_BYTES = 1 << 25
 
 
 @contextmanager
-def refusing_uncompiled() -> Iterator[None]:
+def rejecting_uncompiled() -> Iterator[None]:
     """Turn the native engine's exceptions into SpecError (cannot compile) or MemoryError."""
     try:
         yield
@@ -58,7 +58,7 @@ def refusing_uncompiled() -> Iterator[None]:
         raise SpecError([diagnostic]) from None
 
 
-@refusing_uncompiled()
+@rejecting_uncompiled()
 def native(
     check: Check,
     options: SearchOptions,
@@ -121,11 +121,11 @@ def _run(
 def _outcome(run: Run) -> Outcome:
     answers = run.property_results()
     checker = GraphChecker(run, _choices) if None in answers else None
-    found = tuple(_all_results(run, answers, checker))
+    results = tuple(_all_results(run, answers, checker))
     explored = run.explored
     return conclude(
         run.check,
-        found,
+        results,
         run.stats if checker is None else _with_checking_time(run.stats, checker.seconds),
         complete=explored.complete,
         limits=explored.limits or run.trace_cut,
@@ -169,20 +169,20 @@ def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
 
 def _with_abstract_states(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
     """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
-    found, name = late.result, each.abstract.name
-    if found.trace is None:
-        return found
-    states = found.trace.states
+    result, name = late.result, each.abstract.name
+    if result.trace is None:
+        return result
+    states = result.trace.states
 
     def map_states() -> tuple[State, ...]:
         semantics = Semantics(run.model)
         return tuple(map_state(semantics, each, state) for state in states)
 
     if (mapped := run.in_time(map_states)) is None:
-        return evolve(found, trace=None, reason=NoTimeForTrace())
-    found = evolve(found, trace=evolve(found.trace, mapped=mapped))
+        return evolve(result, trace=None, reason=NoTimeForTrace())
+    result = evolve(result, trace=evolve(result.trace, mapped=mapped))
     if late.last is None:
-        return found
+        return result
     if late.last == "state":
-        return evolve(found, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
-    return evolve(found, reason=NotAStep(name))
+        return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
+    return evolve(result, reason=NotAStep(name))

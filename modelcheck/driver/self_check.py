@@ -40,11 +40,11 @@ def self_check(
     for sizes, instance in _smallest(proof, instances):
         names = [NO_RUNTIME_ERRORS.name, *_claims(instance)]
         outcome = search_instance(instance, names, settings, BUDGET)
-        found = None if outcome is None else first_finding(outcome, names)
-        if found is not None:
-            what = f"`{found.name}` {found.verdict.value}"
-            if found.failure is not None:
-                what = f"a step has the runtime error `{found.kind}`"
+        result = None if outcome is None else first_finding(outcome, names)
+        if result is not None:
+            what = f"`{result.name}` {result.verdict.value}"
+            if result.failure is not None:
+                what = f"a step has the runtime error `{result.kind}`"
             raise Disagreement(f"the solver proves it, but {what} in {_named(proof, sizes)}")
 
 

@@ -50,33 +50,33 @@ def shrink(
     plain = first.check.sizes()
     row = list(candidates(first.check.sizes(ranges=True)))
     limits = _allowance(first, limits)
-    found = SmallerInstances()
+    instances = SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
-    while row and found.tried < _MOST_TRIES:
+    while row and instances.tried < _MOST_TRIES:
         if (left := deadline.remaining()) is not None:
             if left < LEAST_SECONDS_TO_TRY:
                 break
             limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
         middle = len(row) // 2
         sizes, larger, smaller = row[middle], row[:middle], row[middle + 1 :]
-        found = evolve(found, tried=found.tried + 1)
+        instances = evolve(instances, tried=instances.tried + 1)
         row = larger
         try:
             tried = search(sizes, limits)
         except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
-            if found.fits is None and sizes.keys() - plain:  # a type may need its whole range
+            if instances.fits is None and sizes.keys() - plain:  # a type may need its whole range
                 row = list(candidates(plain)) or row
         elif INTERRUPTION in tried.outcome.limits:
             break
         elif tried.outcome.as_expected is None:
             row = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
-            found = evolve(found, fits=tried)
-        elif found.failed is None and _shows_a_flaw(tried.outcome):
-            found = evolve(found, failed=tried)
-    return found
+            instances = evolve(instances, fits=tried)
+        elif instances.failed is None and _shows_a_flaw(tried.outcome):
+            instances = evolve(instances, failed=tried)
+    return instances
 
 
 def _allowance(first: Outcome, limits: Limits) -> Limits:
@@ -126,11 +126,11 @@ def _shows_a_flaw(outcome: Outcome) -> bool:
     check = outcome.check
     unmet = {each.name for each, _ in outcome.unmet if isinstance(each, ExpectProperty)}
     return any(
-        found.verdict in VIOLATED
-        and found.kind not in ("reachable", "always possible")
-        and matters(check, found.name)
-        and (found.name in unmet or not is_listed(check, found.name))
-        for found in outcome.found
+        result.verdict in VIOLATED
+        and result.kind not in ("reachable", "always possible")
+        and matters(check, result.name)
+        and (result.name in unmet or not is_listed(check, result.name))
+        for result in outcome.found
     )
 
 
@@ -143,6 +143,6 @@ def _lacks_something(small: Outcome, first: Outcome) -> bool:
         return True
     return any(
         there.triggered and not here.triggered
-        for found in first.found
-        for there, here in zip(found.coverage, small[found.name].coverage, strict=False)
+        for result in first.found
+        for there, here in zip(result.coverage, small[result.name].coverage, strict=False)
     )

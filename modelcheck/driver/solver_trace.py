@@ -91,8 +91,8 @@ def _with_failing_step(
 
 def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Counterexample:
     kind, steps = failure.kind, len(trace.steps)
-    found = PropertyResult(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
-    return evolve(start, trace=trace, found=found)
+    result = PropertyResult(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
+    return evolve(start, trace=trace, found=result)
 
 
 def _is_initial(semantics: Semantics, state: State) -> bool:

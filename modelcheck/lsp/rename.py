@@ -49,7 +49,7 @@ def _everywhere(
     return [*files.values()], [Span(sources[p], at, at + length) for p, at in sorted(places)]
 
 
-def refuse_shipped(symbol: Symbol, places: Collection[Place]) -> None:
+def reject_shipped(symbol: Symbol, places: Collection[Place]) -> None:
     """Raise NotRenamed if an occurrence is in a shipped file, other than the edited protocol."""
     for path in sorted({Path(path) for path, _ in places}):
         another = path != Path(symbol.name.source.path)
@@ -67,9 +67,9 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
     if new[0].isupper() != old[0].isupper():
         case = "an upper" if old[0].isupper() else "a lower"
         raise NotRenamed(f"the new name must begin with {case}-case letter, as `{old}` does")
-    refuse_shipped(symbol, symbol.places)
+    reject_shipped(symbol, symbol.places)
     files, spans = _everywhere(workspace, analysis, symbol, "")
-    refuse_shipped(symbol, [(each.source.path, each.start) for each in spans])
+    reject_shipped(symbol, [(each.source.path, each.start) for each in spans])
     if link := workspace.link_among({each.source.path for each in spans}):
         raise NotRenamed(f"{link} is a link to a file with `{old}`: a rename cannot follow links")
     starts: dict[str, list[int]] = {}

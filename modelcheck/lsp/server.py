@@ -120,8 +120,8 @@ class Server(LanguageServer):
         """Return the current analysis of a document; fail the request if it is unreadable."""
         try:
             return self.files.analysis(_path(uri))
-        except SpecError as refused:
-            raise _Failed(str(refused)) from None
+        except SpecError as error:
+            raise _Failed(str(error)) from None
 
     def pointed(self, params: Any) -> tuple[Analysis, int]:
         """Return the analysis of a request's document, and the offset of its cursor."""
@@ -325,9 +325,9 @@ def _prepare_rename(ls: Server, params: lsp.PrepareRenameParams) -> lsp.Range | 
     if symbol is None:
         return None
     try:
-        rename.refuse_shipped(symbol, symbol.places)
-    except rename.NotRenamed as refusal:
-        raise _Failed(str(refusal)) from None
+        rename.reject_shipped(symbol, symbol.places)
+    except rename.NotRenamed as error:
+        raise _Failed(str(error)) from None
     return ls.range(symbol.name)
 
 
@@ -337,8 +337,8 @@ def _rename(ls: Server, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
         raise _Failed("there is no name here that has a meaning")
     try:
         spans = rename.rename(_with_folders(ls), analysis, symbol, params.new_name)
-    except (rename.NotRenamed, SpecError) as refusal:
-        raise _Failed(str(refusal)) from None
+    except (rename.NotRenamed, SpecError) as error:
+        raise _Failed(str(error)) from None
     edits: dict[str, list[lsp.TextEdit]] = {}
     for each in map(ls.location, spans):
         edits.setdefault(each.uri, []).append(lsp.TextEdit(each.range, params.new_name))

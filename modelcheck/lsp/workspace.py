@@ -75,9 +75,9 @@ class Analysis:
                     continue
                 try:
                     check = self.file[name]
-                except SpecError as refused:
+                except SpecError as error:
                     self.models[name] = None
-                    self.diagnostics += refused.diagnostics
+                    self.diagnostics += error.diagnostics
                 else:
                     self.models[name] = check.model
                     self.diagnostics += tuple(filter(None, [no_fairness(check)]))
@@ -147,8 +147,8 @@ class Workspace:
         try:
             made.file = api.load_tree(source, made.parsed, read, made.uses)
             made.diagnostics = (*made.file.warnings, *made.file.proof_errors())
-        except SpecError as refused:
-            made.diagnostics = refused.diagnostics
+        except SpecError as error:
+            made.diagnostics = error.diagnostics
         if syntax.errors:
             made.file, made.diagnostics = None, tuple(syntax.errors)
         return made

@@ -49,8 +49,8 @@ def _declaration(head: str, line: str, option: str) -> Any:
     own = Source(option, line)
     try:
         (declared,) = parse(Source(option, f"{head}{line}{_TAIL}")).declarations
-    except SpecError as refused:
-        raise SpecError(_moved(each, own, len(head)) for each in refused.diagnostics) from None
+    except SpecError as error:
+        raise SpecError(_moved(each, own, len(head)) for each in error.diagnostics) from None
     return _moved(declared, own, len(head))
 
 

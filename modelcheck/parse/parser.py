@@ -44,7 +44,7 @@ def parse(source: Source) -> t.File:
     """
     collector = Collector()
     file = parse_partly(source, collector)
-    collector.refuse_if_any()
+    collector.raise_if_errors()
     return file
 
 

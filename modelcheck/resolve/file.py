@@ -134,13 +134,13 @@ def resolve(
     loader = _Loader(collector, read, names, uses)
     module = loader.module(source, file)
     _validate_shape(file, collector)
-    collector.refuse_if_any()
+    collector.raise_if_errors()
     warn_of_unused(elaborate_open(module, collector, uses))
     table = CheckTable(module, collector)
     table.validate()
     proofs = ProofTable(table, collector)
     proofs.validate()
-    collector.refuse_if_any()
+    collector.raise_if_errors()
     infos = tuple(
         CheckInfo(
             check.name.name,

@@ -66,7 +66,7 @@ def instantiate(
     closing.terms.types.capacities = used
     try:
         made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
-        collector.refuse_if_any()
+        collector.raise_if_errors()
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
@@ -119,16 +119,16 @@ class _Instance:
     def check(self, terms: Sequence[tuple[str, tree.Term]]) -> Check:
         """Elaborate the protocol and build the check; `terms` are expressions to show in traces."""
         self.closing.everything()
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         budgets, shown = self.budgets()
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         protocol = Protocol(self.module, self.terms, self.collector, budgets, refine=self.refine)
         protocol.elaborate()
         protocol.restrict(self.file.table.restrictions(self.declared))
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         validate_axioms(protocol.axioms, self.collector)
         validate_choices(protocol.properties, self.collector)
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
         if shown:
             settings.append(("faults", shown))
@@ -164,7 +164,7 @@ class _Instance:
             closing.everything()
             protocol = Protocol(self.module, closing.terms, errors, budgets)
             protocol.elaborate()
-            errors.refuse_if_any()
+            errors.raise_if_errors()
             return protocol.model(()).actions
         except SpecError:
             return ()

@@ -50,7 +50,7 @@ def elaborate_proof(
     for each in others:
         table.checks.validate_setting_name(each.name, collector)
     table.validate_constraint(declared, collector)
-    collector.refuse_if_any()
+    collector.raise_if_errors()
     closing = Closing(
         module,
         declared,
@@ -109,12 +109,12 @@ class _Proving:
             self.module, self.closing.terms, self.collector, only=self.table.wanted(self.declared)
         )
         self.closing.everything()
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         protocol.elaborate()
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         model = self._model(protocol)
         arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         general = tuple(each.name for each in self.declared.generalised)
         return Proof(
             self.declared.name.name,
@@ -171,7 +171,7 @@ class _Proving:
             return model
         reading = validate_axioms(protocol.axioms, self.collector)
         validate_choices(protocol.properties, self.collector, _MOST_CHOICES)
-        self.collector.refuse_if_any()
+        self.collector.raise_if_errors()
         return evolve(model, init=(*model.init, *reading))
 
     def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:

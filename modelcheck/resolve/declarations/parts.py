@@ -113,7 +113,7 @@ class Part:
                     "duplicate-name", "name", name.name, other.span, name.span
                 )
         if own[1:]:
-            collector.refuse_if_any()
+            collector.raise_if_errors()
 
 
 def part_of(declared: tree.AnyDeclaration, module: Module) -> Part | None:

@@ -104,7 +104,7 @@ def _first_usable(
         trial = Collector()
         with suppress(SpecError):
             elaborate(trial, sizes)
-            trial.refuse_if_any()
+            trial.raise_if_errors()
             return sizes
     return candidates[-1]
 
