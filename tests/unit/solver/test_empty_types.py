@@ -29,6 +29,7 @@ def _close(group: str, type_: str, n: int) -> None:
     api.load_source(Source("empty.model", text)).instance("small")
 
 
+@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("group", ["w", "each k in Both"])
 def test_a_computed_initial_value_of_an_empty_type_is_rejected(group: str) -> None:
     with pytest.raises(SpecError) as refused:
