@@ -132,6 +132,21 @@ def check_element_bounds(element: Type, sym: Members | Counts, source: Type, fra
                 check_bounds(element, shape.value, source, frame)
 
 
+def check_table_bounds(element: Type, sym: Members | Counts, frame: Frame) -> None:
+    """Record the runtime error of an entry in the table of a set or bag that is no `element`.
+
+    Adding to a table keeps the added values, even those outside its type.
+    """
+    if sym.known is None:
+        return
+    members = sym if isinstance(sym, Members) else _as_set(sym)
+    for value, is_member in members.table.items():
+        if (wrong := misfit(element, value)) is not None:
+            kind, exceeded, _ = wrong
+            assert isinstance(exceeded, Range | Set | Bag | Seq)
+            _exceed(kind, exceeded, is_member, frame)
+
+
 def check_size(type_: Set | Bag, sym: Members | Counts, frame: Frame) -> None:
     """Record the runtime error of a set or bag that exceeds the capacity of `type_`.
 

@@ -29,6 +29,7 @@ from modelcheck.solver.formulas.bounds import (
     check_bounds,
     check_element_bounds,
     check_size,
+    check_table_bounds,
     storing_into,
 )
 from modelcheck.solver.formulas.choices import existing
@@ -473,6 +474,8 @@ def _check_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
         assert isinstance(write.value, Members | Counts) and isinstance(write.source, Set | Bag)
         assert isinstance(value, Members | Counts)
         check_element_bounds(type_.element, write.value, write.source.element, frame)
+        # A later write may add to the same place. A misfit of its elements precedes the capacity.
+        check_table_bounds(type_.element, value, frame)
         check_size(type_, value, frame)
     elif isinstance(type_, Seq):
         assert isinstance(value, Slots | Indexed)

@@ -293,6 +293,7 @@ MUTANTS = [
     Mutant(bounds, "check_bounds", _nothing, "rest"),
     Mutant(bounds, "_check_variants", _nothing, "values"),
     Mutant(bounds, "check_element_bounds", _nothing, "sets"),
+    Mutant(bounds, "check_table_bounds", _nothing, "bags"),
     Mutant(bounds, "check_size", _nothing, "sets"),
     # Where an evaluation is
     Mutant(PathCondition, "fail", _nothing, "rest"),
