@@ -74,7 +74,7 @@ def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_a_false_liveness_property_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Prover, "unmet", lambda _: None)
+    monkeypatch.setattr(Prover, "failed_condition", lambda _: None)
     goal = "liveness Goal\n  eventually exists n in Node: n.x == MAX"
     assert_only_the_self_check_notices(
         FILE.format(guard="<", goal=goal, method="rank 0"), "livelocks"
