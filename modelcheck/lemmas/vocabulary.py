@@ -107,7 +107,7 @@ class Operand:
 
     @property
     def type(self) -> Type:
-        """The type of the operand's expression."""
+        """The type of this expression, which a candidate lemma can compare or test."""
         return self.term.type
 
 

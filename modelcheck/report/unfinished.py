@@ -16,7 +16,7 @@ _LEAST_STATES = 10_000
 
 
 def estimate_of(outcome: Outcome) -> Estimate | None:
-    """Return the size estimate of a search that a limit left undecided; None if too few states."""
+    """Return the size estimate, if any, of a large enough search that a limit left undecided."""
     stats = outcome.stats
     if outcome.as_expected is not None or not outcome.limits or stats.distinct < _LEAST_STATES:
         return None

@@ -21,7 +21,7 @@ from modelcheck.resolve.declarations.parts import Part
 def upper_bounds(
     declarations: Sequence[tree.Node], parts: Sequence[Part], derived: Mapping[str, tree.Term]
 ) -> set[str]:
-    """Return the names that are upper bounds of a type or constraint, or only relax guards.
+    """Return the parameters that, when raised, widen a type or constraint or only weaken guards.
 
     declarations  of the protocol, with the constraints of the check
     derived       the parameters that are computed from others, with their expressions

@@ -31,7 +31,7 @@ class Estimate:
     early: bool
 
     def states(self, so_far: int) -> int:
-        """Return the estimated total, given the states found so far, rounded up to two digits.
+        """Estimate the total number of states from `so_far`, rounded up to two significant digits.
 
         Uses integer arithmetic, because a count may be too large for a float.
         """
