@@ -219,7 +219,7 @@ class Semantics:
         raise KeyError(step.action.name)
 
     def after(self, state: State, written: Written) -> State:
-        """Apply a step's volatile resets, writes and history, but not fault counts. Raises Failed."""
+        """Apply a step's resets, writes and history, but not its fault count. Raises Failed."""
         for owner, member in written.lost:
             state = self._forget(state, owner, member)
         state = write_all(state, written.writes)
