@@ -87,7 +87,7 @@ def prove_by_induction(
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
-    report = on_progress or (lambda _: None)
+    show_progress = on_progress or (lambda _: None)
     quick = settings.each_within(_QUICK)
     results: list[QueryResult] = []
     open_: dict[Query, Answer] = {}
@@ -105,7 +105,7 @@ def prove_by_induction(
                 if answer.status == "unsat":
                     keep(query, answer)
                 else:
-                    report(f"looking for a counterexample to {query.name} and {query.about}")
+                    show_progress(f"looking for a counterexample to {query.name} and {query.about}")
                     seconds = None if answer.status == "sat" else how.seconds
                     found = example(induction, query, instances, settings, seconds)
                     if found is not None:
@@ -114,7 +114,7 @@ def prove_by_induction(
                     open_[query] = answer
                 if settings.deadline.has_expired:
                     break
-                report(f"{len(results)} queries proved, {len(open_)} open, at {query.about}")
+                show_progress(f"{len(results)} queries proved, {len(open_)} open, at {query.about}")
         return None
 
     try:

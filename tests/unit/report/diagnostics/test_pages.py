@@ -64,6 +64,7 @@ def _slugs(argument: ast.expr) -> Iterator[str]:
             yield node.value
 
 
+@pytest.mark.always_in("ci")
 def test_the_pages_are_those_of_the_ids_in_the_code() -> None:
     code = ids_in_the_code()
     assert sorted(code - set(IDS)) == [], "ids without a page"
