@@ -78,8 +78,14 @@ def test_a_small_finite_instance_is_confirmed(path: Path, name: str, tmp_path: P
     confirm(path, name, tmp_path)
 
 
+UNBOUNDED = ("name_by_stamps",)
+"""Their clocks are of type `int`, so setting all sizes leaves no finite instance to confirm."""
+
+
 @pytest.mark.full
-@pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem not in QUICK]))
+@pytest.mark.parametrize(
+    ("path", "name"), proofs([p for p in SAFE if p.stem not in (*QUICK, *UNBOUNDED)])
+)
 def test_a_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -> None:
     confirm(path, name, tmp_path)
 
