@@ -41,9 +41,9 @@ class NotAsExpected(Exception):
 class NotProved(Exception):
     """Raised when a proof fails or the solver cannot decide it."""
 
-    def __init__(self, proved: ProofResult) -> None:
-        super().__init__(proved.proof.name)
-        self.proved = proved
+    def __init__(self, proof_result: ProofResult) -> None:
+        super().__init__(proof_result.proof.name)
+        self.proof_result = proof_result
 
 
 # --- options -------------------------------------------------------------------------
@@ -292,11 +292,13 @@ class ProofItem(_Item):
         from modelcheck.results.proof import ProofStatus
 
         with _interrupted_here():
-            (proved,) = api.prove(self.file, self.name)
-        self.user_properties.append(("verdict", proved.status.value))
-        if proved.status is not ProofStatus.PROVED:
-            raise NotProved(proved)
-        self.add_report_section("call", "modelcheck", describe(proved, width=_width(self.config)))
+            (proof_result,) = api.prove(self.file, self.name)
+        self.user_properties.append(("verdict", proof_result.status.value))
+        if proof_result.status is not ProofStatus.PROVED:
+            raise NotProved(proof_result)
+        self.add_report_section(
+            "call", "modelcheck", describe(proof_result, width=_width(self.config))
+        )
 
 
 @contextmanager
@@ -367,10 +369,10 @@ def _failure(
             if outcome.as_expected is None:
                 text += "\n\n" + UNDECIDED
                 message = f"not decided: {message}"
-        case NotProved(proved=proved):
+        case NotProved(proof_result=proof_result):
             assert isinstance(node, ProofItem)
-            text = describe(proved, command=node.command, width=width)
-            message = f"{proved.status.value}: {title(proved.proof)}"
+            text = describe(proof_result, command=node.command, width=width)
+            message = f"{proof_result.status.value}: {title(proof_result.proof)}"
         case SpecError() as error:
             text = describe(error, width=width)
             first, *others = error.diagnostics

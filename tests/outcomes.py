@@ -31,11 +31,11 @@ THREADS = (1, 2, 7)
 
 def differences(native: Outcome, reference: Outcome) -> Iterator[str]:
     """What is not the same, readably."""
-    for part in ("stats", "complete", "limits", "as_expected", "unmet", "warnings"):
+    for part in ("stats", "complete", "limits", "as_expected", "unmet_expectations", "warnings"):
         ours, right = getattr(native, part), getattr(reference, part)
         if ours != right:
             yield f"{part}: {ours}, rightly {right}"
-    for ours, right in zip(native.found, reference.found, strict=True):
+    for ours, right in zip(native.results, reference.results, strict=True):
         if ours != right:
             yield f"{ours}, rightly {right}"
         elif ours.trace != right.trace:

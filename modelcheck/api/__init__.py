@@ -322,8 +322,8 @@ class File:
 
         replaced  parameters and sorts by name, each with a value as the file would write it
 
-        >>> (proved,) = load("tests/unit/solver/models/lock_server.model").prove()
-        >>> proved.status.value, proved.proof.general
+        >>> (result,) = load("tests/unit/solver/models/lock_server.model").prove()
+        >>> result.status.value, result.proof.general
         ('proved', ('Client',))
         """
         return prove(self, name, settings, replaced=replaced)
@@ -591,10 +591,12 @@ def bounded(
 
 
 @_rejecting_long_chains()
-def cross_check(outcome: Outcome, proved: Sequence[ProofResult] = ()) -> Agreement | Disagreement:
+def cross_check(
+    outcome: Outcome, proof_results: Sequence[ProofResult] = ()
+) -> Agreement | Disagreement:
     """Compare a search's outcome with bounded model checking and with proof results.
 
-    proved  the results of the file's proofs; those that do not cover this check are ignored
+    proof_results  the results of the file's proofs; those that do not cover this check are ignored
 
     >>> outcome = check(load("fencing/fenced_leader")["read_before_fence"])
     >>> type(cross_check(outcome)).__name__
@@ -602,7 +604,7 @@ def cross_check(outcome: Outcome, proved: Sequence[ProofResult] = ()) -> Agreeme
     """
     from modelcheck.driver.cross_check import cross_check
 
-    return cross_check(outcome, proved)
+    return cross_check(outcome, proof_results)
 
 
 def sources(file: File) -> dict[str, Source]:

@@ -135,7 +135,7 @@ class Site:
         result = title = None
         if "then" not in parameters:
             outcome = self._outcome(parameters["file"], check)
-            traced = [each for each in outcome.found if each.trace is not None]
+            traced = [each for each in outcome.results if each.trace is not None]
             wanted = [each for each in traced if each.name == parameters.get("property")]
             first = words.most_relevant(outcome) if outcome.verdict == "violated" else []
             result = next((each for each in (*wanted, *first) if each.trace), None)

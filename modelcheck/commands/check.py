@@ -33,15 +33,15 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnose import vacuity
 from modelcheck.diagnose.lint import no_fairness
 from modelcheck.diagnostics import Severity
-from modelcheck.driver.fairness_needed import with_needs
+from modelcheck.driver.fairness_needed import with_fairness_needed
 from modelcheck.driver.grow import grow
 from modelcheck.driver.shrink import at_any_size, is_too_large, shrink
 from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
 from modelcheck.report import cross_check, fairness, summary
-from modelcheck.report.grown import grown_lines
-from modelcheck.report.unfinished import estimate_lines, smaller_lines
+from modelcheck.report.larger_instances import larger_instances_lines
+from modelcheck.report.unfinished import estimate_lines, smaller_instances_lines
 from modelcheck.report.words import unexpected_violations
 from modelcheck.results import expectations
 from modelcheck.results.agreement import Agreement
@@ -121,7 +121,7 @@ class Checking:
         """Return true if no other check has tried smaller instances, and memory suffices."""
         from modelcheck.native.memory import available_memory
 
-        done = any(each.smaller for ran in self.out.outcomes.values() for each in ran)
+        done = any(each.smaller_instances for ran in self.out.outcomes.values() for each in ran)
         return not done and available_memory() >= _BYTES_TO_COMPILE
 
     def _shrink(self, file: api.File, first: Outcome) -> Outcome:
@@ -136,8 +136,8 @@ class Checking:
             return Proposal(sizes, command_line(command), outcome)
 
         smaller = shrink(first, self.options.limits, attempt)
-        self.out.say("\n".join(smaller_lines(first, smaller)))
-        return evolve(first, smaller=smaller)
+        self.out.say("\n".join(smaller_instances_lines(first, smaller)))
+        return evolve(first, smaller_instances=smaller)
 
     def _grow(self, file: api.File, first: Outcome, seconds: float) -> Outcome:
         """Search larger instances, and print their results."""
@@ -150,12 +150,12 @@ class Checking:
             return _search_resized(options, file, name, _expecting_to_hold)
 
         grown = grow(first, seconds, larger)
-        self.out.say("\n".join(grown_lines(grown)))
+        self.out.say("\n".join(larger_instances_lines(grown)))
         if grown.failed is not None:
             self.out.count(outcome := grown.failed[1])
             command = partial(options.command, shipped.called(file.path), name)
             self.out.show_findings(outcome, unexpected_violations(outcome), command)
-        return evolve(first, grown=grown)
+        return evolve(first, larger_instances=grown)
 
     def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
         """Print the warnings and the closing line for a file with `total` selected checks."""
@@ -170,7 +170,7 @@ class Checking:
         closing = summary.closing(shipped.called(file.path), total, results, vacuous, interrupted)
         if cached := sum(outcome.stats.cached for outcome in outcomes):
             closing += f"; {cached} from the cache"
-        if any(each.grown and each.grown.failed for each in outcomes):
+        if any(each.larger_instances and each.larger_instances.failed for each in outcomes):
             closing += "; a larger instance fails"
         elif self.options.grow is None and sys.stdout.isatty() and any(map(_may_grow, outcomes)):
             closing += "; `--grow 30s` tries larger instances"
@@ -226,7 +226,7 @@ class Checking:
             return search(self.options, check, f"{check.name}, other fairness")
 
         try:
-            return with_needs(outcome, decide)
+            return with_fairness_needed(outcome, decide)
         except KeyboardInterrupt:
             if interruption.came:
                 return outcome
@@ -236,7 +236,7 @@ class Checking:
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
             line = summary.line(outcome, columns, line_width())
             self.out.say("\n".join([line, *remarks(outcome), *estimate_lines(outcome)]))
-            if outcome.needs:
+            if outcome.fairness_needed:
                 self.out.say("\n".join(fairness.needs(outcome)))
             if self.options.stats:
                 self.out.say("\n".join(summary.measured(outcome)))
@@ -269,8 +269,8 @@ class Checking:
             deadline = interruption.deadline.within(self.options.limits.seconds)
             settings = Settings(suggest=False, deadline=deadline)
             with asking("proofs") as advance:
-                proved = api.prove(file, None, settings, advance) if file.proofs else ()
-            self._carried_out[file.path] = proved
+                proof_results = api.prove(file, None, settings, advance) if file.proofs else ()
+            self._carried_out[file.path] = proof_results
         return self._carried_out[file.path]
 
     def emit(self, file: api.File, names: Sequence[str], what: str) -> None:

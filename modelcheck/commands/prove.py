@@ -83,21 +83,23 @@ class Proving:
     def _prove_one(self, file: api.File, name: str) -> None:
         early: ProofResult | None = None
 
-        def show_early(proved: ProofResult) -> None:
+        def show_early(proof_result: ProofResult) -> None:
             nonlocal early
             advance("")
             with interruption.held():
                 self.out.say_apart(
-                    proof.findings(proved, self._command(file, name), terminal_width())
+                    proof.findings(proof_result, self._command(file, name), terminal_width())
                 )
-                early = proved
+                early = proof_result
 
         try:
             with asking(name) as advance:
                 replaced = self.options.settings
-                (proved,) = api.prove(file, name, self._settings(), advance, replaced, show_early)
+                (proof_result,) = api.prove(
+                    file, name, self._settings(), advance, replaced, show_early
+                )
         except Interrupted as interrupted:
-            self._show(file, interrupted.proved, early)
+            self._show(file, interrupted.proof_result, early)
             raise
         except Disagreement as disagreement:
             self._report_bug(file, name, disagreement)
@@ -107,7 +109,7 @@ class Proving:
             self.out.codes.append(INVALID_INPUT)
             complain(f"cannot write the certificate: {error}")
         else:
-            self._show(file, proved, early)
+            self._show(file, proof_result, early)
 
     def _report_bug(self, file: api.File, name: str, disagreement: Disagreement) -> None:
         """Report that the solver and a search contradict each other, and save a reproducer."""
@@ -116,21 +118,25 @@ class Proving:
         directory = bug_report.save(file, command, str(disagreement), Path.cwd())
         complain(f"  saved in {directory.name}")
 
-    def _show(self, file: api.File, proved: ProofResult, early: ProofResult | None) -> None:
+    def _show(self, file: api.File, proof_result: ProofResult, early: ProofResult | None) -> None:
         """Report a proof, of which an early result may have been shown."""
-        name, code = proved.proof.name, _CODES[proved.status]
+        name, code = proof_result.proof.name, _CODES[proof_result.status]
         command, width = self._command(file, name), terminal_width()
         with interruption.held(), self.out.guarded(f"report of {name} of {file.path}"):
             self.out.codes.append(code)
-            self.out.files[file.path]["proofs"].append(proof_json.record(proved))
+            self.out.files[file.path]["proofs"].append(proof_json.record(proof_result))
             if early is None:
-                say = self.out.say if proved.status is ProofStatus.PROVED else self.out.say_apart
-                say(proof.report(proved, command, width))
-            elif text := proof.sequel(early, proved, command, width):
+                say = (
+                    self.out.say
+                    if proof_result.status is ProofStatus.PROVED
+                    else self.out.say_apart
+                )
+                say(proof.report(proof_result, command, width))
+            elif text := proof.sequel(early, proof_result, command, width):
                 self.out.say_apart(text)
             if self.out.wants_cases:
                 at = next(each.span for each in file.proofs if each.name == name)
-                self.out.record(cases.of_proof(file.path, at, proved, STATUS[code], command))
+                self.out.record(cases.of_proof(file.path, at, proof_result, STATUS[code], command))
 
     def search(self, selection: Selection, bound: int) -> None:
         """Run bounded model checking to depth `bound` on the selected checks."""

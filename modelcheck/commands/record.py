@@ -113,7 +113,7 @@ def worth_keeping(file: api.File, outcome: Outcome) -> list[PropertyResult]:
     is_first = next(holding, None) == check.name
     return violations(outcome) + [
         each
-        for each in outcome.found
+        for each in outcome.results
         if each.kind == "reachable" and each.trace and (is_first or is_listed(check, each.name))
     ]
 
@@ -132,7 +132,7 @@ def violations(outcome: Outcome) -> list[PropertyResult]:
     """Return the violations that the check lists and that have a trace, shortest first."""
     listed = [
         each
-        for each in outcome.found
+        for each in outcome.results
         if each.verdict in VIOLATED and each.trace and is_listed(outcome.check, each.name)
     ]
     return sorted(listed, key=lambda each: each.steps or 0)

@@ -29,7 +29,7 @@ from modelcheck.report.ci import cases, github
 from modelcheck.report.ci.cases import Case, Status
 from modelcheck.report.ci.junit import junit
 from modelcheck.report.ci.sarif import sarif
-from modelcheck.report.grown import grown_lines
+from modelcheck.report.larger_instances import larger_instances_lines
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Span
 
@@ -61,12 +61,12 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     """
     # If the check is as expected, whatever else is violated does not count.
     result_text = summary.result_text(outcome, with_others=not outcome.as_expected)
-    grown = outcome.grown
-    if outcome.verdict != "violated" and not outcome.unmet:
+    grown = outcome.larger_instances
+    if outcome.verdict != "violated" and not outcome.unmet_expectations:
         result_text = f"{outcome.verdict}: {result_text}"
     messages = [_BUG, result_text] if code == BUG else [result_text]
     if grown is not None:
-        messages += map(str.strip, grown_lines(grown))
+        messages += map(str.strip, larger_instances_lines(grown))
     case = cases.of_check(path, outcome, STATUS[code], "; ".join(messages))
     if grown is not None and grown.failed is not None:
         sizes, outcome = grown.failed

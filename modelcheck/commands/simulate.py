@@ -18,7 +18,7 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
 from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
-from modelcheck.report import sampled, summary
+from modelcheck.report import simulation, summary
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.sample import SimulationResult
@@ -41,12 +41,12 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
         if result.empty and (nothing := no_initial_state(evolve(outcome, complete=True))):
             raise SpecError([nothing])
         out.count(outcome)
-        out.files[file.path] = {"checks": [sampled.record(result)]}
+        out.files[file.path] = {"checks": [simulation.record(result)]}
         with out.guarded(f"report of {name} of {file.path}"):
-            out.say(sampled.line(result, line_width()))
+            out.say(simulation.line(result, line_width()))
             violated = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = partial(_command, options, path, result)
-            out.show_findings(outcome, violated, command, partial(sampled.origin, result))
+            out.show_findings(outcome, violated, command, partial(simulation.origin, result))
             out.say(summary.closing(path, 1, [outcome.as_expected]))
         if result.interrupted:
             raise KeyboardInterrupt

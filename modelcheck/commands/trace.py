@@ -69,7 +69,7 @@ class Tracing:
                 self.out.say_apart("there is no trace to show")
 
     def _findings(self, outcome: Outcome, wanted: Sequence[str]) -> list[PropertyResult]:
-        known = {each.name: each for each in outcome.found}
+        known = {each.name: each for each in outcome.results}
         self.out.report(unknown_property(outcome, name) for name in wanted if name not in known)
         return [known[name] for name in wanted if name in known]
 

@@ -22,7 +22,7 @@ def unexpected_errors(outcome: Outcome) -> list[str]:
     """
     return [
         each.kind
-        for each in outcome.found
+        for each in outcome.results
         if each.kind in ERROR_KINDS
         and each.verdict in VIOLATED
         and not is_listed(outcome.check, each.name)
@@ -42,7 +42,7 @@ def possible_cause(outcome: Outcome, result: PropertyResult) -> str | None:
 
 def with_possible_causes(outcome: Outcome) -> Outcome:
     """Add a warning to the outcome for each violation that a runtime error may have caused."""
-    counting = (each for each in outcome.found if matters(outcome.check, each.name))
+    counting = (each for each in outcome.results if matters(outcome.check, each.name))
     causes = filter(None, (possible_cause(outcome, each) for each in counting))
     notes = (note("after-error", each) for each in causes)
     return evolve(outcome, warnings=(*outcome.warnings, *notes))

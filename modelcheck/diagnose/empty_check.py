@@ -16,7 +16,7 @@ def nothing_to_check(outcome: Outcome) -> Diagnostic | None:
 def no_initial_state(outcome: Outcome) -> Diagnostic | None:
     """Return an error if the model has no initial state, so that all properties hold vacuously."""
     # Where `init` has no value, that is the error to report.
-    failed = any(result.failure is not None for result in outcome.found)
+    failed = any(result.failure is not None for result in outcome.results)
     if outcome.stats.generated or failed or not outcome.complete:
         return None
     spans = [term.span for term in outcome.check.model.init if term.span is not None]
@@ -36,7 +36,7 @@ def no_step(outcome: Outcome) -> Diagnostic | None:
     model = outcome.check.model
     stats = outcome.stats
     moves = any(count for _, count in stats.enabled)
-    violated = any(result.verdict in VIOLATED for result in outcome.found)
+    violated = any(result.verdict in VIOLATED for result in outcome.results)
     if moves or violated or not outcome.complete or not _may_move(model):
         return None
     only = stats.distinct == 1

@@ -28,11 +28,11 @@ class UnfairLoop(AssertionError):
 
 def with_loop_fairness(outcome: Outcome) -> Outcome:
     """Fill in `loop_fairness` for every livelock of the outcome. Raises UnfairLoop."""
-    if all(each.verdict is not Verdict.LIVELOCKS for each in outcome.found):
+    if all(each.verdict is not Verdict.LIVELOCKS for each in outcome.results):
         return outcome
     semantics = Semantics(outcome.check.model)
-    results = tuple(_with_evidence(semantics, each) for each in outcome.found)
-    return evolve(outcome, found=results)
+    results = tuple(_with_evidence(semantics, each) for each in outcome.results)
+    return evolve(outcome, results=results)
 
 
 def _with_evidence(semantics: Semantics, result: PropertyResult) -> PropertyResult:

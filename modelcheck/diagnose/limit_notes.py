@@ -32,12 +32,12 @@ def with_edge(outcome: Outcome) -> Outcome:
             parts = [f"`{text}`" for text in reached]
         states = "1 state lies" if counts[0] == 1 else f"{counts[0]:,} states lie"
         notes.append(f"{states} at a limit: {', '.join(parts)}")
-    for result in outcome.found:
+    for result in outcome.results:
         if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
             notes.append(
                 f"`{result.name}` may fail only because of the limit {listing(limits, 'or')}"
             )
-    held = [e.name for e in outcome.found if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
+    held = [e.name for e in outcome.results if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
         notes.append("liveness holds of the runs that the limits allow")
     return evolve(

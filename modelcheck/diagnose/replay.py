@@ -73,7 +73,7 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
         if shows is False:
             verb = "reach" if run.is_witness else "violate"
             raise Departure(0, f"its last step does not {verb} `{run.name}` any more")
-    result = next((each for each in search(check).found if each.name == run.name), None)
+    result = next((each for each in search(check).results if each.name == run.name), None)
     if result is None:
         raise Departure(0, f"the check does not judge `{run.name}` any more")
     if result.verdict.value != run.verdict:

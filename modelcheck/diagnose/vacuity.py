@@ -75,7 +75,9 @@ def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
     """A warning for each reason and property, and whether no longer search could refute it."""
     warnings = []
     for prop in outcomes[0].check.model.properties:
-        results = [each for outcome in outcomes for each in outcome.found if each.name == prop.name]
+        results = [
+            each for outcome in outcomes for each in outcome.results if each.name == prop.name
+        ]
         coverage = _merged_coverage(results)
         if coverage is None:
             continue

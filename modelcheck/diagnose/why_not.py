@@ -117,8 +117,8 @@ def _value(name: str, type_: Type, text: str) -> Value:
 def has_trace(outcome: Outcome, name: str | None) -> bool:
     """Return true if `traced_result` would return a trace, or reject `name` as unknown."""
     if name is None:
-        return any(each.trace for each in outcome.found if each.verdict in VIOLATED)
-    return all(each.trace for each in outcome.found if each.name == name)
+        return any(each.trace for each in outcome.results if each.verdict in VIOLATED)
+    return all(each.trace for each in outcome.results if each.name == name)
 
 
 def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
@@ -128,13 +128,13 @@ def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
     """
     check = outcome.check.name
     if name is not None:
-        result = next((each for each in outcome.found if each.name == name), None)
+        result = next((each for each in outcome.results if each.name == name), None)
         if result is None:
             raise SpecError([unknown_property(outcome, name)])
         if result.trace is None:
             raise SpecError([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(result)}")])
         return result
-    violated = [each for each in outcome.found if each.verdict in VIOLATED]
+    violated = [each for each in outcome.results if each.verdict in VIOLATED]
     traced = [each for each in violated if each.trace is not None]
     if not traced:
         raise SpecError([_no_trace(f"`{check}` violates nothing, so that it has no trace")])
@@ -173,6 +173,6 @@ def unknown_action(name: str, actions: Sequence[Action]) -> Diagnostic:
 
 def unknown_property(outcome: Outcome, name: str) -> Diagnostic:
     """Build the error for an unknown property name, with suggestions."""
-    close = near(name, [each.name for each in outcome.found])
+    close = near(name, [each.name for each in outcome.results])
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()
     return Diagnostic("unknown-property", f"no property `{name}`", help=help)

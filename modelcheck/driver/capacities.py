@@ -120,10 +120,10 @@ class _Sizing:
         # If the check fails anyway, it is enough to confirm the lengths. To search further could
         # take very long, because the small bounds may be all that has kept the model finite.
         is_whole = outcome.complete and doubted.as_expected is not False
-        depth = None if is_whole else max(_steps_claimed(each) for each in outcome.found)
+        depth = None if is_whole else max(_steps_claimed(each) for each in outcome.results)
         if self.probe is None or not self.real or INTERRUPTION in outcome.limits:
             return doubted
-        if depth is not None and doubted.found == self._doubted(outcome, depth + 1).found:
+        if depth is not None and doubted.results == self._doubted(outcome, depth + 1).results:
             return doubted  # the probe could not confirm anything more
         probing = evolve(model, probed=tuple(self.sizes.items()))
         errors = self._errors(
@@ -146,7 +146,7 @@ class _Sizing:
                 reason = error.reason
         unconfirmed = {each.kind for each in self.sizes} - self.real
         results, warnings = [], list(outcome.warnings)
-        for each in outcome.found:
+        for each in outcome.results:
             if not _stands(each, first) or (each.kind in unconfirmed and each.verdict in VIOLATED):
                 each = PropertyResult(each.name, each.kind, Verdict.UNDECIDED, reason=reason)
             elif each.shortest and each.steps is not None and each.steps > first:
@@ -155,8 +155,8 @@ class _Sizing:
                     warnings.append(_maybe_not_shortest(each))
             results.append(each)
         as_expected, unmet = check_expectations(self.check, results, outcome.stats, complete=False)
-        outcome = evolve(outcome, found=tuple(results), complete=False, warnings=tuple(warnings))
-        return evolve(outcome, as_expected=as_expected, unmet=unmet)
+        outcome = evolve(outcome, results=tuple(results), complete=False, warnings=tuple(warnings))
+        return evolve(outcome, as_expected=as_expected, unmet_expectations=unmet)
 
     def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
         """Return the final outcome, in which the model's bounds are no longer marked inferred."""

@@ -28,7 +28,7 @@ SECONDS = 10.0
 
 def cross_check(
     outcome: Outcome,
-    proved: Sequence[ProofResult] = (),
+    proof_results: Sequence[ProofResult] = (),
     settings: Settings | None = None,
     most: int = MOST_STEPS,
     seconds: float | None = SECONDS,
@@ -39,7 +39,7 @@ def cross_check(
     most     steps that the bounded search looks ahead; where the search went less far, fewer
     seconds  for the bounded search
     """
-    about = [each for each in proved if _is_instance(outcome.check.model, each.proof)]
+    about = [each for each in proof_results if _is_instance(outcome.check.model, each.proof)]
     for each in about:
         for wrong in _against_proof(outcome, each):
             return wrong
@@ -74,20 +74,20 @@ def _is_within(budget: int | None, other: int | None) -> bool:
     return other is None or (budget is not None and budget <= other)
 
 
-def _proved(proved: ProofResult) -> Iterator[str]:
+def _proved(proof_result: ProofResult) -> Iterator[str]:
     """Yield the names of the goals and lemmas that a proof has established."""
-    if proved.alive is None:
+    if proof_result.alive is None:
         return
-    for each in proved.goal_results:
+    for each in proof_result.goal_results:
         if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
             yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 
-def _against_proof(outcome: Outcome, proved: ProofResult) -> Iterator[Disagreement]:
-    for name in _proved(proved):
-        for each in outcome.found:
+def _against_proof(outcome: Outcome, proof_result: ProofResult) -> Iterator[Disagreement]:
+    for name in _proved(proof_result):
+        for each in outcome.results:
             if each.name == name and each.verdict in VIOLATED:
-                proof = f"the proof `{proved.proof.name}` proves it for any size"
+                proof = f"the proof `{proof_result.proof.name}` proves it for any size"
                 yield Disagreement(name, _verdict_text(each), proof)
 
 
@@ -108,7 +108,7 @@ def _against_bounded(
         steps = found.met[wrong.name].steps
         other = f"the bounded search has a run of {_steps(steps)} that {wrong.reason}"
         return Disagreement(wrong.name, _verdict_text_of(outcome, wrong.name), other)
-    for each in outcome.found:
+    for each in outcome.results:
         if each.name in bounded.checked_names(outcome.check.model):
             differ = _differ(outcome, each, found)
             if differ is not None:
@@ -163,7 +163,7 @@ def _is_late(outcome: Outcome, each: PropertyResult) -> bool:
 
 def _verdict_text_of(outcome: Outcome, name: str) -> str:
     return next(
-        (_verdict_text(each) for each in outcome.found if each.name == name), "is not judged"
+        (_verdict_text(each) for each in outcome.results if each.name == name), "is not judged"
     )
 
 

@@ -31,7 +31,7 @@ Others: TypeAlias = "dict[str, PropertyResult]"
 """The result of each property, by name, under changed fairness assumptions."""
 
 
-def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
+def with_fairness_needed(outcome: Outcome, decide: Decide) -> Outcome:
     """Add to an outcome the fairness marks that each satisfied liveness property needs.
 
     Cost: a search for each fair action of the file, two for one that is strongly fair, and
@@ -39,7 +39,7 @@ def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
     """
     held = [each for each in outcome.check.model.properties if _holds_by_fairness(each, outcome)]
     if not held:
-        return evolve(outcome, needs=())
+        return evolve(outcome, fairness_needed=())
     rechecker = _Rechecker(outcome.check, held, decide)
     fair = [each.action for each in promises(outcome.check.model)]
     changes = [(action, *rechecker.without(action)) for action in fair]
@@ -54,7 +54,7 @@ def with_needs(outcome: Outcome, decide: Decide) -> Outcome:
         )
         for each in held
     )
-    return evolve(outcome, needs=tuple(needs))
+    return evolve(outcome, fairness_needed=tuple(needs))
 
 
 def _holds_by_fairness(each: Property, outcome: Outcome) -> bool:

@@ -69,7 +69,7 @@ def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:
 
 def lack_of_capacity(outcome: Outcome) -> str | None:
     """Return the message of a range or capacity error, if the outcome has no other violation."""
-    shown = [each for each in outcome.found if each.verdict is Verdict.FAILS and each.trace]
+    shown = [each for each in outcome.results if each.verdict is Verdict.FAILS and each.trace]
     if any(each.kind not in ("range", "capacity", "always possible") for each in shown):
         return None
     return next((each.failure.reason for each in shown if each.failure), None)

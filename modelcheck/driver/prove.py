@@ -95,8 +95,8 @@ class _Run:
 
     lines  the latest result of each written line, then that of the absence of runtime errors
     alive  the sizes of an instance in which the axioms hold and a step can be taken
-    known  the declared invariants that are proved so far
-    found  the lemmas that lines `by pdr` have found and proved
+    known   the declared invariants that are proved so far
+    lemmas  the lemmas that lines `by pdr` have found and proved
     """
 
     proof: Proof
@@ -108,7 +108,7 @@ class _Run:
     lines: list[GoalResult] = Factory(list)
     alive: dict[str, int] | None = None
     known: tuple[Invariant, ...] = ()
-    found: tuple[Invariant, ...] = ()
+    lemmas: tuple[Invariant, ...] = ()
     not_inductive: list[_NotInductive] = Factory(list)
 
     def __attrs_post_init__(self) -> None:
@@ -164,7 +164,7 @@ class _Run:
             self.not_inductive.append(_NotInductive(number, induction.example, self.known))
         if induction.proved:
             self.known = _with(self.known, (*argument.goals, *argument.lemmas))
-            self.found = _with(self.found, [induction.lemma] if induction.lemma else [])
+            self.lemmas = _with(self.lemmas, [induction.lemma] if induction.lemma else [])
 
     def _prove_argument(
         self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
@@ -192,17 +192,19 @@ class _Run:
             again = self._prove_argument(by_pdr, self.known, self.instances)
             if again.proved:
                 queries = (*initial.queries, *again.queries)
-                self.lines[-1] = GoalResult(by_pdr, ProofStatus.PROVED, queries, None, again.found)
+                self.lines[-1] = GoalResult(
+                    by_pdr, ProofStatus.PROVED, queries, None, again.lemma_text
+                )
                 return
         self.not_inductive.append(_NotInductive(len(written), induction.example, self.known))
 
     def _prove_steps(self) -> engine.InductionResult:
         """Try to prove that `init` and the steps have no runtime errors."""
         argument = self.proof.runtime_errors
-        if self.found:
+        if self.lemmas:
             # The file does not declare these lemmas, so its instances give no counterexamples.
             induction = self._prove_argument(
-                argument, (*self.known, *self.found), lambda sizes: None
+                argument, (*self.known, *self.lemmas), lambda sizes: None
             )
             if induction.proved:
                 return induction
@@ -216,7 +218,7 @@ class _Run:
         """Yield successively more informative results for one line; each is valid by itself."""
         proof, example = self.proof, induction.example
         result = GoalResult(
-            induction.argument, ProofStatus.UNKNOWN, induction.queries, None, induction.found
+            induction.argument, ProofStatus.UNKNOWN, induction.queries, None, induction.lemma_text
         )
         if induction.proved:
             yield evolve(result, status=ProofStatus.PROVED)

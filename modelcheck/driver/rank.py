@@ -56,22 +56,22 @@ def by_rank(
     for ranking in lemmas.argument.rankings:
         prover = Prover(proof, ranking, assumed, instances, settings, on_progress)
         try:
-            unmet: Condition | str | None = prover.failed_condition()
+            failed: Condition | str | None = prover.failed_condition()
         except Unsupported as unsupported:
-            unmet = f"the encoding has no formula for {unsupported.what}"
+            failed = f"the encoding has no formula for {unsupported.what}"
         for posed, answer in prover.proved():
             each = evolve(each, queries=(*each.queries, query_result(posed, answer)))
             if certificate is not None:
                 certificate.add(posed, "unsat")
-        if unmet is not None:
+        if failed is not None:
             on_progress(f"{ranking.name}: searching small instances")
             violated = _violated(proof, ranking, scopes(proof, instances), settings)
-            if violated is None and isinstance(unmet, Condition):
+            if violated is None and isinstance(failed, Condition):
                 # The solver's counterexample may need an instance that is not among the small ones.
-                violated = _violated(proof, ranking, _instance_of(prover.example(unmet)), settings)
+                violated = _violated(proof, ranking, _instance_of(prover.example(failed)), settings)
             if violated is not None:
                 return evolve(each, status=ProofStatus.VIOLATED, counterexample=violated)
-            return _explained(each, prover, unmet)
+            return _explained(each, prover, failed)
     return each
 
 
@@ -84,10 +84,10 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 # --- a condition that fails --------------------------------------------------------------
 
 
-def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> GoalResult:
-    if isinstance(unmet, str):
-        return evolve(each, status=ProofStatus.UNKNOWN, reason=unmet)
-    (posed, answer), example = prover.answers[unmet], prover.example(unmet)
+def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> GoalResult:
+    if isinstance(failed, str):
+        return evolve(each, status=ProofStatus.UNKNOWN, reason=failed)
+    (posed, answer), example = prover.answers[failed], prover.example(failed)
     queried = evolve(
         each, queries=(*each.queries, query_result(posed, answer, refuted=bool(example)))
     )
@@ -96,8 +96,8 @@ def _explained(each: GoalResult, prover: Prover, unmet: Condition | str) -> Goal
         if answer.status == "sat":
             reason = f"no finite instance confirms the solver's answer on {posed.about}"
         return evolve(queried, status=ProofStatus.UNKNOWN, reason=reason)
-    breach, met = _confirmed(prover.proof, example, unmet, prover.reliable, prover.settings)
-    if unmet == STUCK and breach.helpers:
+    breach, met = _confirmed(prover.proof, example, failed, prover.reliable, prover.settings)
+    if failed == STUCK and breach.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
         fair = breach.helpers[0]
         why = prover.unreliable[fair]

@@ -124,13 +124,15 @@ def at_any_size(check: Check) -> Check:
 def _shows_a_flaw(outcome: Outcome) -> bool:
     """Return true if the outcome has an unexpected violation, other than an unreachable goal."""
     check = outcome.check
-    unmet = {each.name for each, _ in outcome.unmet if isinstance(each, ExpectProperty)}
+    unmet = {
+        each.name for each, _ in outcome.unmet_expectations if isinstance(each, ExpectProperty)
+    }
     return any(
         result.verdict in VIOLATED
         and result.kind not in ("reachable", "always possible")
         and matters(check, result.name)
         and (result.name in unmet or not is_listed(check, result.name))
-        for result in outcome.found
+        for result in outcome.results
     )
 
 
@@ -143,6 +145,6 @@ def _lacks_something(small: Outcome, first: Outcome) -> bool:
         return True
     return any(
         there.triggered and not here.triggered
-        for result in first.found
+        for result in first.results
         for there, here in zip(result.coverage, small[result.name].coverage, strict=False)
     )

@@ -92,7 +92,7 @@ def _with_failing_step(
 def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Counterexample:
     kind, steps = failure.kind, len(trace.steps)
     result = PropertyResult(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
-    return evolve(start, trace=trace, found=result)
+    return evolve(start, trace=trace, result=result)
 
 
 def _is_initial(semantics: Semantics, state: State) -> bool:

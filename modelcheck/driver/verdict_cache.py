@@ -66,7 +66,7 @@ def cached_search(
 
 def _is_final(outcome: Outcome) -> bool:
     """Return true if no limit affected the search or the passes that follow it."""
-    left_open = (each for each in outcome.found if each.verdict is Verdict.UNDECIDED)
+    left_open = (each for each in outcome.results if each.verdict is Verdict.UNDECIDED)
     return not outcome.limits and all(each.reason is Undecided.ENDED_EARLY for each in left_open)
 
 

@@ -70,7 +70,7 @@ def prove_by_pdr(
     )
     if not (lines and result.proved):
         return evolve(result, argument=argument)
-    return evolve(result, argument=argument, found=declaration(lemma, proof), lemma=lemma)
+    return evolve(result, argument=argument, lemma_text=declaration(lemma, proof), lemma=lemma)
 
 
 def suggest_lemma(

@@ -27,7 +27,7 @@ from modelcheck.reference.targets import Target, Targets
 from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.lasso import fair_loop
-from modelcheck.results.obligations import Broken, liveness_found
+from modelcheck.results.obligations import Broken, liveness_result
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import Reason, Undecided, Where, in_property
 from modelcheck.results.trace import Trace
@@ -84,7 +84,7 @@ def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) ->
     except NoValue:
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
     coverage = coverage_of(run, each) if broken is None else ()
-    return liveness_found(each, broken, coverage)
+    return liveness_result(each, broken, coverage)
 
 
 def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View) -> Broken | None:

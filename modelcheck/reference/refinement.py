@@ -27,7 +27,7 @@ from modelcheck.reference.semantics import Semantics, without_budgets
 from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
 from modelcheck.results.graph import Graph
-from modelcheck.results.obligations import Broken, refined_liveness_found
+from modelcheck.results.obligations import Broken, refined_liveness_result
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import (
     Evaluated,
@@ -202,7 +202,7 @@ def _check_abstract_liveness(
                 )
             if found is not None:
                 broken.append((name, found))
-    result = refined_liveness_found(each, broken)
+    result = refined_liveness_result(each, broken)
     if result.trace is None:
         return result
     return evolve(result, trace=_with_mapped(run.semantics, each, result.trace))

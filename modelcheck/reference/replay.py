@@ -55,8 +55,8 @@ def with_own_histories(outcome: Outcome) -> Outcome:
     model = outcome.check.model
     if model.history is None:
         return outcome
-    results = (evolve(e, trace=e.trace and retraced(model, e.trace)) for e in outcome.found)
-    return evolve(outcome, found=tuple(results))
+    results = (evolve(e, trace=e.trace and retraced(model, e.trace)) for e in outcome.results)
+    return evolve(outcome, results=tuple(results))
 
 
 def _replay_step(

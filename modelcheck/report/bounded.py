@@ -10,7 +10,7 @@ from typing import Any
 
 from modelcheck.report import json_output
 from modelcheck.report.reasons import reason_text, stopped_by
-from modelcheck.report.sampled import left_open, met
+from modelcheck.report.simulation import left_open, met
 from modelcheck.report.summary import also, few, remarks, unexpected
 from modelcheck.report.words import settings
 from modelcheck.results.outcome import Outcome, Verdict
@@ -34,7 +34,7 @@ def _verdict_word(outcome: Outcome, bound: int) -> str:
 
 def _short_of(outcome: Outcome, bound: int) -> Reason | None:
     """Return the reason why some runs within the bound were not covered; None if all were."""
-    reasons = (each.reason for each in outcome.found if each.verdict is Verdict.UNDECIDED)
+    reasons = (each.reason for each in outcome.results if each.verdict is Verdict.UNDECIDED)
     inherent = (NotWithinSteps(bound), Undecided.BEYOND_BOUNDED)
     return next((each for each in reasons if each not in inherent), None)
 

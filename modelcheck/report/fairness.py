@@ -12,7 +12,7 @@ _MARGIN = " " * 12
 def needs(outcome: Outcome) -> list[str]:
     """Return the lines that list the fairness each liveness property needs; [] if not computed."""
     lines = []
-    for each in outcome.needs or ():
+    for each in outcome.fairness_needed or ():
         lines.append(f"{_MARGIN}{visible(each.name)} {_sum(each)}")
         width = max((len(mark.action) for mark in each.marks), default=0)
         lines += [

@@ -101,7 +101,9 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "summary": summary.result_text(outcome),
         "unexpected": [_unexpected(model, each) for each in unexpected_violations(outcome)],
         "expected": [expectation(expected) for expected in outcome.check.expectations],
-        "unmet": [mismatch(expected, came) for expected, came in outcome.unmet],
+        "unmet_expectations": [
+            mismatch(expected, came) for expected, came in outcome.unmet_expectations
+        ],
         "settings": dict(model.settings),
         "without": list(left_out(model.settings)),
         "complete": outcome.complete,
@@ -117,13 +119,15 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "actions": [{"name": name, "enabled": enabled} for name, enabled in stats.enabled],
         "properties": [
             {**_property_result(model, result), "checked": matters(outcome.check, result.name)}
-            for result in outcome.found
+            for result in outcome.results
         ],
-        "fairness": None if outcome.needs is None else [_needs(each) for each in outcome.needs],
+        "fairness": None
+        if outcome.fairness_needed is None
+        else [_needs(each) for each in outcome.fairness_needed],
         "cross_check": None if outcome.compared is None else _compared(outcome.compared),
-        "grown": outcome.grown and _grown(outcome.grown),
+        "larger_instances": outcome.larger_instances and _grown(outcome.larger_instances),
         "estimate": _estimate(outcome),
-        "smaller": outcome.smaller and _smaller(outcome.smaller),
+        "smaller_instances": outcome.smaller_instances and _smaller(outcome.smaller_instances),
     }
 
 
@@ -185,7 +189,7 @@ def _stats(outcome: Outcome) -> dict[str, Any]:
         "representatives": None if cost is None else cost.stored,
         "threads": None if cost is None else cost.threads,
         "compile_seconds": None if cost is None else round(cost.compile, 6),
-        "judging_seconds": None if cost is None else round(cost.checking, 6),
+        "liveness_seconds": None if cost is None else round(cost.checking, 6),
         "bits_per_state": None if cost is None else cost.bits,
         "words_per_state": None if cost is None else cost.words,
         "bytes": None if cost is None else cost.bytes,

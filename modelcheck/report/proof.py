@@ -51,32 +51,34 @@ _NOT_ALIVE = (
 )
 
 
-def report(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
+def report(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """Format the full report of a proof, verdict first, without a trailing newline.
 
     command  the command line that repeats the proof; "" if there is none
     """
-    return "\n\n".join([findings(proved, command, width), *_advice(proved, width)])
+    return "\n\n".join([findings(proof_result, command, width), *_advice(proof_result, width)])
 
 
-def sequel(early: ProofResult, proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
+def sequel(
+    early: ProofResult, proof_result: ProofResult, command: str = "", width: int = WIDTH
+) -> str:
     """Format the rest of a proof's report, after the `findings` of an early result were printed."""
-    if any(a.status is not b.status for a, b in zip(early.lines, proved.lines, strict=True)):
+    if any(a.status is not b.status for a, b in zip(early.lines, proof_result.lines, strict=True)):
         intro = "a larger instance has a violation, which no lemma would mend:"
-        return f"{intro}\n\n{report(proved, command, width)}"
-    stopped = [] if proved.stopped is None else [f"not finished: {proved.stopped}"]
-    return "\n\n".join([*_advice(proved, width), *stopped])
+        return f"{intro}\n\n{report(proof_result, command, width)}"
+    stopped = [] if proof_result.stopped is None else [f"not finished: {proof_result.stopped}"]
+    return "\n\n".join([*_advice(proof_result, width), *stopped])
 
 
-def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
+def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """Format the first part of a proof's report: summary and counterexamples, without advice."""
-    parts = [summary(proved, width)]
+    parts = [summary(proof_result, width)]
     known: list[str] = []
-    for each in proved.lines:
-        if each.found is not None and each.status is ProofStatus.PROVED:
+    for each in proof_result.lines:
+        if each.lemma_text is not None and each.status is ProofStatus.PROVED:
             goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
             intro = f"found for {goals}, and proved too:"
-            parts.append("\n".join([*wrap(intro, width), "", *_indented(each.found)]))
+            parts.append("\n".join([*wrap(intro, width), "", *_indented(each.lemma_text)]))
         if each.counterexample is not None:
             parts.append(counterexample(each, each.counterexample, command, width, known))
         if each.rejected is not None:
@@ -88,29 +90,29 @@ def findings(proved: ProofResult, command: str = "", width: int = WIDTH) -> str:
     return "\n\n".join(parts)
 
 
-def verdict(proved: ProofResult) -> str:
+def verdict(proof_result: ProofResult) -> str:
     """Return a proof's verdict as text: `proved`, `violated`, `not inductive` or `unknown`."""
-    return proved.status.value
+    return proof_result.status.value
 
 
 # --- the lines of a proof ------------------------------------------------------------
 
 
-def summary(proved: ProofResult, width: int = WIDTH) -> str:
+def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each of its lines."""
-    head = f"{verdict(proved).ljust(_STATUS_WIDTH)}  {title(proved.proof)}"
-    lines = wrap(visible(f"{head}  ({proved.seconds:.1f} s)"), width, _HANG)
-    for each in proved.lines:
+    head = f"{verdict(proof_result).ljust(_STATUS_WIDTH)}  {title(proof_result.proof)}"
+    lines = wrap(visible(f"{head}  ({proof_result.seconds:.1f} s)"), width, _HANG)
+    for each in proof_result.lines:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
         if each.reason is not None and each.status is not ProofStatus.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
-    if proved.status is ProofStatus.PROVED and (assumed := assumptions(proved.proof)):
+    if proof_result.status is ProofStatus.PROVED and (assumed := assumptions(proof_result.proof)):
         lines += _hanging(f"assuming {'; '.join(assumed)}", width)
-    if any(each.status is ProofStatus.CONDITIONAL for each in proved.lines):
+    if any(each.status is ProofStatus.CONDITIONAL for each in proof_result.lines):
         lines += _hanging(f"note: {_CONDITIONAL}", width)
-    if proved.stopped is not None:
-        lines += _hanging(f"note: not finished: {proved.stopped}", width)
-    elif proved.alive is None and proved.status is ProofStatus.UNKNOWN:
+    if proof_result.stopped is not None:
+        lines += _hanging(f"note: not finished: {proof_result.stopped}", width)
+    elif proof_result.alive is None and proof_result.status is ProofStatus.UNKNOWN:
         lines += _hanging(f"note: {_NOT_ALIVE}", width)
     return "\n".join(lines)
 
@@ -209,7 +211,7 @@ def _excerpt(
     if met.failed_condition is not None:
         why = [] if run else [_assumed(of, met, known), _reached(met)]
         return rank.explained(met, met.failed_condition, [*why, *notes], command, width)
-    result = as_found(met)
+    result = as_property_result(met)
     if run is not None:
         lemmas = [lemma.name for lemma in of.argument.lemmas]
         if met.name in lemmas:
@@ -242,15 +244,17 @@ def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
     return excerpt(f"violated[initial-range]: {rejected_headline(of)}", marks, footers, width=width)
 
 
-def as_found(met: Counterexample) -> PropertyResult:
+def as_property_result(met: Counterexample) -> PropertyResult:
     """Convert a proof's counterexample to the `PropertyResult` that a search would have given.
 
     Not applicable to a failed condition of a ranking function.
     """
     run = run_of(met)
     trace = met.trace if run is None else run
-    if met.found is not None:
-        return evolve(met.found, trace=trace, steps=len(trace.steps)) if met.witness else met.found
+    if met.result is not None:
+        return (
+            evolve(met.result, trace=trace, steps=len(trace.steps)) if met.witness else met.result
+        )
     prop = met.model.property(met.name)
     assert isinstance(prop, Invariant | StepProperty), "only these are proved"
     kind: PropertyKind = "invariant" if isinstance(prop, Invariant) else "step"
@@ -289,9 +293,9 @@ def _reached(met: Counterexample) -> str:
 # --- what is missing -----------------------------------------------------------------
 
 
-def _advice(proved: ProofResult, width: int) -> Iterator[str]:
+def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
     """Yield advice on each counterexample to induction: searched instances, a lemma or a hint."""
-    for each in proved.lines:
+    for each in proof_result.lines:
         met = each.counterexample
         if met is None or each.status is not ProofStatus.NOT_INDUCTIVE:
             continue

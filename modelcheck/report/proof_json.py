@@ -22,21 +22,21 @@ from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 
 
-def record(proved: ProofResult) -> dict[str, Any]:
+def record(proof_result: ProofResult) -> dict[str, Any]:
     """Convert the result of a proof to its entry in the JSON document."""
-    proof = proved.proof
+    proof = proof_result.proof
     return {
         "name": proof.name,
-        "verdict": verdict(proved),
+        "verdict": verdict(proof_result),
         "general": list(proof.general),
         "settings": dict(proof.settings),
         "axioms": [each.name for each in proof.axioms],
         "assumptions": assumptions(proof),
-        "alive": None if proved.alive is None else dict(proved.alive),
-        "seconds": round(proved.seconds, 3),
-        "stopped": proved.stopped,
-        "arguments": [_goal_result(each) for each in proved.goal_results],
-        "runtime_errors": _goal_result(proved.runtime_errors),
+        "alive": None if proof_result.alive is None else dict(proof_result.alive),
+        "seconds": round(proof_result.seconds, 3),
+        "stopped": proof_result.stopped,
+        "arguments": [_goal_result(each) for each in proof_result.goal_results],
+        "runtime_errors": _goal_result(proof_result.runtime_errors),
     }
 
 
@@ -49,7 +49,7 @@ def _goal_result(of: GoalResult) -> dict[str, Any]:
         "k": of.argument.k,
         "verdict": of.status.value,
         "reason": of.reason,
-        "found": of.found,
+        "found": of.lemma_text,
         "queries": [_query(each) for each in of.queries],
         "counterexample": None if met is None else _counterexample(met),
         "rejected": None if of.rejected is None else _rejected(of.rejected),

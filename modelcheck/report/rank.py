@@ -38,12 +38,12 @@ def method(ranking: Ranking) -> str:
     return "rank " + " while ".join(texts).replace("( ", "(").replace(" )", ")")
 
 
-def place(unmet: FailedCondition) -> Span | None:
+def place(failed: FailedCondition) -> Span | None:
     """Return the location of the expression that makes a ranking-function condition fail."""
-    return (unmet.about and unmet.about.span) or unmet.ranking.span
+    return (failed.about and failed.about.span) or failed.ranking.span
 
 
-def headline(met: Counterexample, unmet: FailedCondition) -> str:
+def headline(met: Counterexample, failed: FailedCondition) -> str:
     """Describe a failed condition of a ranking function in one phrase."""
     step = step_name(met.trace.steps[-1]) if met.trace.steps else ""
     rank = f"the rank of {met.name}"
@@ -54,21 +54,21 @@ def headline(met: Counterexample, unmet: FailedCondition) -> str:
         "dropped": f"after {step} nothing says that {met.name} is still owed",
         "raised": f"{step} raises {rank}",
         "stuck": f"no fair step lowers {rank}",
-        "disabled": f"after {step}, {_helper(unmet)} no longer lowers {rank}",
-    }[unmet.condition.kind]
+        "disabled": f"after {step}, {_helper(failed)} no longer lowers {rank}",
+    }[failed.condition.kind]
 
 
 def explained(
-    met: Counterexample, unmet: FailedCondition, notes: Sequence[str], command: str, width: int
+    met: Counterexample, failed: FailedCondition, notes: Sequence[str], command: str, width: int
 ) -> str:
     """Format the source excerpt for a failed ranking-function condition, with `notes` added."""
-    kind = unmet.condition.kind
-    ranking = unmet.ranking
-    ranks = [_shown(ranking, each) for each in unmet.ranks]
+    kind = failed.condition.kind
+    ranking = failed.ranking
+    ranks = [_shown(ranking, each) for each in failed.ranks]
     values = ranks[0] if len(ranks) == 1 else f"{ranks[0]} before the step, {ranks[1]} after it"
     own = []
-    if unmet.binding:
-        own.append("with " + ", ".join(f"{n} = {show(t, v)}" for n, t, v in unmet.binding))
+    if failed.binding:
+        own.append("with " + ", ".join(f"{n} = {show(t, v)}" for n, t, v in failed.binding))
     label = {
         "undefined": "has no value",
         "uncovered": "is false",
@@ -79,29 +79,29 @@ def explained(
         own.append(f"the rank is {values}")
     own += _fair_steps(met) if kind == "stuck" else ()
     footers = [("note", visible(each)) for each in (*own, *notes)]
-    footers += [("help", each) for each in _help(met, unmet)]
+    footers += [("help", each) for each in _help(met, failed)]
     footers += [("reproduce", command)] if command else []
-    at = place(unmet)
+    at = place(failed)
     marks = [] if at is None else [Mark(at, visible(label))]
-    return excerpt(f"unproved[rank]: {headline(met, unmet)}", marks, footers, width=width)
+    return excerpt(f"unproved[rank]: {headline(met, failed)}", marks, footers, width=width)
 
 
 def fairness(met: Counterexample) -> list[str]:
     """Return lines on why the loop of a proof's livelock is fair; [] for other counterexamples."""
-    if met.found is None or met.found.verdict is not Verdict.LIVELOCKS:
+    if met.result is None or met.result.verdict is not Verdict.LIVELOCKS:
         return []
     return fair_loop(
-        evolve(met.found, loop_fairness=loop_fairness(Semantics(met.model), met.trace))
+        evolve(met.result, loop_fairness=loop_fairness(Semantics(met.model), met.trace))
     )
 
 
-def record(unmet: FailedCondition) -> dict[str, Any]:
+def record(failed: FailedCondition) -> dict[str, Any]:
     """Convert a failed ranking-function condition to JSON data; see docs/json.md."""
     return {
-        "condition": unmet.condition.kind,
-        "binding": {name: show(type_, value) for name, type_, value in unmet.binding},
-        "values": [_parts(unmet.ranking, each) for each in unmet.ranks],
-        "helper": _helper(unmet) or None,
+        "condition": failed.condition.kind,
+        "binding": {name: show(type_, value) for name, type_, value in failed.binding},
+        "values": [_parts(failed.ranking, each) for each in failed.ranks],
+        "helper": _helper(failed) or None,
     }
 
 
@@ -115,10 +115,10 @@ def _shown(ranking: Ranking, values: Sequence[Value | None]) -> str:
     return parts[0] if len(parts) == 1 else f"({', '.join(parts)})"
 
 
-def _helper(unmet: FailedCondition) -> str:
-    if unmet.helper is None:
+def _helper(failed: FailedCondition) -> str:
+    if failed.helper is None:
         return ""
-    action, arguments = unmet.helper
+    action, arguments = failed.helper
     return call(action.name, action.binders, arguments)
 
 
@@ -141,17 +141,17 @@ def _fair_steps(met: Counterexample) -> list[str]:
     return notes[:_MOST_ACTIONS] or ["no action is `fair`"]
 
 
-def _help(met: Counterexample, unmet: FailedCondition) -> list[str]:
+def _help(met: Counterexample, failed: FailedCondition) -> list[str]:
     if met.reach is not Reach.REACHABLE:
         return ["if no run gets there, rule the first state out by a lemma after `using`"]
-    match unmet.condition.kind:
+    match failed.condition.kind:
         case "dropped":
             return ["say after `while` what holds from the premise until the goal"]
         case "raised" if met.trace.steps[-1].action.fault:
             return ["only a fault with `at most` may raise a rank at any time"]
         case "disabled":
-            assert unmet.helper is not None and unmet.helper[0].fairness is not None
-            if unmet.helper[0].fairness.strong:
+            assert failed.helper is not None and failed.helper[0].fairness is not None
+            if failed.helper[0].fairness.strong:
                 return ["strong fairness helps only if it lowers the rank whenever it is enabled"]
             return ["let this step lower the rank, or ask for `strongly fair`"]
     return []

@@ -156,7 +156,7 @@ def unexpected(outcome: Outcome) -> str:
     broken = ", ".join(few([finding(each) for each in unlisted]))
     return "; ".join(
         mismatch(expected, broken if isinstance(expected, ExpectHolds) else came)
-        for expected, came in outcome.unmet
+        for expected, came in outcome.unmet_expectations
     )
 
 

@@ -35,7 +35,7 @@ def estimate_lines(outcome: Outcome) -> list[str]:
     return [f"{_INDENT}estimate: {text}"]
 
 
-def smaller_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:
+def smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:
     """Return lines that propose smaller instances of an unfinished check, with their commands."""
     lines = []
     if fits := smaller.fits:
@@ -68,8 +68,8 @@ def _seconds(outcome: Outcome) -> float:
 
 def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
-    if small.complete and (idle := [each.name for each in small.found if not each.triggered]):
+    if small.complete and (idle := [each.name for each in small.results if not each.triggered]):
         notes.append(f"it says nothing of {', '.join(summary.few(idle))}, which never came up")
-    if not check_expectations(first.check, small.found, small.stats, complete=small.complete)[0]:
+    if not check_expectations(first.check, small.results, small.stats, complete=small.complete)[0]:
         notes.append("it will say NOT AS EXPECTED, since the check expects counts of its own size")
     return notes

@@ -75,12 +75,12 @@ def mismatch(expected: Expectation, came: str) -> str:
 
 def relevant_results(outcome: Outcome) -> list[PropertyResult]:
     """Return the property results that matter to the check's expectations, root causes first."""
-    return by_cause(each for each in outcome.found if matters(outcome.check, each.name))
+    return by_cause(each for each in outcome.results if matters(outcome.check, each.name))
 
 
 def beside(outcome: Outcome) -> list[PropertyResult]:
     """Return the violations that do not matter to the check's expectations, root causes first."""
-    violations = by_cause(each for each in outcome.found if each.verdict in VIOLATED)
+    violations = by_cause(each for each in outcome.results if each.verdict in VIOLATED)
     return [each for each in violations if not matters(outcome.check, each.name)]
 
 
@@ -109,13 +109,13 @@ def most_relevant(outcome: Outcome) -> list[PropertyResult]:
     results = [*unexpected_violations(outcome), *relevant_results(outcome), *beside(outcome)]
     violated = [each for each in results if each.verdict in VIOLATED]
     with_trace = [each for each in violated if each.trace is not None]
-    examples = [f for f in outcome.found if f.kind == "reachable" and f.trace is not None]
+    examples = [f for f in outcome.results if f.kind == "reachable" and f.trace is not None]
     return (with_trace or violated or examples)[:1]
 
 
 def _is_expected(result: PropertyResult, outcome: Outcome) -> bool:
     """Return true if the check expects this violation, with this number of steps."""
-    unmet = [expected for expected, _ in outcome.unmet]
+    unmet = [expected for expected, _ in outcome.unmet_expectations]
     for expected in outcome.check.expectations:
         match expected:
             case ExpectProperty(name) | ExpectError(name) if name == result.name:

@@ -29,7 +29,7 @@ class Broken:
         return self.trace.loop, self.steps
 
 
-def liveness_found(
+def liveness_result(
     each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]
 ) -> PropertyResult:
     """Build the result of a liveness property after all its obligations have been checked.
@@ -45,7 +45,7 @@ def liveness_found(
     )
 
 
-def refined_liveness_found(
+def refined_liveness_result(
     each: Refinement, broken: Sequence[tuple[str, Broken]]
 ) -> PropertyResult:
     """Build the result of a refinement whose safety part holds, from its liveness violations.

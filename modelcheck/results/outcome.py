@@ -323,10 +323,11 @@ class Outcome:
 
     complete     true if every reachable state was visited and expanded
     limits       the limits or other events that stopped the search, empty if none
-    found        a result for each property of the model, in file order, then for deadlock and the
+    results      a result for each property of the model, in file order, then for deadlock and the
                  four runtime errors
     as_expected  True, False, or None if an expectation is undecided
-    unmet        the unmet expectations, each with the actual result as text; may include `holds`,
+    unmet_expectations
+                 the unmet expectations, each with the actual result as text; may include `holds`,
                  which is implied if a check expects no failure
     warnings     diagnostics that qualify the verdict
     """
@@ -335,27 +336,27 @@ class Outcome:
     stats: Stats
     complete: bool
     limits: tuple[Stop, ...]
-    found: tuple[PropertyResult, ...]
+    results: tuple[PropertyResult, ...]
     as_expected: bool | None
-    unmet: tuple[tuple[Expectation, str], ...] = ()
+    unmet_expectations: tuple[tuple[Expectation, str], ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
     outside: int = 0
     """The number of states that the constraint cut off."""
-    needs: tuple[FairnessNeeded, ...] | None = None
+    fairness_needed: tuple[FairnessNeeded, ...] | None = None
     """The fairness needed by each liveness property that holds; None if not requested."""
     compared: Agreement | Disagreement | None = None
     """The result of the cross-check with bounded search and proofs; None if not requested."""
-    grown: LargerInstances | None = None
+    larger_instances: LargerInstances | None = None
     """The results for larger instances; None if not requested."""
-    smaller: SmallerInstances | None = None
+    smaller_instances: SmallerInstances | None = None
     """The results for smaller instances; None if none was tried."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "unfinished"]:
         """The overall verdict of the check, regardless of its expectations."""
-        if any(f.verdict in VIOLATED for f in self.found):
+        if any(f.verdict in VIOLATED for f in self.results):
             return "violated"
-        if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.found):
+        if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.results):
             return "unfinished"
         return "holds"
 
@@ -363,7 +364,7 @@ class Outcome:
     def stop_reasons(self) -> frozenset[StopReason]:
         """The kinds of limit or event that stopped the search or a property check after it."""
         reasons = {stop.reason for stop in self.limits}
-        for each in self.found:
+        for each in self.results:
             if isinstance(each.reason, Stopped):
                 reasons |= {stop.reason for stop in each.reason.stops}
             elif isinstance(each.reason, NeedsOneMachine):
@@ -372,7 +373,7 @@ class Outcome:
 
     def __getitem__(self, name: str) -> PropertyResult:
         """Return the result for the property or kind of error `name`. Raises KeyError."""
-        for each in self.found:
+        for each in self.results:
             if each.name == name:
                 return each
         raise KeyError(name)

@@ -87,7 +87,7 @@ class Counterexample:
     reach             whether the first state is reachable in this instance
     witness           then a run to the first state, followed by the trace
     failed_condition  for a ranking function: the condition that the trace fails
-    found             of a liveness property that is false, and of a runtime error: the details
+    result            of a liveness property that is false, and of a runtime error: the details
     action            of a runtime error in a counterexample to induction: the action that has it
     nearest           where no lemma is suggested: a reachable state that differs least from the
                       first
@@ -103,14 +103,14 @@ class Counterexample:
     witness: Trace | None = field(default=None, repr=False)
     suggestion: Suggestion | None = None
     failed_condition: FailedCondition | None = None
-    found: PropertyResult | None = None
+    result: PropertyResult | None = None
     nearest: State | None = None
     action: str | None = None
 
     @property
     def failure(self) -> Failure | None:
         """The runtime error that ends the trace; None if it is a property that fails."""
-        return None if self.found is None else self.found.failure
+        return None if self.result is None else self.result.failure
 
 
 @frozen
@@ -141,7 +141,7 @@ class GoalResult:
     """The result of one line of a proof, such as `A, B by induction using L`.
 
     queries          the solver queries, in the order in which they were answered
-    found            for `pdr`: the lemma that it found, as a declaration
+    lemma_text       for `pdr`: the lemma that it found, as a declaration
     reason           a message that explains UNKNOWN, or that an axiom makes the proof vacuous
     searched         the instances in which no run was found that violates a goal or a lemma
     searched_larger  true if that search went on to the largest instances that are tried
@@ -152,7 +152,7 @@ class GoalResult:
     status: ProofStatus
     queries: tuple[QueryResult, ...]
     counterexample: Counterexample | None = None
-    found: str | None = None
+    lemma_text: str | None = None
     reason: str | None = None
     searched: tuple[Searched, ...] = ()
     searched_larger: bool = False
@@ -198,8 +198,8 @@ class ProofResult:
 
 
 class Interrupted(KeyboardInterrupt):
-    """Raised on Ctrl-C during a proof; `proved` holds the partial result."""
+    """Raised on Ctrl-C during a proof; `proof_result` holds the partial result."""
 
-    def __init__(self, proved: ProofResult) -> None:
+    def __init__(self, proof_result: ProofResult) -> None:
         super().__init__()
-        self.proved = proved
+        self.proof_result = proof_result

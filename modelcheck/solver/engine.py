@@ -49,7 +49,7 @@ class InductionResult:
 
     example    a counterexample in a finite instance; a later search decides if it is reachable
     unknown    the reason why the result is undecided, if it is
-    found      for `by pdr`, the source text of `lemma`, the discovered lemma that completes the
+    lemma_text for `by pdr`, the source text of `lemma`, the discovered lemma that completes the
                proof
     rejected   an instance in which an initial value does not fit its type
     broken_in  the sizes of instances in which a run, or the solver, broke a goal or a lemma
@@ -59,7 +59,7 @@ class InductionResult:
     queries: tuple[QueryResult, ...]
     example: Example | None = None
     unknown: str | None = None
-    found: str | None = None
+    lemma_text: str | None = None
     broken_in: tuple[Mapping[str, int], ...] = ()
     lemma: Invariant | None = None
     rejected: RejectedInstance | None = None

@@ -30,7 +30,7 @@ def test_case(path: Path) -> None:
     for name in file:
         check = file[name]
         outcome = api.check(check)
-        assert outcome.as_expected, (name, outcome.unmet, outcome.found)
-        assert all(report(outcome, found) for found in outcome.found)
+        assert outcome.as_expected, (name, outcome.unmet_expectations, outcome.results)
+        assert all(report(outcome, found) for found in outcome.results)
         compare(check, ({}, Limits()), NEVER, threads=(1, 2))
         compare_states(check.model, STATES)

@@ -17,7 +17,7 @@ FILES += sorted(Path(__file__).parent.glob("field_*.model"))
 
 def violations(outcome: Outcome) -> dict[str, int | None]:
     """Those that a bounded search can find, with their numbers of steps."""
-    safety = (each for each in outcome.found if each.kind != "liveness")
+    safety = (each for each in outcome.results if each.kind != "liveness")
     return {each.name: each.steps for each in safety if each.verdict in VIOLATED}
 
 

@@ -57,7 +57,7 @@ def _of_outcome(outcome: Outcome) -> dict[str, Any]:
         "verdict": outcome.verdict,
         "as expected": outcome.as_expected,
         "states": outcome.stats.distinct,
-        "found": {each.name: [each.verdict.name, each.steps] for each in outcome.found},
+        "found": {each.name: [each.verdict.name, each.steps] for each in outcome.results},
     }
 
 

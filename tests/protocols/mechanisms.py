@@ -97,7 +97,7 @@ def _row(claim: Claim, outcome: Outcome) -> str:
 
 def said(outcome: Outcome) -> str:
     """What became of the properties that the check lists, and of the others if they count."""
-    listed = [finding(each) for each in outcome.found if is_listed(outcome.check, each.name)]
+    listed = [finding(each) for each in outcome.results if is_listed(outcome.check, each.name)]
     if listed and ExpectHolds() in wanted(outcome.check.expectations):
         listed.append("all else holds")
     return ", ".join(listed) or "holds"

@@ -46,7 +46,7 @@ from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Stopped
 from modelcheck.native.search.trace import Backtracker, ShortestPath
 from modelcheck.results import reasons
-from modelcheck.results.obligations import Broken, liveness_found, refined_liveness_found
+from modelcheck.results.obligations import Broken, liveness_result, refined_liveness_result
 from modelcheck.results.outcome import KINDS, VIOLATED, PropertyResult, Verdict
 from modelcheck.results.progress import ANY_VIOLATION, Reports
 from modelcheck.results.reasons import (
@@ -375,7 +375,7 @@ class GraphChecker:
             )
         else:
             with_traces = [(name, b) for name, b in broken if isinstance(b, Broken)]
-            result = refined_liveness_found(each, with_traces)
+            result = refined_liveness_result(each, with_traces)
         self.results[each.name] = GraphFinding(result)
 
     def _check_obligations(
@@ -501,4 +501,4 @@ def _liveness_result(each: Liveness, answer: LivenessResult) -> PropertyResult:
     if isinstance(answer.broken, TraceOmitted):
         verdict, steps = answer.broken.verdict, answer.broken.steps
         return PropertyResult(each.name, "liveness", verdict, steps, reason=TraceTooLong(steps))
-    return liveness_found(each, answer.broken, answer.coverage)
+    return liveness_result(each, answer.broken, answer.coverage)

@@ -117,7 +117,7 @@ def simulate(
         simulation.empty = True
     else:
         simulation.run()
-    return _Verdicts(simulation).sampled()
+    return _Verdicts(simulation).result()
 
 
 @define(eq=False)
@@ -417,7 +417,7 @@ class _Verdicts:
     def _is_over(self) -> bool:
         return self.interrupted or self.simulation.is_over()
 
-    def sampled(self) -> SimulationResult:
+    def result(self) -> SimulationResult:
         """Build the simulation's result, with a verdict for every property and runtime error."""
         simulation, tally = self.simulation, self.simulation.tally
         results = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]

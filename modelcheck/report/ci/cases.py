@@ -125,15 +125,15 @@ def of_check(path: str, outcome: Outcome, status: Status, result_text: str) -> C
     )
 
 
-def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: str) -> Case:
+def of_proof(path: str, at: Span, proof_result: ProofResult, status: Status, command: str) -> Case:
     """Build the CI case for a proof, with a problem for each counterexample.
 
     A counterexample to induction is not a run, so it has neither a flow nor a diagram.
     """
-    description = f"{proof.verdict(proved)}: {proof.title(proved.proof)}"
-    case = plain(path, proved.proof.name, at, status, description)
+    description = f"{proof.verdict(proof_result)}: {proof.title(proof_result.proof)}"
+    case = plain(path, proof_result.proof.name, at, status, description)
     problems = []
-    for met in filter(None, (each.counterexample for each in proved.lines)):
+    for met in filter(None, (each.counterexample for each in proof_result.lines)):
         if met.failed_condition is not None:
             title = rank.headline(met, met.failed_condition)
             place = rank.place(met.failed_condition)
@@ -141,21 +141,21 @@ def of_proof(path: str, at: Span, proved: ProofResult, status: Status, command: 
             title = f"{met.name} is not inductive"
             if met.failure is not None:
                 title = f"no lemma excludes a runtime error: {met.failure.reason}"
-            place = violation.explained(met.model, proof.as_found(met)).at
+            place = violation.explained(met.model, proof.as_property_result(met)).at
         else:
-            problems.append(_violated(case, met.model, proof.as_found(met), command))
+            problems.append(_violated(case, met.model, proof.as_property_result(met), command))
             continue
         message = f"{case.name}: {title}\nreproduce: {command}"
         rule = f"not-inductive/{met.name if met.failure is None else met.failure.kind}"
         problems.append(Problem(rule, title, message, _in_file(case, place)))
-    if (rejected := proved.runtime_errors.rejected) is not None:
+    if (rejected := proof_result.runtime_errors.rejected) is not None:
         title = proof.rejected_headline(rejected)
         place = rejected.variable.span
         message = f"{case.name}: {title}\nreproduce: {command}"
         problems.append(Problem("initial-range", title, message, _in_file(case, place)))
-    text = "" if status == "passed" else proof.report(proved, command)
+    text = "" if status == "passed" else proof.report(proof_result, command)
     return evolve(
-        case, text=text, problems=tuple(problems) or case.problems, seconds=proved.seconds
+        case, text=text, problems=tuple(problems) or case.problems, seconds=proof_result.seconds
     )
 
 

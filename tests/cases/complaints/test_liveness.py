@@ -57,8 +57,8 @@ def test_c04_the_verdicts_do_not_depend_on_the_number_of_workers(name: str) -> N
     first = api.check(check, threads=1)
     for threads in (2, 8) * 3:
         again = api.check(check, threads=threads)
-        assert again.found == first.found
-        assert [each.trace for each in again.found] == [each.trace for each in first.found]
+        assert again.results == first.results
+        assert [each.trace for each in again.results] == [each.trace for each in first.results]
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)

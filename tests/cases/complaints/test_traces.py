@@ -222,7 +222,7 @@ def test_c15_there_is_one_line_with_the_kind_the_name_and_the_place(
 def test_c24_no_shorter_trace_exists(file: str, check: str) -> None:
     result = api.check(api.load(file)[check])
     semantics = Semantics(result.check.model)
-    for found in result.found:
+    for found in result.results:
         if found.kind != "invariant" or found.trace is None:
             continue
         parts = semantics.model.property(found.name).parts

@@ -57,7 +57,7 @@ def verdicts(outcome: Outcome) -> dict[str, str]:
     """The verdict on every property, and on deadlock and the four errors if they were found."""
     return {
         found.name: found.verdict.value
-        for found in outcome.found
+        for found in outcome.results
         if found.kind != found.name or found.verdict.value != "holds"
     }
 

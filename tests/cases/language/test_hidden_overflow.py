@@ -120,11 +120,11 @@ def test_random_runs_confirm_no_length() -> None:
 def test_the_cross_check_sees_the_raised_bound() -> None:
     outcome = api.check(check_of("Low fails in 2 steps"))
     assert isinstance(api.cross_check(outcome), Agreement)
-    longer = [evolve(e, steps=3) if e.name == "Low" else e for e in outcome.found]
-    assert not isinstance(api.cross_check(evolve(outcome, found=tuple(longer))), Agreement)
+    longer = [evolve(e, steps=3) if e.name == "Low" else e for e in outcome.results]
+    assert not isinstance(api.cross_check(evolve(outcome, results=tuple(longer))), Agreement)
 
 
 def test_the_cache_keeps_the_probe_and_the_search_apart(tmp_path: Path) -> None:
     check = check_of("Low fails in 2 steps")
     first, second = (api.check(check, cache=tmp_path) for _ in range(2))
-    assert first.as_expected and second.stats.cached and second.found == first.found
+    assert first.as_expected and second.stats.cached and second.results == first.results

@@ -189,7 +189,9 @@ liveness Some
 )
 def test_fairness_is_asked_for_each_choice_of_the_arguments_it_names(fair: str, held: str) -> None:
     outcome = run(SERVER.format(fair=fair).replace("\n action", "\naction"))
-    holding = {f.name for f in outcome.found if f.kind == "liveness" and f.verdict.value == "holds"}
+    holding = {
+        f.name for f in outcome.results if f.kind == "liveness" and f.verdict.value == "holds"
+    }
     assert holding == set(held.split())
 
 

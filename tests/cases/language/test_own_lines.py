@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.driver.fairness_needed import with_needs
+from modelcheck.driver.fairness_needed import with_fairness_needed
 
 from .written import comes_out, load, refusal
 
@@ -94,7 +94,7 @@ def test_one_of_several_actions_happens(fairness: str, guard: str, expected: str
 
 def test_shared_fairness_is_needed_as_a_whole() -> None:
     file = load(TURNS.format(fairness="fair one of left, right", guard="", expected="holds"))
-    needs = with_needs(api.check(file["c"]), api.check).needs
+    needs = with_fairness_needed(api.check(file["c"]), api.check).fairness_needed
     assert needs and [m.action for m in needs[0].marks if m.needed] == ["left or right"]
 
 

@@ -60,7 +60,7 @@ check only
     AtMost.Finish fails, AtMost.Ends blocks
 """
     outcome = run(text)
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
 
 
 def test_an_argument_does_not_see_the_names_of_the_template() -> None:
@@ -164,7 +164,7 @@ def user(directory: Path, from_types: str, from_paint: str, **more: str) -> Outc
 def test_types_come_with_their_constructors(tmp_path: Path) -> None:
     library = LIBRARY.replace("Colour, Red, Green, Paint", "Colour, Paint")
     outcome = user(tmp_path, "Colour, Paint", "is_red, fresh, Dry", paint=library)
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
 
 
 @pytest.mark.parametrize(

@@ -94,9 +94,9 @@ def counter(flaws: str, expected: Iterable[str]) -> api.File:
 
 def assert_sound(outcome: Outcome) -> None:
     """`holds` beside no violation, and a reason for whatever is not as expected."""
-    violated = any(each.verdict in VIOLATED for each in outcome.found)
+    violated = any(each.verdict in VIOLATED for each in outcome.results)
     assert (outcome.verdict == "violated") == violated
-    assert (outcome.as_expected is False) == bool(outcome.unmet)
+    assert (outcome.as_expected is False) == bool(outcome.unmet_expectations)
 
 
 @pytest.mark.parametrize("engine", ["native", "reference"])

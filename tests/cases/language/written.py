@@ -21,7 +21,7 @@ def comes_out(text: str, *, solver: bool = True) -> None:
     """Every check is as the file expects; native engine, referee and solver agree."""
     for check in map((file := load(text)).instance, file):
         outcome = api.check(check)
-        assert outcome.as_expected, (check.name, outcome.unmet)
+        assert outcome.as_expected, (check.name, outcome.unmet_expectations)
         compare(check, NEVER, threads=(2,))
         assert not solver or isinstance(api.cross_check(outcome, ()), Agreement), check.name
 

@@ -59,7 +59,7 @@ def file_of(name: str) -> modelcheck.File:
 @pytest.mark.parametrize(("file", "check", "counts"), ROWS)
 def test_a_published_count_is_reproduced(file: str, check: str, counts: Counts) -> None:
     outcome = modelcheck.check(file_of(file)[check], keep_going=True)
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == counts
 
@@ -67,7 +67,7 @@ def test_a_published_count_is_reproduced(file: str, check: str, counts: Counts) 
 @pytest.mark.slow
 def test_the_compiled_search_reproduces_the_count_of_paxos_commit() -> None:
     outcome = modelcheck.check(file_of("paxos_commit_classic")["larger"])
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete
 
 

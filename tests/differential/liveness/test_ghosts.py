@@ -67,7 +67,7 @@ def verdicts(outcome: Outcome) -> dict[str, tuple[Verdict, int | None]]:
     """With the length of the shortest trace. A loop may need more steps to restore the ghost."""
     return {
         each.name: (each.verdict, None if each.verdict is Verdict.LIVELOCKS else each.steps)
-        for each in outcome.found
+        for each in outcome.results
     }
 
 
@@ -89,7 +89,7 @@ def compare_on_graphs(seeds: Iterable[int], engine: str) -> Counter[str]:
         right = api.check(plain, engine="reference", keep_going=True)
         ours = api.check(watched, engine=engine, keep_going=True, threads=1)
         assert verdicts(ours) == verdicts(right), seed
-        for found in ours.found:
+        for found in ours.results:
             seen[f"{found.kind} {found.verdict.value}"] += 1
             if found.kind == "liveness" and found.verdict is not Verdict.HOLDS:
                 (obligation,) = watched.model.property(found.name).obligations

@@ -43,8 +43,12 @@ def compare(seed: int, formulas: int, *, brute: bool) -> Counter[str]:
     graph, chosen, check = random_case(seed, formulas)
     ours = api.check(check, threads=1 + seed % 2, keep_going=True)
     right = api.check(check, engine="reference", keep_going=True)
-    assert ours.found == right.found, (seed, graph, chosen)
-    assert [f.trace for f in ours.found] == [f.trace for f in right.found], (seed, graph, chosen)
+    assert ours.results == right.results, (seed, graph, chosen)
+    assert [f.trace for f in ours.results] == [f.trace for f in right.results], (
+        seed,
+        graph,
+        chosen,
+    )
     expected, seen = BruteForce(graph) if brute else None, Counter[str]()
     for formula, each in zip(chosen, check.model.properties, strict=True):
         found = ours[each.name]
@@ -85,8 +89,8 @@ def test_a_store_in_which_everything_collides(seed: int) -> None:
         settings = SearchOptions(threads=threads, keep_going=True, tuning=SANITY)
         ours = native(check, settings)
         # How a loop is fair is added to what the engines find.
-        assert ours.found == tuple(evolve(found, loop_fairness=()) for found in right.found)
-        assert [f.trace for f in ours.found] == [f.trace for f in right.found]
+        assert ours.results == tuple(evolve(found, loop_fairness=()) for found in right.results)
+        assert [f.trace for f in ours.results] == [f.trace for f in right.results]
 
 
 def test_without_room_for_unvisited_successors_they_are_looked_up_again(
@@ -102,7 +106,7 @@ def test_without_room_for_unvisited_successors_they_are_looked_up_again(
     roomy = [api.check(check, keep_going=True) for check in cases]
     monkeypatch.setattr(components.ComponentFinder, "components", cramped)
     for check, outcome in zip(cases, roomy, strict=True):
-        assert api.check(check, keep_going=True).found == outcome.found
+        assert api.check(check, keep_going=True).results == outcome.results
 
 
 # --- by hand ---------------------------------------------------------------------------
@@ -148,13 +152,13 @@ def ring(mark: str, expect: str) -> str:
 
 def test_a_component_of_many_instances_each_taken(tmp_path: Path) -> None:
     outcome = run(tmp_path, ring("fair ", "expect holds"), "ring")
-    assert outcome.as_expected, outcome.found
+    assert outcome.as_expected, outcome.results
     assert outcome.stats.distinct == 300
 
 
 def test_without_fairness_it_stays(tmp_path: Path) -> None:
     outcome = run(tmp_path, ring("", "expect Home livelocks, Away livelocks"), "ring")
-    assert outcome.as_expected, outcome.found
+    assert outcome.as_expected, outcome.results
     trace = outcome["Home"].trace
     assert trace is not None
     assert (len(trace.steps), trace.loop) == (1, 1)
@@ -195,7 +199,7 @@ def test_what_is_enabled_again_and_again_wants_strong_fairness(
     text = SWITCH.replace("MARK", mark).replace("EXPECT", expect).replace("\n action", "\naction")
     for engine in ("native", "reference"):
         outcome = run(tmp_path, text, "switch", engine)
-        assert outcome.as_expected, (engine, outcome.found)
+        assert outcome.as_expected, (engine, outcome.results)
 
 
 COUNTER = """\
@@ -222,7 +226,7 @@ check all
 
 def test_a_walk_as_deep_as_there_are_states(tmp_path: Path) -> None:
     outcome = run(tmp_path, COUNTER, "all")
-    assert outcome.as_expected, outcome.found
+    assert outcome.as_expected, outcome.results
     assert outcome.stats.distinct == 1_000_001
 
 
@@ -279,9 +283,9 @@ def test_what_an_abstract_model_owes(tmp_path: Path, mark: str, expect: str) -> 
     text = REFINES.replace("ABSTRACT", "job.model").replace("MARK", mark)
     text = text.replace("EXPECT", expect).replace("\n action", "\naction")
     ours, right = (run(tmp_path, text, "all", engine) for engine in ("native", "reference"))
-    assert ours.as_expected, ours.found
-    assert ours.found == right.found
-    assert [f.trace for f in ours.found] == [f.trace for f in right.found]
+    assert ours.as_expected, ours.results
+    assert ours.results == right.results
+    assert [f.trace for f in ours.results] == [f.trace for f in right.results]
 
 
 WIDE = """\
@@ -332,9 +336,9 @@ def test_states_of_any_width(tmp_path: Path, bits: int) -> None:
     ours, right = (run(tmp_path, text, "all", engine) for engine in ("native", "reference"))
     assert ours.stats.measured is not None
     assert ours.stats.measured.bits == bits
-    assert ours.as_expected, ours.found
-    assert ours.found == right.found
-    assert [f.trace for f in ours.found] == [f.trace for f in right.found]
+    assert ours.as_expected, ours.results
+    assert ours.results == right.results
+    assert [f.trace for f in ours.results] == [f.trace for f in right.results]
 
 
 # --- traces that nobody would read -----------------------------------------------------
@@ -373,7 +377,7 @@ def test_what_blocks_comes_first_even_if_a_loop_is_too_long(
     right = run(tmp_path, TWO_WAYS, "all", "reference")
     monkeypatch.setattr(stored_graph, "MOST_STATES", 1)
     ours = run(tmp_path, TWO_WAYS, "all")
-    assert ours.found == right.found
+    assert ours.results == right.results
     assert ours["Both"].verdict is Verdict.BLOCKS
 
 

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.driver.fairness_needed import with_needs
+from modelcheck.driver.fairness_needed import with_fairness_needed
 from modelcheck.model.limits import Limits
 from modelcheck.report.fairness import needs
 from modelcheck.results.outcome import Verdict
@@ -83,12 +83,12 @@ def needed(text: str, engine: str = "native"):
 
     outcome = decide(api.load_source(Source("door.model", text))["small"])
     assert outcome.as_expected
-    return with_needs(outcome, decide)
+    return with_fairness_needed(outcome, decide)
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_each_mark_is_dropped_alone(engine):
-    found = {each.name: each for each in needed(DOOR, engine).needs}
+    found = {each.name: each for each in needed(DOOR, engine).fairness_needed}
     enters = {mark.action: mark for mark in found["Enters"].marks}
     # A door that nobody swings stays shut; one that is shut again and again may starve the weak.
     assert {name: mark.needed for name, mark in enters.items()} == {
@@ -104,7 +104,7 @@ def test_each_mark_is_dropped_alone(engine):
 
 
 def test_a_property_may_need_one_of_two_marks():
-    (lights,) = needed(TWO).needs
+    (lights,) = needed(TWO).fairness_needed
     assert [mark.needed for mark in lights.marks] == [None, None]
     assert lights.without_any.verdict is Verdict.LIVELOCKS
 
@@ -115,7 +115,7 @@ def test_a_property_that_the_check_is_not_about_is_left_out():
         "expect holds", "expect Rests holds, Shut fails"
     )
     outcome = needed(text)
-    assert [each.name for each in outcome.needs] == ["Rests"]
+    assert [each.name for each in outcome.fairness_needed] == ["Rests"]
 
 
 def test_what_is_said():
@@ -171,9 +171,9 @@ def test_what_a_limit_leaves_open_is_neither_needed_nor_not():
     def hurried(check):
         return api.check(check, Limits(states=1))
 
-    (lights,) = with_needs(outcome, hurried).needs
+    (lights,) = with_fairness_needed(outcome, hurried).fairness_needed
     assert [mark.needed for mark in lights.marks] == [None, None]
-    head, first, *_ = needs(with_needs(outcome, hurried))
+    head, first, *_ = needs(with_fairness_needed(outcome, hurried))
     assert head.endswith(
         "holds, and without any fairness it is undecided (a limit stopped the search (states: 1)):"
     )

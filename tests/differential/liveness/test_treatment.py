@@ -110,7 +110,7 @@ def test_a_strongly_fair_instance_must_be_taken():
     found = outcome["Full"]
     # The same loop, were looking strongly fair, would starve it.
     strong = RING.replace("fair action look", "strongly fair action look")
-    unfair = evolve(outcome_of(strong), found=(found,))
+    unfair = evolve(outcome_of(strong), results=(found,))
     with pytest.raises(UnfairLoop, match="unfair to `look`"):
         with_loop_fairness(unfair)
 

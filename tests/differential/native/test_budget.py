@@ -47,7 +47,7 @@ def test_nothing_is_decided_of_what_was_not_compiled(limits, clause, growing):
         None,
         (clause,),
     )
-    assert {found.verdict for found in outcome.found} == {Verdict.UNDECIDED}
+    assert {found.verdict for found in outcome.results} == {Verdict.UNDECIDED}
     assert outcome.stats.measured is None, "the search has begun"
 
 

@@ -147,7 +147,7 @@ def counter(name: str) -> Check:
 
 
 def steps_of(outcome: Outcome) -> dict[str, int]:
-    return {each.name: each.steps for each in outcome.found if each.steps is not None}
+    return {each.name: each.steps for each in outcome.results if each.steps is not None}
 
 
 def test_what_is_met_and_after_how_many_steps() -> None:
@@ -178,7 +178,7 @@ def test_a_bounded_search_never_says_that_something_holds() -> None:
 
 def test_traces_are_runs_and_end_where_the_property_does() -> None:
     outcome = bounding.check(counter("long"), 5)
-    for each in outcome.found:
+    for each in outcome.results:
         if each.trace is not None:
             assert replay(outcome.check.model, each.trace) is None
             assert len(each.trace.steps) == each.steps
@@ -190,7 +190,7 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
     unknown: Any = lambda self, conditions: (None, "no reason")  # noqa: E731
     monkeypatch.setattr(bounded._Unrolling, "_any_of", unknown)
     outcome = bounding.check(counter("long"), 5)
-    assert {each.verdict for each in outcome.found} == {Verdict.UNDECIDED}
+    assert {each.verdict for each in outcome.results} == {Verdict.UNDECIDED}
     assert "no reason" in reason_text(outcome["Below"].reason)
     assert outcome.as_expected is None
 
@@ -213,8 +213,8 @@ def test_the_time_counts_for_building_the_formulas_too() -> None:
 def test_a_history_has_no_formula() -> None:
     file = api.load("registers/quorum_register")
     outcome = bounding.check(file[next(iter(file))], 3)
-    assert {each.verdict for each in outcome.found} == {Verdict.UNDECIDED}
-    assert "no formula" in reason_text(outcome.found[0].reason)
+    assert {each.verdict for each in outcome.results} == {Verdict.UNDECIDED}
+    assert "no formula" in reason_text(outcome.results[0].reason)
 
 
 def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -54,7 +54,10 @@ liveness Groups
 @pytest.mark.parametrize(("fair", "verdict"), [("fair", "livelocks"), ("strongly fair", "holds")])
 def test_a_token_that_moves_within_one_orbit(nodes: int, fair: str, verdict: str) -> None:
     check = check_of(TOKEN.format(fair=fair), nodes)
-    assert [each.verdict.value for each in api.check(check).found[:3]] == [verdict, *["holds"] * 2]
+    assert [each.verdict.value for each in api.check(check).results[:3]] == [
+        verdict,
+        *["holds"] * 2,
+    ]
     compare(check, NEVER, threads=(2,))
 
 
@@ -106,7 +109,7 @@ action burst
 )
 def test_errors_that_hide_each_other_are_all_found(burst: str) -> None:
     check = check_of(f"{ERRORS}  {burst}", 2)
-    assert sum(each.failure is not None for each in api.check(check, keep_going=True).found) == 2
+    assert sum(each.failure is not None for each in api.check(check, keep_going=True).results) == 2
     compare(check, NEVER, threads=(1,))
 
 

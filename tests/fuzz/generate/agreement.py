@@ -81,7 +81,7 @@ def _errors(outcome: Outcome, plain: Nearest) -> Iterator[str]:
 
 def _traces(outcome: Outcome) -> Iterator[str]:
     model = outcome.check.model
-    for found in outcome.found:
+    for found in outcome.results:
         if found.trace is None:
             continue
         wrong = replay(model, found.trace)
@@ -112,9 +112,11 @@ def _early(early: Outcome, whole: Outcome) -> Iterator[str]:
     """A search that may end when all is decided comes to what a whole search does."""
     if early.as_expected is not whole.as_expected:
         # What the check does not list may be found by the whole search only.
-        unlisted = [f for f in whole.found if f.kind in ERROR_KINDS and f.verdict is Verdict.FAILS]
+        unlisted = [
+            f for f in whole.results if f.kind in ERROR_KINDS and f.verdict is Verdict.FAILS
+        ]
         if not (early.as_expected and unlisted and not early.complete):
             yield f"as expected: {early.as_expected}, after a whole search {whole.as_expected}"
-    for found in early.found:
+    for found in early.results:
         if found.verdict not in (Verdict.UNDECIDED, whole[found.name].verdict):
             yield f"`{found.name}` {found.verdict.value}, after a whole search otherwise"

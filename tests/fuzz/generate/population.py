@@ -37,7 +37,7 @@ class Specimen:
     @property
     def violations(self) -> list[str]:
         """The kinds of what is violated."""
-        return [each.kind for each in self.outcome.found if each.verdict in VIOLATED]
+        return [each.kind for each in self.outcome.results if each.verdict in VIOLATED]
 
 
 def constructs(made: Generated) -> frozenset[str]:

@@ -178,11 +178,11 @@ def by_tool(protocol: Protocol, engine: str) -> Result:
     with checked(), code, patch.object(engines, "Run", Kept):
         outcome = api.check(_check(protocol.model()), keep_going=True, engine=engine, threads=1)
     words = {Verdict.HOLDS: "holds", Verdict.UNDECIDED: "undecided"}
-    found = {each.name: (words.get(each.verdict, "fails"), each.steps) for each in outcome.found}
+    found = {each.name: (words.get(each.verdict, "fails"), each.steps) for each in outcome.results}
     stats, states = outcome.stats, None
     for run in runs[-1:]:
         depths = range(stats.depth)
         states = {run.unpack(code): steps for steps in depths for code in run.codes(steps)}
-    traces = {each.name: each.trace for each in outcome.found if each.trace is not None}
+    traces = {each.name: each.trace for each in outcome.results if each.trace is not None}
     counts = stats.distinct, stats.generated, stats.depth, dict(stats.enabled)
     return Result(*counts, found, states, traces)

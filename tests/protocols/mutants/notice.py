@@ -117,7 +117,7 @@ def _noticed_at_all(file: api.File, original: Original, late: bool) -> str | Non
 
 def _surprise(outcome: Outcome) -> str | None:
     """What is not as expected, or an error of the model that the report names beside the list."""
-    came = [what for _, what in outcome.unmet] if outcome.as_expected is False else []
+    came = [what for _, what in outcome.unmet_expectations] if outcome.as_expected is False else []
     came += [
         kind
         for kind in ERROR_KINDS

@@ -29,7 +29,7 @@ def test_an_example_with_a_name_is_a_file_that_comes_out_as_it_expects(
     file = modelcheck.load(path)
     for check in file:
         outcome = modelcheck.check(file[check])
-        assert outcome.as_expected, outcome.unmet
+        assert outcome.as_expected, outcome.unmet_expectations
 
 
 @pytest.mark.parametrize("piece", PIECES, ids=lambda piece: piece.partition("(")[0])

@@ -24,7 +24,7 @@ def test_an_example_holds_and_fails_as_it_expects(text: str, tmp_path: Path) -> 
     assert file.warnings == ()
     outcomes = [modelcheck.check(file[name]) for name in file]
     for outcome in outcomes:
-        assert outcome.as_expected, (outcome.check.name, outcome.unmet)
+        assert outcome.as_expected, (outcome.check.name, outcome.unmet_expectations)
     assert {each.verdict for each in outcomes} == {"holds", "violated"}
 
 

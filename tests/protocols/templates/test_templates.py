@@ -100,7 +100,7 @@ def all_rows() -> list[Row]:
 @pytest.mark.parametrize(("path", "name"), CHECKS)
 def test_a_protocol_violates_what_it_says_and_nothing_else(path: Path, name: str) -> None:
     outcome = modelcheck.check(loaded(path)[name])
-    assert outcome.as_expected, (outcome.unmet, outcome.found)
+    assert outcome.as_expected, (outcome.unmet_expectations, outcome.results)
 
 
 @pytest.mark.parametrize(("path", "name"), CHECKS)

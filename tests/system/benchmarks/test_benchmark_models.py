@@ -69,7 +69,7 @@ def comes_out(case: Case) -> None:
     check = file_of(case.model)[case.check]
     outcome = modelcheck.check(check, limits, symmetry=False)
     assert not symmetry_of(check.model) or modelcheck.check(check).stats == outcome.stats
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete
     stats = outcome.stats
     assert (stats.distinct, stats.generated, stats.depth) == (
@@ -82,8 +82,8 @@ def comes_out(case: Case) -> None:
 @pytest.mark.parametrize("row", rows(broken=True))
 def test_the_broken_variant_fails_where_the_table_says(row: Row) -> None:
     outcome = modelcheck.check(file_of(row.case.model)[f"{row.case.check}_bug"])
-    assert outcome.as_expected, outcome.unmet
-    lengths = {each.steps for each in outcome.found if each.verdict is modelcheck.Verdict.FAILS}
+    assert outcome.as_expected, outcome.unmet_expectations
+    lengths = {each.steps for each in outcome.results if each.verdict is modelcheck.Verdict.FAILS}
     # The table counts states.
     assert lengths == ({row.violation - 1} if row.violation else set())
 

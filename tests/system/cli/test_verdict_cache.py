@@ -59,7 +59,7 @@ def run(text: str, folder: Path | None, path: str = "a.model", **how: object) ->
 def shown(outcome: Outcome) -> tuple[object, ...]:
     """All that a user can learn of it, but for the time."""
     record = json_output.check(outcome) | {"seconds": 0, "stats": 0, "cached": 0}
-    traced = (each for each in outcome.found if each.trace)
+    traced = (each for each in outcome.results if each.trace)
     return json.dumps(record), [violation.report(outcome, each, width=100) for each in traced]
 
 
@@ -192,7 +192,7 @@ def test_a_protocol_with_a_new_comment_is_shown_as_if_it_were_searched(
         kept = api.check(after[check], cache=tmp_path)
         assert kept.stats.cached
         assert shown(kept) == shown(api.check(after.instance(check)))
-        assert not any(replay(kept.check.model, e.trace) for e in kept.found if e.trace)
+        assert not any(replay(kept.check.model, e.trace) for e in kept.results if e.trace)
 
 
 def test_a_pass_that_was_stopped_after_an_early_end_is_not_kept(tmp_path: Path) -> None:

@@ -87,7 +87,11 @@ def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:
     except modelcheck.SpecError as refused:
         pytest.fail("\n".join(explained(each) for each in refused.diagnostics))
     for outcome in outcomes:
-        assert outcome.as_expected, (outcome.check.name, outcome.unmet, outcome.found)
+        assert outcome.as_expected, (
+            outcome.check.name,
+            outcome.unmet_expectations,
+            outcome.results,
+        )
     return outcomes
 
 

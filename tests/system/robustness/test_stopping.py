@@ -93,8 +93,8 @@ def once_stored(states: int) -> Progress:
 
 def assert_unfinished(outcome: Outcome) -> None:
     assert (outcome.verdict, outcome.as_expected) == ("unfinished", None)
-    assert not [each.name for each in outcome.found if each.verdict in VIOLATED]
-    assert all(each.verdict is Verdict.UNDECIDED for each in outcome.found if each.name == "Slow")
+    assert not [each.name for each in outcome.results if each.verdict in VIOLATED]
+    assert all(each.verdict is Verdict.UNDECIDED for each in outcome.results if each.name == "Slow")
 
 
 # --- searches ---
@@ -208,7 +208,7 @@ def test_polls_change_no_result(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(polls, "LONG", 0)
     assert lower(check.model, 0).module.polls
     polled = api.check(check, keep_going=True)
-    assert (polled.found, polled.stats.distinct) == (plain.found, plain.stats.distinct)
+    assert (polled.results, polled.stats.distinct) == (plain.results, plain.stats.distinct)
 
 
 @pytest.mark.parametrize("size", range(6))

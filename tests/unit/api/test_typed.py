@@ -42,7 +42,7 @@ def tokens(outcome: Outcome, trace: Trace) -> list[Plain]:
 
 
 def first(outcome: Outcome) -> PropertyResult | None:
-    return next((each for each in outcome.found if each.verdict is Verdict.FAILS), None)
+    return next((each for each in outcome.results if each.verdict is Verdict.FAILS), None)
 
 
 for each in outcomes(Path("lamp.model")):

@@ -136,7 +136,7 @@ def test_the_parameters_that_were_left_alone_are_named(guard: str, value: int) -
     assert result.return_value == 0
     assert "nothing to enlarge" in result.output and "not raised: MAX;" in result.output
     (file,) = json.loads(grow(text, setting, "--format", "json").output)["files"]
-    assert file["checks"][0]["grown"]["left_alone"] == ["MAX"]
+    assert file["checks"][0]["larger_instances"]["left_alone"] == ["MAX"]
 
 
 POOL = """\

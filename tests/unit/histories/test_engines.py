@@ -194,7 +194,7 @@ def test_both_say_the_same_of_states_and_steps(make) -> None:
 def said(outcome: Outcome) -> list[object]:
     stats = outcome.stats
     counts = (stats.distinct, stats.generated, stats.depth, stats.enabled)
-    return [counts, outcome.complete, *map(_found, outcome.found)]
+    return [counts, outcome.complete, *map(_found, outcome.results)]
 
 
 def _found(found: PropertyResult) -> tuple[object, ...]:

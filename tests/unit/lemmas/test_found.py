@@ -27,19 +27,19 @@ def line(text: str, settings: Settings = PATIENT) -> GoalResult:
 def is_found(text: str) -> None:
     found = line(text)
     assert found.status is ProofStatus.PROVED, found
-    assert found.found is not None
-    pasted = text.replace("by pdr", "by induction using Found") + f"\n{found.found}\n"
+    assert found.lemma_text is not None
+    pasted = text.replace("by pdr", "by induction using Found") + f"\n{found.lemma_text}\n"
     assert line(pasted).status is ProofStatus.PROVED
 
 
 def test_what_is_found_proves_it_and_is_always_the_same() -> None:
     is_found(TICKETS)
-    assert line(TICKETS).found == line(TICKETS + "\n").found
+    assert line(TICKETS).lemma_text == line(TICKETS + "\n").lemma_text
 
 
 @pytest.mark.slow
 def test_no_line_that_is_found_is_spare() -> None:
-    lines = re.split(r"\n  (?! )", line(TICKETS).found or "")
+    lines = re.split(r"\n  (?! )", line(TICKETS).lemma_text or "")
     text = TICKETS.replace("by pdr", "by induction using Found")
     assert len(lines) > 2
     for spare in lines[1:]:
@@ -53,7 +53,7 @@ def test_what_is_inductive_gets_no_lemma() -> None:
     found = line(
         TICKETS.replace("OneAtATime by", "Drawn by") + "invariant Drawn\n  desk.drawn >= 0\n"
     )
-    assert (found.status, found.found) == (ProofStatus.PROVED, None)
+    assert (found.status, found.lemma_text) == (ProofStatus.PROVED, None)
 
 
 def test_a_broken_protocol_is_violated() -> None:
@@ -90,7 +90,7 @@ proof AnyTime
 
 def test_what_holds_in_small_instances_only_is_not_proved() -> None:
     found = line(ALARM)
-    assert found.status is not ProofStatus.PROVED and found.found is None
+    assert found.status is not ProofStatus.PROVED and found.lemma_text is None
 
 
 @pytest.mark.parametrize("steps", [4, 6])

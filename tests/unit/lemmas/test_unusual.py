@@ -53,13 +53,13 @@ def test_a_computed_bound_is_written_as_the_file_has_it(keys: str) -> None:
         "Node, N",
     )
     is_found(text)
-    assert f" in {keys}: " in (line(text).found or "")
+    assert f" in {keys}: " in (line(text).results or "")
 
 
 def test_the_name_is_none_that_the_file_has() -> None:
     more = "lemma Found\n  s.ticked or not s.ticked\nreachable Suggested\n  s.ticked"
     text = alarm("s.armed", more=more)
-    assert line(text).found == "lemma Found2\n  not s.armed"
+    assert line(text).results == "lemma Found2\n  not s.armed"
     met = line(text.replace("by pdr", "by induction")).counterexample
     assert met is not None and met.suggestion is not None
     assert met.suggestion.text == "lemma Suggested2\n  not s.armed"
@@ -69,7 +69,7 @@ def test_each_line_has_a_name_of_its_own() -> None:
     more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
     text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
     (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(settings=PATIENT)
-    assert [each.found for each in proved.goal_results] == [
+    assert [each.lemma_text for each in proved.goal_results] == [
         "lemma Found\n  not s.armed",
         "lemma Found2\n  not s.late",
     ]
@@ -130,7 +130,7 @@ template Lamp(Owner: type)
     lamp.smokes := lamp.light == Broken
 use Lamp(Owner = bool) as desk
 """
-    found = line(alarm("desk.smokes", more=part)).found or ""
+    found = line(alarm("desk.smokes", more=part)).results or ""
     assert "desk.light != Broken" in found
     assert found.startswith("lemma Found  # needs names of a part or of another file: `Broken`\n")
 

@@ -30,18 +30,18 @@ def test_two_phase_commit_has_the_counts_that_tlc_finds(managers, distinct, gene
 
 def test_a_fenced_leader_holds():
     outcome = run(fenced_leader())
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
     stats = outcome.stats
     assert (stats.distinct, stats.generated, stats.depth) == (1080, 4101, 15)
     assert outcome["TwoLeaders"].steps == 5
     assert outcome["CounterFull"].steps == 6
-    assert all(found.triggered for found in outcome.found)
+    assert all(found.triggered for found in outcome.results)
 
 
 def test_a_store_that_is_fenced_too_late_loses_an_update():
     model = fenced_leader(fence_on_takeover=False)
     outcome = run(model, ExpectProperty("NoLostUpdate", "fails", 9), ExpectCount("distinct", 1304))
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
     assert (outcome.stats.generated, outcome.stats.depth) == (5007, 17)
     assert replay(model, outcome["NoLostUpdate"].trace) is None
 
@@ -49,7 +49,7 @@ def test_a_store_that_is_fenced_too_late_loses_an_update():
 def test_a_token_handed_out_twice_loses_an_update():
     model = fenced_leader(fresh_tokens=False)
     outcome = run(model, ExpectProperty("NoLostUpdate", "fails", 10), keep_going=True)
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
     stats = outcome.stats
     assert (stats.distinct, stats.generated, stats.depth) == (4740, 22911, 41)
     trace = outcome["NoLostUpdate"].trace
@@ -75,7 +75,7 @@ from tests.unit.reference.build import run
 from tests.unit.reference.fenced_leader import fenced_leader
 for options in ({"fair": False}, {"fresh_tokens": False}, {"fence_on_takeover": False}):
     outcome = run(fenced_leader(**options))
-    print([(f, f.trace and f.trace.states) for f in outcome.found])
+    print([(f, f.trace and f.trace.states) for f in outcome.results])
 """
     root = Path(__file__).resolve().parents[3]
     said = {

@@ -100,7 +100,7 @@ def test_an_implication_whose_left_side_never_holds_is_vacuous():
 
     plain = Invariant("Plain", (less(read(x), 9),))
     outcome = run(b.model(whenever("Four", 4), whenever("Five", 5), plain, stops=lit(True)))
-    assert [found.triggered for found in outcome.found[:3]] == [True, False, True]
+    assert [found.triggered for found in outcome.results[:3]] == [True, False, True]
 
 
 def test_one_line_that_says_something_is_enough():
@@ -134,7 +134,7 @@ def test_fails_covers_both_ways_in_which_liveness_fails():
     assert run(model, ExpectProperty("P", "fails")).as_expected
     assert run(model, ExpectProperty("P", "blocks", 1)).as_expected
     outcome = run(model, ExpectProperty("P", "livelocks"))
-    assert outcome.unmet == ((ExpectProperty("P", "livelocks"), "P blocks in 1 step"),)
+    assert outcome.unmet_expectations == ((ExpectProperty("P", "livelocks"), "P blocks in 1 step"),)
 
 
 def test_holds_is_about_every_property():
@@ -142,4 +142,4 @@ def test_holds_is_about_every_property():
     model = b.model(Reachable("Five", (eq(read(x), 5),)), stops=lit(True))
     outcome = run(model)
     assert outcome.as_expected is False
-    assert outcome.unmet == ((ExpectHolds(), "Five fails"),)
+    assert outcome.unmet_expectations == ((ExpectHolds(), "Five fails"),)

@@ -56,7 +56,7 @@ def seconds(*, refines=None, skips=False, leaps=False, liveness=False, fair=True
 
 def test_steps_of_the_abstract_model_and_unseen_ones_are_allowed():
     outcome = run(seconds(skips=True))
-    assert outcome.as_expected, outcome.unmet
+    assert outcome.as_expected, outcome.unmet_expectations
 
 
 def test_a_step_that_the_abstract_model_does_not_have_is_shown():

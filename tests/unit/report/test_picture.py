@@ -176,7 +176,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
     except SpecError as refused:  # a constraint may cut off every initial state
         assert refused.diagnostics[0].id == "no-step" and check.model.constraint is not None
         return
-    for found in outcome.found:
+    for found in outcome.results:
         if found.trace is not None:
             picture = picture_of_finding(check.model, found)
             ElementTree.fromstring(svg(picture, ""))

@@ -73,7 +73,7 @@ def test_a_document_has_the_whole_trace() -> None:
         "summary",
         "unexpected",
         "expected",
-        "unmet",
+        "unmet_expectations",
         "settings",
         "without",
         "complete",
@@ -90,9 +90,9 @@ def test_a_document_has_the_whole_trace() -> None:
         "properties",
         "fairness",
         "cross_check",
-        "grown",
+        "larger_instances",
         "estimate",
-        "smaller",
+        "smaller_instances",
     ]
     assert check["seconds"] == 1.235
     assert check["settings"]["FRESH_TOKENS"] == "false"

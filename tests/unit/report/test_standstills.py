@@ -78,5 +78,5 @@ def test_nothing_is_said_of_faults_where_an_action_goes_on() -> None:
 
 def test_with_the_time_out_as_an_action_nothing_stands_still() -> None:
     outcome = run(CALL.format(time_out="action time_out", more="", after="Idle"))
-    assert "deadlock" not in {f.name for f in outcome.found if f.verdict.value == "fails"}
+    assert "deadlock" not in {f.name for f in outcome.results if f.verdict.value == "fails"}
     assert outcome["MayEnd"].verdict.value == "holds"

@@ -38,7 +38,7 @@ def outcome(
 ) -> Outcome:
     check = Check("small", SMALL, expect)
     fields = {"complete": True, "limits": (), "as_expected": True, **more}
-    return Outcome(check, STATS, found=found, **fields)  # type: ignore[arg-type]
+    return Outcome(check, STATS, results=found, **fields)  # type: ignore[arg-type]
 
 
 def line(result: Outcome) -> str:
@@ -61,7 +61,7 @@ def test_an_expected_failure_is_one_line_whatever_else_was_left_open() -> None:
 def test_a_violation_in_another_number_of_steps_is_not_as_expected() -> None:
     in_8 = ExpectProperty("NoLostUpdate", "fails", 8)
     unmet = ((in_8, "NoLostUpdate fails in 9 steps"),)
-    result = outcome(NO_LOST_UPDATE, expect=(in_8,), as_expected=False, unmet=unmet)
+    result = outcome(NO_LOST_UPDATE, expect=(in_8,), as_expected=False, unmet_expectations=unmet)
     assert summary.result_text(result) == (
         "NOT AS EXPECTED: expected NoLostUpdate fails in 8 steps, "
         "got NoLostUpdate fails in 9 steps; 1,080 states, depth 15"
@@ -79,7 +79,7 @@ def test_what_breaks_beside_a_listed_failure_is_named() -> None:
 def test_what_breaks_unlisted_where_no_failure_is_listed_is_not_as_expected() -> None:
     count = ExpectCount("distinct", 9)
     unmet = ((HOLDS, "NoLostUpdate fails in 9 steps"), (count, "distinct 1080"))
-    result = outcome(NO_LOST_UPDATE, expect=(count,), as_expected=False, unmet=unmet)
+    result = outcome(NO_LOST_UPDATE, expect=(count,), as_expected=False, unmet_expectations=unmet)
     assert summary.result_text(result) == (
         "NOT AS EXPECTED: expected holds, got NoLostUpdate fails after 9 steps; "
         "expected distinct 9, got distinct 1080; 1,080 states, depth 15"
@@ -90,7 +90,9 @@ def test_causes_come_first() -> None:
     blocks = PropertyResult("Done", "liveness", Verdict.BLOCKS, 2, TRACE)
     stuck = PropertyResult("deadlock", "deadlock", Verdict.FAILS, 2, TRACE)
     error = PropertyResult("capacity", "capacity", Verdict.FAILS, 3, TRACE)
-    result = outcome(blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet=((HOLDS, ""),))
+    result = outcome(
+        blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet_expectations=((HOLDS, ""),)
+    )
     assert summary.result_text(result).startswith(
         "NOT AS EXPECTED: expected holds, got capacity after 3 steps, "
         "NoLostUpdate fails after 9 steps, deadlock after 2 steps, Done blocks after 2 steps"
@@ -148,7 +150,7 @@ def test_room_is_kept_for_how_soon_something_is_reached() -> None:
 def test_of_many_surprises_the_first_are_named() -> None:
     broken = [PropertyResult(f"P{i}", "invariant", Verdict.FAILS, 1, TRACE) for i in range(6)]
     came = ", ".join(f"P{i} fails in 1 step" for i in range(6))
-    result = outcome(*broken, as_expected=False, unmet=((HOLDS, came),))
+    result = outcome(*broken, as_expected=False, unmet_expectations=((HOLDS, came),))
     assert summary.result_text(result) == (
         "NOT AS EXPECTED: expected holds, got P0 fails after 1 step, P1 fails after 1 step, "
         "P2 fails after 1 step, and 3 more; 1,080 states, depth 15"

@@ -255,7 +255,7 @@ def test_two_writes_that_may_collide_are_judged_when_the_step_is_taken() -> None
     assert verdict(text, "two-writes") == "fails"
     apart = text.replace("m in Node)", "m in Node where m != n)").replace(" two-writes", " holds")
     assert "two-writes" not in [
-        found.name for found in modelcheck.check(only_check(apart)).found if found.trace
+        found.name for found in modelcheck.check(only_check(apart)).results if found.trace
     ]
 
 

@@ -114,7 +114,7 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
 
     with pytest.raises(Interrupted) as raised:
         api.prove(tokens(), progress=told)
-    standings = [each.status for each in raised.value.proved.goal_results]
+    standings = [each.status for each in raised.value.proof_result.goal_results]
     assert standings == [ProofStatus.NOT_INDUCTIVE, ProofStatus.UNKNOWN]
 
 

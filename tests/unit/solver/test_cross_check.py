@@ -82,8 +82,8 @@ def election(tmp_path: Path) -> Path:
 
 def changed(outcome: Outcome, name: str, **how: Any) -> Outcome:
     """The outcome with another finding for one property."""
-    found = tuple(evolve(each, **how) if each.name == name else each for each in outcome.found)
-    return evolve(outcome, found=found)
+    found = tuple(evolve(each, **how) if each.name == name else each for each in outcome.results)
+    return evolve(outcome, results=found)
 
 
 def disagreement(outcome: Outcome, proved: tuple[ProofResult, ...] = ()) -> Disagreement:

@@ -229,7 +229,7 @@ def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> 
 
 def test_pdr_finds_the_lemma_that_a_bound_needs() -> None:
     result = proved(FOLLOWER.replace("by induction", "by pdr"))
-    assert result.status is ProofStatus.PROVED and result.runtime_errors.found is not None
+    assert result.status is ProofStatus.PROVED and result.runtime_errors.lemma_text is not None
 
 
 def test_a_line_that_fails_is_not_followed_by_a_second_counterexample_to_induction() -> None:

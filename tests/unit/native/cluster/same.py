@@ -36,6 +36,6 @@ def timeless(check: dict[str, Any]) -> dict[str, Any]:
 
 def said(outcome: Outcome) -> dict[str, Any]:
     """Verdicts, counts and traces, as JSON and as text."""
-    traced = (each for each in outcome.found if each.trace is not None)
+    traced = (each for each in outcome.results if each.trace is not None)
     texts = [violation.report(outcome, each, width=100) for each in traced]
     return timeless(json_output.check(outcome)) | {"texts": texts}

@@ -88,7 +88,7 @@ def run(name: str, checks: int) -> None:
     file = api.load(name)
     for check in map(file.instance, list(file)[:checks]):
         one, two = (api.check(check, Limits(states=_STATES), threads=n) for n in (1, 2))
-        assert one.as_expected is not False and one.found == two.found, check.name
+        assert one.as_expected is not False and one.results == two.results, check.name
         assert one.stats.distinct == two.stats.distinct, check.name
         print(name, check.name, one.verdict, one.stats.distinct)
     with tempfile.TemporaryDirectory() as folder:

@@ -70,7 +70,7 @@ def often(monkeypatch: pytest.MonkeyPatch) -> None:
 def is_partial(outcome: Outcome) -> None:
     assert not outcome.complete
     assert outcome.as_expected is not True
-    assert all(found.verdict is not Verdict.HOLDS for found in outcome.found)
+    assert all(found.verdict is not Verdict.HOLDS for found in outcome.results)
 
 
 # --- whoever waits has had enough ---------------------------------------------------------
@@ -99,7 +99,7 @@ def test_a_search_that_is_ended_at_once_has_found_nothing(engine: str) -> None:
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     assert outcome.as_expected is None
-    assert {found.verdict for found in outcome.found} == {Verdict.UNDECIDED}
+    assert {found.verdict for found in outcome.results} == {Verdict.UNDECIDED}
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)

@@ -28,11 +28,14 @@ ROOT = Path(__file__).resolve().parents[4]
 
 
 def same(outcome: Outcome, wanted: Outcome) -> None:
-    for found, other in zip(outcome.found, wanted.found, strict=True):
+    for found, other in zip(outcome.results, wanted.results, strict=True):
         assert found == other, found.name
         assert found.trace == other.trace, found.name
     assert outcome.stats == wanted.stats
-    assert (outcome.as_expected, outcome.unmet) == (wanted.as_expected, wanted.unmet)
+    assert (outcome.as_expected, outcome.unmet_expectations) == (
+        wanted.as_expected,
+        wanted.unmet_expectations,
+    )
 
 
 def agree(check: Check, limits: Limits | None = None, tuning: Tuning | None = None) -> Outcome:
@@ -337,10 +340,10 @@ def test_generated_models_agree(small: None, block: int) -> None:
 def open_reasons(check: Check, limits: Limits) -> list[str]:
     outcome = search.native(check, SearchOptions(limits=limits))
     assert outcome.complete
-    found = [f for f in outcome.found if f.kind in ("refines", "always possible")]
+    found = [f for f in outcome.results if f.kind in ("refines", "always possible")]
     assert found
     assert {f.verdict for f in found} == {Verdict.UNDECIDED}
-    assert all(f.verdict is not Verdict.HOLDS for f in outcome.found if f.kind == "undefined")
+    assert all(f.verdict is not Verdict.HOLDS for f in outcome.results if f.kind == "undefined")
     return [reason_text(f.reason) for f in found]
 
 

@@ -28,7 +28,7 @@ def same(one: SimulationResult, other: SimulationResult) -> bool:
         outcome = sampled.outcome
         traces = [
             (f.trace.states, [(s.action.name, s.arguments) for s in f.trace.steps])
-            for f in outcome.found
+            for f in outcome.results
             if f.trace is not None
         ]
         return evolve(sampled, outcome=evolve(outcome, check=one.outcome.check)), traces
@@ -44,7 +44,7 @@ def assert_sound(check: Check, *samples: SimulationResult) -> None:
 
 
 def _assert_sound(check: Check, sampled: SimulationResult, whole: Outcome) -> None:
-    for found in sampled.outcome.found:
+    for found in sampled.outcome.results:
         if found.verdict is Verdict.UNDECIDED:
             continue
         exact = whole[found.name]
@@ -112,7 +112,7 @@ def test_what_holds_is_never_said_to_hold() -> None:
         outcome = sampled.outcome
         assert outcome.as_expected is None
         assert not outcome.complete
-        assert all(f.verdict is Verdict.UNDECIDED or f.kind == "reachable" for f in outcome.found)
+        assert all(f.verdict is Verdict.UNDECIDED or f.kind == "reachable" for f in outcome.results)
 
 
 def test_a_violation_that_is_not_expected_ends_it() -> None:

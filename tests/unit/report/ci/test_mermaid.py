@@ -65,7 +65,7 @@ def test_mermaid_parses_every_diagram(folders, mermaid_module):
     made = [diagram for path in paths for diagram in diagrams(path)]
     Path("hostile.model").write_text(hostile(), "utf-8")
     check = api.load("hostile.model")["it"]
-    made.append(mermaid(picture_of_finding(check.model, api.check(check).found[0])))
+    made.append(mermaid(picture_of_finding(check.model, api.check(check).results[0])))
     assert max(map(len, made)) <= LONGEST and any(": down\n" in each for each in made)
     texts = [each.removeprefix("```mermaid\n").removesuffix("```") for each in made]
     planted = "sequenceDiagram\n  loop without an end\n"

@@ -79,13 +79,13 @@ def met(outcome: Outcome) -> list[str]:
 def left_open(outcome: Outcome) -> list[str]:
     """Return a phrase for each expectation that a simulation or bounded search left undecided."""
     phrases: list[str] = []
-    named = {each.name: each for each in outcome.found}
+    named = {each.name: each for each in outcome.results}
     for expected in wanted(outcome.check.expectations):
         match expected:
             case ExpectHolds():
                 phrases += [
                     _undecided(each)
-                    for each in outcome.found
+                    for each in outcome.results
                     if each.kind in (*_NOT_CHECKED, "reachable")
                     and each.verdict is Verdict.UNDECIDED
                     and not is_listed(outcome.check, each.name)

@@ -10,7 +10,7 @@ from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
 _MOST_SHOWN = 3
 
 
-def grown_lines(grown: LargerInstances) -> list[str]:
+def larger_instances_lines(grown: LargerInstances) -> list[str]:
     """Return the lines that report which larger instances of a check hold or fail.
 
     Example: `also holds for Node <= 5, TERM <= 4, crash <= 3`
@@ -40,5 +40,5 @@ def grown_lines(grown: LargerInstances) -> list[str]:
 def _why_skipped(why: str | Outcome) -> str:
     if isinstance(why, str):
         return why
-    reasons = (each.reason for each in why.found if each.verdict is Verdict.UNDECIDED)
+    reasons = (each.reason for each in why.results if each.verdict is Verdict.UNDECIDED)
     return f"{why.stats.distinct:,} states, and {reason_text(next(reasons, None))}"
