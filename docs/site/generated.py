@@ -136,7 +136,8 @@ def _gallery() -> str:
         "---\nhide: [toc]\n---",
         "# A gallery of counterexamples",
         "Each picture is drawn from a run that the checker has found "
-        "([how to read one](../docs/pictures.md)). [The full list](README.md) has many more.",
+        "([how to read one](../docs/how-to/pictures.md)). "
+        "[The full list](README.md) has many more.",
     ]
     for folder, records in groupby(_records(), lambda each: each.file.partition("/")[0]):
         cards = [

@@ -28,7 +28,7 @@ def on_config(config: MkDocsConfig) -> None:
 def on_files(files: Files, config: MkDocsConfig) -> None:
     made = generated.pages()
     todo = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", *made]
-    todo += [f"docs/{path.name}" for path in (ROOT / "docs").glob("*.md")]
+    todo += [path.relative_to(ROOT).as_posix() for path in (ROOT / "docs").rglob("*.md")]
     todo += generated.pictures().values()
     while todo:
         name = todo.pop()

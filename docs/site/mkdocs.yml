@@ -11,62 +11,61 @@ hooks: [hooks.py]
 watch: [.., ../../README.md]
 
 nav:
-  - Start:
-      - Home: README.md
-      - Tutorial: docs/tutorial.md
-      - Patterns: docs/patterns.md
-      - Reading a report: docs/reports.md
-      - What a verdict means: docs/guarantees.md
-  - Language:
-      - The language: docs/language.md
-      - Property templates: docs/templates.md
-      - Parts to build with: docs/parts.md
-      - Histories: docs/histories.md
-  - How to:
-      - Install: docs/install.md
-      - Set up an editor: docs/editors.md
-      - Check on every save: docs/watch.md
-      - Draw a trace: docs/pictures.md
-      - Ask why a step is disabled: docs/why-not.md
-      - Find vacuous properties: docs/vacuity.md
-      - Try larger instances: docs/grow.md
-      - Run a large search: docs/scale.md
-      - Try every combination: docs/matrix.md
-      - Simulate: docs/simulate.md
-      - Prove for every size: docs/prove.md
-      - Prove liveness: docs/ranks.md
-      - Record counterexamples: docs/counterexamples.md
-      - Run with pytest: docs/pytest.md
-      - Run in CI: docs/ci.md
-      - Skip unchanged checks: docs/cache.md
-  - Tour:
-      - The tour: docs/tour.md
-      - 导览 (Chinese): docs/tour.zh.md
-  - Gallery:
-      - Pictures: counterexamples/gallery.md
-      - All counterexamples: counterexamples/README.md
-      - Mechanisms and claims: docs/mechanisms.md
-      - Models: protocols/README.md
+  - Home: README.md
+  - Tutorial: docs/tutorial/tutorial.md
+  - How-to:
+      - Install: docs/how-to/install.md
+      - Set up an editor: docs/how-to/editors.md
+      - Model common mechanisms: docs/how-to/patterns.md
+      - Check on every save: docs/how-to/watch.md
+      - Draw a trace: docs/how-to/pictures.md
+      - Ask why an action is disabled: docs/how-to/why-not.md
+      - Find vacuous properties: docs/how-to/vacuity.md
+      - Try larger instances: docs/how-to/grow.md
+      - Run a large search: docs/how-to/scale.md
+      - Compare designs: docs/how-to/matrix.md
+      - Simulate: docs/how-to/simulate.md
+      - Prove for every size: docs/how-to/prove.md
+      - Prove liveness: docs/how-to/ranks.md
+      - Record counterexamples: docs/how-to/counterexamples.md
+      - Run with pytest: docs/how-to/pytest.md
+      - Run in CI: docs/how-to/ci.md
+      - Skip unchanged checks: docs/how-to/cache.md
   - Reference:
+      - The language: docs/reference/language.md
+      - Property templates: docs/reference/templates.md
+      - Library modules: docs/reference/modules.md
+      - Histories: docs/reference/histories.md
+      - Reports: docs/reference/reports.md
       - Commands: reference/commands.md
       - Diagnostics: reference/diagnostics.md
-      - JSON: docs/json.md
-      - Python: docs/api.md
+      - JSON: docs/reference/json.md
+      - Python API: docs/reference/api.md
       - Changelog: CHANGELOG.md
-  - How it works:
-      - Overview: docs/overview.md
-      - The native engine: docs/engine.md
-      - Symmetry reduction: docs/symmetry.md
+  - Explanation:
+      - What a verdict means: docs/explanation/guarantees.md
+      - Overview: docs/explanation/overview.md
+      - The native engine: docs/explanation/engine.md
+      - Symmetry reduction: docs/explanation/symmetry.md
       - Benchmarks: benchmarks/README.md
-      - The source: docs/reading.md
+      - The source: docs/explanation/reading.md
       - Contributing: CONTRIBUTING.md
       - Security: SECURITY.md
+  - Examples:
+      - The tour: docs/generated/tour.md
+      - 导览 (Chinese): docs/generated/tour.zh.md
+      - Pictures: counterexamples/gallery.md
+      - All counterexamples: counterexamples/README.md
+      - Mechanisms and claims: docs/generated/mechanisms.md
+      - Models: protocols/README.md
 
 # A page of docs/ that is missing above fails the build, and so does a broken link or anchor.
 strict: true
 not_in_nav: |
   *
-  !/docs/*.md
+  !/docs/**/*.md
+  *.model.md
+  *.yml.md
 validation:
   omitted_files: warn
   absolute_links: warn

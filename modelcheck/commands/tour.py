@@ -1,6 +1,6 @@
 """The `tour` command: a guided tour of protocol mechanisms, each shown by running a command.
 
-The text is docs/tour.toml, from which docs/tour.md and docs/tour.zh.md are written too.
+The text is docs/tour.toml, from which the tour's pages in docs/generated/ are written too.
 """
 
 from __future__ import annotations

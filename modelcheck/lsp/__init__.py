@@ -1,1 +1,1 @@
-"""The language server (LSP) for model files. docs/editors.md lists its features."""
+"""The language server (LSP) for model files. docs/how-to/editors.md lists its features."""

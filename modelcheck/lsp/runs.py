@@ -119,7 +119,7 @@ class Runs:
                     process.terminate()
 
     def _note(self, document: dict[str, Any], code: int | None) -> Iterator[str]:
-        """Store the verdicts of a JSON report (docs/json.md), and yield a line for each."""
+        """Store the verdicts of a JSON report, and yield a line for each."""
         for file in document["files"]:
             for proof in file.get("proofs", ()):
                 mark = _MARKS[{0: True, 1: False}.get(-1 if code is None else code)]

@@ -64,7 +64,7 @@ def result_text(outcome: Outcome, bound: int) -> str:
 
 
 def record(outcome: Outcome, bound: int) -> dict[str, Any]:
-    """Return the result of a bounded search as JSON data; see docs/json.md."""
+    """Return the result of a bounded search as JSON data; see docs/reference/json.md."""
     entry = json_output.check(outcome)
     # A bounded search does not count states.
     entry |= {"verdict": _verdict_word(outcome, bound), "distinct": None, "depth": None}

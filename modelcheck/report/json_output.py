@@ -1,4 +1,4 @@
-"""Outcomes and diagnostics as plain data, for `--format json`. docs/json.md describes it.
+"""Outcomes and diagnostics as plain data, for `--format json`. docs/reference/json.md describes it.
 
 Keys come in a fixed order, and nothing but `seconds` differs between two runs.
 """

@@ -65,7 +65,7 @@ def closing(path: str, matrix: Matrix) -> str:
 
 
 def record(matrix: Matrix) -> dict[str, Any]:
-    """The matrix as plain data; see docs/json.md."""
+    """The matrix as plain data; see docs/reference/json.md."""
     return {
         "axes": [{"name": axis.name, "values": list(axis.values)} for axis in matrix.axes],
         "settings": dict(matrix.common),

@@ -1,4 +1,4 @@
-"""Converts the result of a proof to JSON data; docs/json.md describes it."""
+"""Converts the result of a proof to JSON data; docs/reference/json.md describes it."""
 
 from __future__ import annotations
 

@@ -96,7 +96,7 @@ def fairness(met: Counterexample) -> list[str]:
 
 
 def record(failed: FailedCondition) -> dict[str, Any]:
-    """Convert a failed ranking-function condition to JSON data; see docs/json.md."""
+    """Convert a failed ranking-function condition to JSON data; see docs/reference/json.md."""
     return {
         "condition": failed.condition.kind,
         "binding": {name: show(type_, value) for name, type_, value in failed.binding},

@@ -125,7 +125,7 @@ def origin(sampled: SimulationResult, result: PropertyResult) -> list[str]:
 
 
 def record(sampled: SimulationResult) -> dict[str, Any]:
-    """Return the result of a simulation as JSON data; see docs/simulate.md."""
+    """Return the result of a simulation as JSON data; see docs/how-to/simulate.md."""
     outcome = sampled.outcome
     entry = json_output.check(outcome)
     violated = verdict(sampled) == "violated"

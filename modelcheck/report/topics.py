@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 import textwrap
+from functools import partial
 from typing import Final
 
 from modelcheck.lazy_attrs import frozen
@@ -19,7 +21,7 @@ class Topic:
     name: str
     heading: str
     words: str
-    page: str = "patterns.md"
+    page: str = "how-to/patterns.md"
 
 
 TOPICS: Final = (
@@ -64,15 +66,17 @@ TOPICS: Final = (
     Topic("tla", "How do I say what I know from TLA+?", "tlaplus, tlc, unchanged"),
     Topic("promela", "How do I say what I know from Promela?", "spin, chan, proctype"),
     Topic("p", "How do I say what I know from P?", "plang"),
-    Topic("rules", "Rules", "without, leave out", "language.md"),
-    Topic("watch", "Check on every save", "save", "watch.md"),
-    Topic("cache", "Search only what has changed", "cached", "cache.md"),
-    Topic("checkpoint", "Checkpoints", "resume", "scale.md"),
-    Topic("cluster", "A cluster", "ray, distributed, machines", "scale.md"),
-    Topic("start-cluster", "Starting a cluster", "slurm, kubernetes, kuberay", "scale.md"),
-    Topic("ci", "GitHub Actions", "github, workflow, continuous integration, sarif", "ci.md"),
-    Topic("gitlab", "GitLab", "junit", "ci.md"),
-    Topic("jenkins", "Jenkins", "jenkinsfile", "ci.md"),
+    Topic("rules", "Rules", "without, leave out", "reference/language.md"),
+    Topic("watch", "Check on every save", "save", "how-to/watch.md"),
+    Topic("cache", "Search only what has changed", "cached", "how-to/cache.md"),
+    Topic("checkpoint", "Checkpoints", "resume", "how-to/scale.md"),
+    Topic("cluster", "A cluster", "ray, distributed, machines", "how-to/scale.md"),
+    Topic("start-cluster", "Starting a cluster", "slurm, kubernetes, kuberay", "how-to/scale.md"),
+    Topic(
+        "ci", "GitHub Actions", "github, workflow, continuous integration, sarif", "how-to/ci.md"
+    ),
+    Topic("gitlab", "GitLab", "junit", "how-to/ci.md"),
+    Topic("jenkins", "Jenkins", "jenkinsfile", "how-to/ci.md"),
 )
 
 _FENCED: Final = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
@@ -124,12 +128,12 @@ def section(topic: Topic, page: str, width: int) -> str:
         if block.startswith("```"):
             shown.append(block)
             continue
-        text = _LINK.sub(_link, block).replace("**", "")
+        text = _LINK.sub(partial(_link, topic.page), block).replace("**", "")
         shown.append(_table(text, width) if text.startswith("|") else _prose(text, width))
     return "\n\n".join(shown)
 
 
-def _link(link: re.Match[str]) -> str:
+def _link(page: str, link: re.Match[str]) -> str:
     """Rewrite a Markdown link as text, with the command to type or the file to open."""
     text, file, anchor = link.groups()
     for each in TOPICS:
@@ -137,7 +141,10 @@ def _link(link: re.Match[str]) -> str:
             return f"{text} (`modelcheck explain {each.name}`)"
     if "://" in file:
         return f"{text} ({file})"
-    return f"{text} (docs/{file})" if file.endswith(".md") else text
+    if not file.endswith(".md"):
+        return text
+    path = posixpath.normpath(posixpath.join("docs", posixpath.dirname(page), file))
+    return f"{text} ({path})"
 
 
 def _prose(text: str, width: int) -> str:

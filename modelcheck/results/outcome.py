@@ -291,7 +291,7 @@ class Measured:
 
 @frozen
 class Stats:
-    """The state counts, depth and duration of a search, as defined in docs/language.md.
+    """The state counts, depth and duration of a search, as defined in docs/reference/language.md.
 
     depth     number of states on the longest shortest path; 0 if there is no initial state
     enabled   for each action in the order of the file, how many of its instances were enabled

@@ -172,6 +172,6 @@ def agree(seed: int) -> None:
             outcomes.compare(check, ({"keep_going": True}, Limits(states=150)), threads=(1,))
     except Exception as error:
         if isinstance(error, Unsupported) and error.span and "1,048,576 bits" in error.what:
-            return  # the limit that docs/engine.md names
+            return  # the limit that docs/explanation/engine.md names
         error.add_note(f"seed {seed}:\n{text}")
         raise

@@ -1,4 +1,4 @@
-"""The page of mechanisms: `python -m tests.protocols.mechanisms` writes docs/mechanisms.md anew.
+"""`python -m tests.protocols.mechanisms` writes docs/generated/mechanisms.md again.
 
 docs/mechanisms.toml says what is claimed and which check of which file shows it; the verdicts and
 the numbers of states are those of a run.
@@ -24,7 +24,7 @@ from modelcheck.results.outcome import Outcome
 
 ROOT = Path(__file__).resolve().parents[2]
 PROTOCOLS = ROOT / "protocols"
-DATA, PAGE = ROOT / "docs" / "mechanisms.toml", ROOT / "docs" / "mechanisms.md"
+DATA, PAGE = ROOT / "docs" / "mechanisms.toml", ROOT / "docs" / "generated" / "mechanisms.md"
 
 HEAD = """\
 # Mechanisms, and what became of their claims
@@ -32,7 +32,7 @@ HEAD = """\
 Each row is a claim about a mechanism, or a bug that was found in the field, with the check that
 shows it. Where the claim is that a rule is needed, the check leaves that rule out and fails; the
 link leads to its trace. The verdicts are those of the instances in the files: see
-[what a verdict means](guarantees.md).
+[what a verdict means](../explanation/guarantees.md).
 
 `python -m tests.protocols.mechanisms` writes this page from `mechanisms.toml` and a run.
 """
@@ -89,7 +89,7 @@ def _row(claim: Claim, outcome: Outcome) -> str:
     name = f"[{claim.id}]({claim.source})" if claim.source else claim.id
     shown = f"`{claim.check}`"
     if violations(outcome):
-        shown = f"[{shown}](../counterexamples/{claim.file}/{claim.check}.json)"
+        shown = f"[{shown}](../../counterexamples/{claim.file}/{claim.check}.json)"
     states = counts(outcome).split(", ")[0].removesuffix(" states")
     cells = [name, claim.mechanism, claim.claim, shown, said(outcome), states]
     return f"| {' | '.join(cells)} |"

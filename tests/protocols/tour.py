@@ -19,7 +19,7 @@ from modelcheck.commands.tour import Station, Tour
 
 from .mechanisms import ROOT, load, outcome, said
 
-DOCS = ROOT / "docs"
+DOCS = ROOT / "docs" / "generated"
 PAGES = {"en": "tour.md", "zh": "tour.zh.md"}
 PICTURES = DOCS / "tour"
 VERDICT = re.compile(r"(?<=\| )(holds|[\w.]+ (fails|blocks|livelocks)[^|]*)(?= \|)")
@@ -57,7 +57,7 @@ def table(command: str) -> str:
 
     def linked(cell: re.Match[str]) -> str:
         check = file.cell(file.checks[0].name, next(places), (), None)
-        record = f"../counterexamples/{name}/{check.check.name}.json"
+        record = f"../../counterexamples/{name}/{check.check.name}.json"
         return f"[{cell[0]}]({record})" if check.named and cell[0] != "holds" else cell[0]
 
     rows = [row for row in output(command, "--format", "markdown").splitlines() if row[:1] == "|"]
@@ -70,7 +70,7 @@ def _station(station: Station, phrases: dict[str, str]) -> list[str]:
         shown = table(station.run)
     else:
         shown = f"![{picture(station.run)[1]}]({picture_name(station)})"
-    source = f"[{file}](../protocols/{file}.model)"
+    source = f"[{file}](../../protocols/{file}.model)"
     answer = said(outcome(*shlex.split(station.then)[1:3]))
     return [
         f"#### {station.number} {station.title}",
@@ -102,7 +102,7 @@ def page(tour: Tour) -> str:
 
 
 def documents() -> dict[str, str]:
-    """By their names below docs/: both pages and all pictures."""
+    """By their names below docs/generated/: both pages and all pictures."""
     stations = [each for chapter in Tour.read("en").chapters for each in chapter.stations]
     drawn = {picture_name(s): picture(s.run)[0] for s in stations if s.run.startswith("trace ")}
     return drawn | {name: page(Tour.read(language)) for language, name in PAGES.items()}

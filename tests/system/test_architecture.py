@@ -1,4 +1,4 @@
-"""Who may import whom: the table of docs/reading.md, compared with the real imports."""
+"""Who may import whom: the table of docs/explanation/reading.md, compared with the real imports."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ PACKAGE = "modelcheck"
 
 
 def _table(heading: str) -> dict[str, frozenset[str]]:
-    """The rows of a table in docs/reading.md."""
-    page = (ROOT / "docs" / "reading.md").read_text("utf-8")
+    """The rows of a table in docs/explanation/reading.md."""
+    page = (ROOT / "docs" / "explanation" / "reading.md").read_text("utf-8")
     table = page.partition(heading)[2].partition("\n\n")[0]
     rows = re.findall(r"^\| `(\w+)` \| (.*) \|$", table, re.MULTILINE)
     return {name: frozenset(re.findall(r"`([\w.]+)`", text)) for name, text in rows}

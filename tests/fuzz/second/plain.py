@@ -1,4 +1,4 @@
-"""What a protocol does, in plain Python, as docs/language.md has it: no line of this is the tool's.
+"""The semantics of the language reference in plain Python, sharing no code with the tool.
 
 A printed program is this file and, below it, a protocol (see `protocol.py`): its kinds, `STATE`,
 `INITIAL`, `ACTIONS`, `ENOUGH` and `PROPERTIES`. `search` visits what it can reach.

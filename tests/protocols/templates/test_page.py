@@ -1,4 +1,4 @@
-"""The examples of docs/templates.md are files that come out as expected, or pieces of them."""
+"""The examples on the page of templates give their expected verdicts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests import corpus
 from .test_templates import templates
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGE = (ROOT / "docs" / "templates.md").read_text("utf-8")
+PAGE = (ROOT / "docs" / "reference" / "templates.md").read_text("utf-8")
 BLOCK = re.compile(r"^```model(?: file=(?P<name>\S+))?\n(?P<text>.*?)^```$", re.M | re.S)
 FILES = {found["name"]: found["text"] for found in BLOCK.finditer(PAGE) if found["name"]}
 PIECES = [found["text"] for found in BLOCK.finditer(PAGE) if not found["name"]]

@@ -1,4 +1,4 @@
-"""Each shipped part has an example in docs/parts.md, with a check that holds and one that fails."""
+"""Each library module has a documented example, with a check that holds and one that fails."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ from modelcheck.resolve.declarations.rules import rules_in
 
 from .test_templates import shipped
 
-PAGE = (Path(__file__).resolve().parents[3] / "docs" / "parts.md").read_text("utf-8")
+PAGE = (Path(__file__).resolve().parents[3] / "docs" / "reference" / "modules.md").read_text(
+    "utf-8"
+)
 EXAMPLES = re.findall(r"^```model\n(.*?)^```$", PAGE, re.M | re.S)
 
 

@@ -1,4 +1,4 @@
-"""The examples of docs/language.md and docs/histories.md are files that the tool accepts.
+"""The examples on the reference pages of the language and of histories are valid files.
 
 The `model` blocks of a chapter, in order, are one file; a block with `file=NAME` is a file of its
 own beside it. A chapter with checks is run, and its verdicts are as it expects.
@@ -17,8 +17,8 @@ import modelcheck
 from modelcheck.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGE = ROOT / "docs" / "language.md"
-HISTORIES = ROOT / "docs" / "histories.md"
+PAGE = ROOT / "docs" / "reference" / "language.md"
+HISTORIES = ROOT / "docs" / "reference" / "histories.md"
 
 
 @frozen

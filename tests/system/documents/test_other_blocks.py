@@ -27,23 +27,25 @@ def output(*words: object) -> str:
 
 def test_the_axes_are_those_of_the_shipped_matrix() -> None:
     shipped = (ROOT / "protocols/streams/exactly_once_matrix.model").read_text("utf-8")
-    assert set(block("matrix.md", "model").splitlines()) <= set(shipped.splitlines())
+    assert set(block("how-to/matrix.md", "model").splitlines()) <= set(shipped.splitlines())
 
 
 def test_the_proof_goes_through(tmp_path: Path) -> None:
     protocol = (ROOT / "tests/unit/solver/tokens.model").read_text("utf-8").partition("lemma ")[0]
-    (path := tmp_path / "tokens.model").write_text(protocol + block("prove.md", "model"), "utf-8")
+    (path := tmp_path / "tokens.model").write_text(
+        protocol + block("how-to/prove.md", "model"), "utf-8"
+    )
     assert re.match(r"proved +Fencing for any Node, MAX", output("prove", path))
 
 
 def test_the_json_has_these_keys(tmp_path: Path) -> None:
     real = json.loads(output("check", tmp_path / "missing.model", "--format", "json"))
-    shown = json.loads(block("json.md", "json"))
+    shown = json.loads(block("reference/json.md", "json"))
     assert list(shown.items()) == list((real | {"diagnostics": []}).items())
 
 
 def test_the_configuration_lets_pytest_find_the_models(pytester: pytest.Pytester) -> None:
-    pytester.makepyprojecttoml(block("pytest.md", "toml"))
+    pytester.makepyprojecttoml(block("how-to/pytest.md", "toml"))
     shutil.copy(ROOT / "protocols/fencing/fenced_leader.model", pytester.mkdir("protocols"))
     pytester.mkdir("tests")
     collected = pytester.runpytest("--collect-only", "-q")
@@ -58,11 +60,11 @@ def test_a_replay_that_differs_reads_so(tmp_path: Path, monkeypatch: pytest.Monk
     (tmp_path / name).write_text(changed, "utf-8")
     monkeypatch.chdir(tmp_path)
     record = ROOT / "counterexamples/fencing/tas_epoch/reads_unfenced.json"
-    assert output("replay", record).strip() == block("counterexamples.md", "").strip()
+    assert output("replay", record).strip() == block("how-to/counterexamples.md", "").strip()
 
 
 def test_the_map_of_the_source_names_what_is_there() -> None:
     outer = ROOT
-    for indent, name in re.findall(r"^( *)(\S+)", block("reading.md", ""), re.M):
+    for indent, name in re.findall(r"^( *)(\S+)", block("explanation/reading.md", ""), re.M):
         path = outer / name if indent else (outer := ROOT / "modelcheck" / name)
         assert path.exists()

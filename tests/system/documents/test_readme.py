@@ -23,7 +23,7 @@ from attrs import frozen
 from tests.command import run_interleaved
 
 ROOT = Path(__file__).resolve().parents[3]
-DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
+DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
 
 ELSEWHERE = ("python3 -m venv ", "bash .ci/run")
 """Installing is tested in `packaging/`; the tests do not run the tests."""

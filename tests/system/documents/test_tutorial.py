@@ -21,7 +21,7 @@ from .test_readme import BLOCK, ROOT, same
 
 pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
 
-PAGE = ROOT / "docs" / "tutorial.md"
+PAGE = ROOT / "docs" / "tutorial" / "tutorial.md"
 FILE = Path("payment.model")
 COMMAND = re.compile(
     r"^(?P<call>\$ (?:.* && )?modelcheck (?P<words>.*)\n)(?P<output>(?:(?!\$ ).*\n)*)"
@@ -70,7 +70,7 @@ def test_a_reader_who_follows_the_tutorial_sees_what_it_shows(
     monkeypatch.chdir(tmp_path)
     made = {PAGE: BLOCK.sub(partial(follow, FILE), PAGE.read_text("utf-8"))}
     for name in (FILE, Path("charged_twice.svg")):
-        made[PAGE.with_suffix("") / name] = name.read_text("utf-8")
+        made[PAGE.parent / name] = name.read_text("utf-8")
     for path, text in made.items():
         if accept:
             path.write_text(text, "utf-8")

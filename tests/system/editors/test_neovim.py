@@ -1,4 +1,4 @@
-"""A real editor: Neovim, set up as docs/editors.md says. Its recorded session needs no Neovim."""
+"""A real editor: Neovim, set up as documented. Its recorded session needs no Neovim."""
 
 from __future__ import annotations
 
@@ -43,7 +43,9 @@ def has_neovim() -> bool:
 def test_a_session_in_neovim(tmp_path: Path, accept: bool) -> None:
     if not has_neovim():
         pytest.skip("needs Neovim 0.11")
-    (setup,) = re.findall(r"```lua\n(.*?)```", (ROOT / "docs/editors.md").read_text("utf-8"), re.S)
+    (setup,) = re.findall(
+        r"```lua\n(.*?)```", (ROOT / "docs/how-to/editors.md").read_text("utf-8"), re.S
+    )
     (tmp_path / "init.lua").write_text(setup.replace("/path/to/modelcheck", str(ROOT)))
     (tmp_path / "leader.model").write_text(LEADER, "utf-8")
     program = tmp_path / "modelcheck"

@@ -179,7 +179,7 @@ def test_the_sdist_holds_everything_that_a_clone_needs(sdist: Path) -> None:
         "README.md",
         "CHANGELOG.md",
         "LICENSE",
-        "docs/language.md",
+        "docs/reference/language.md",
         "tests/conftest.py",
         "modelcheck/parse/grammar.lark",
         ".ci/run",

@@ -37,7 +37,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_a_page_of_docs_that_is_not_in_the_navigation_fails_the_build() -> None:
     config = mkdocs_config.load_config(str(CONFIG))
     assert config.strict and config.validation.nav.omitted_files == logging.WARNING
-    assert not config.not_in_nav.match_file("docs/new.md")
+    assert not config.not_in_nav.match_file("docs/how-to/new.md")
     assert config.not_in_nav.match_file("protocols/commit/two_phase.model.md")
 
 
@@ -66,7 +66,7 @@ def test_the_reference_has_every_option_and_diagnostic(site: Path) -> None:
 
 
 def test_every_model_is_coloured(site: Path) -> None:
-    text = (site / "docs" / "language.html").read_text("utf-8")
+    text = (site / "docs" / "reference" / "language.html").read_text("utf-8")
     assert "```" not in text
     assert '<span class="k">action</span> <span class="nf">' in text
 
@@ -76,6 +76,6 @@ def test_the_search_works_from_disk(site: Path, tab) -> None:  # noqa: F811
     tab.on("request", lambda request: asked.append(request.url))
     tab.goto((site / "index.html").as_uri())
     tab.locator("[name=query]").press_sequentially("symmetry")
-    tab.locator(".md-search-result__link[href*='docs/symmetry.html']").first.click()
+    tab.locator(".md-search-result__link[href*='docs/explanation/symmetry.html']").first.click()
     tab.wait_for_url(re.compile("symmetry.html"))
     assert asked and all(url.startswith(("file:", "data:")) for url in asked)

@@ -1,6 +1,6 @@
 """Every example in a docstring of the Python interface runs as shown.
 
-The sessions of `docs/api.md` are run with those of the other documents.
+The sessions of `docs/reference/api.md` are run with those of the other documents.
 """
 
 from __future__ import annotations

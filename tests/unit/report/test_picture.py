@@ -160,7 +160,7 @@ def test_every_key_of_the_json_is_documented():
     (check,) = json.loads(trace(*FENCED, "--format", "json")[1])["files"][0]["checks"]
     (picture,) = (each["picture"] for each in check["properties"] if each["name"] == "NoLostUpdate")
     assert picture["zombies"] == [{"lane": "n1", "since": 4, "until": 8}]
-    page = (ROOT / "docs/json.md").read_text("utf-8").partition("## The picture")[2]
+    page = (ROOT / "docs/reference/json.md").read_text("utf-8").partition("## The picture")[2]
     classes = (c for c in vars(data).values() if getattr(c, "__module__", "") == data.__name__)
     assert [f.name for c in classes for f in attrs.fields(c) if f"`{f.name}`" not in page] == []
 

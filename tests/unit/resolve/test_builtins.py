@@ -22,7 +22,7 @@ def test_a_page_of_explain_lists_them_all(id: str) -> None:
 
 
 def test_the_language_page_has_a_row_for_each() -> None:
-    text = (Path(__file__).parents[3] / "docs" / "language.md").read_text("utf-8")
+    text = (Path(__file__).parents[3] / "docs" / "reference" / "language.md").read_text("utf-8")
     first_cells = " ".join(re.findall(r"^\| (.*?) \|", text, re.MULTILINE))
     assert BUILTINS.keys() - set(re.findall(r"`(\w+)[(`]", first_cells)) == set()
 

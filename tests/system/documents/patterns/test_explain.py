@@ -51,13 +51,13 @@ def test_no_word_of_a_topic_is_taken_by_another_or_by_a_diagnostic() -> None:
 
 def test_the_models_in_the_terminal_are_those_of_the_page() -> None:
     names = {each.heading: each.name for each in TOPICS}
-    for chapter in chapters((ROOT / "docs" / "patterns.md",)):
+    for chapter in chapters((ROOT / "docs" / "how-to" / "patterns.md",)):
         shown = explain(names[chapter.title])
         assert "\n".join(re.findall(r"^```model\n(.*?)^```", shown, re.M | re.S)) == chapter.text
 
 
 def test_every_pattern_fits_the_terminal_and_has_no_raw_link() -> None:
-    for shown in (explain(each.name) for each in TOPICS if each.page == "patterns.md"):
+    for shown in (explain(each.name) for each in TOPICS if each.page == "how-to/patterns.md"):
         assert "](" not in shown
         assert max(map(len, shown.splitlines())) <= 100
 
@@ -72,7 +72,8 @@ def test_a_section_is_set_for_a_terminal() -> None:
     )
     assert section(Topic("this", "This", ""), page, 30) == (
         "# This\n\n"
-        "See all of that\n(docs/grow.md), `a b c` and it\n(`modelcheck explain bounds`).\n\n"
+        "See all of that\n(docs/how-to/grow.md), `a b c`\nand it\n"
+        "(`modelcheck explain bounds`).\n\n"
         "```model\n## A doc comment.\n\n[a](b)\n```\n\n"
         "1. One that is too long for a\n   line.\n2. Two.\n\n"
         "a        b\n-        -\n`x | y`  z"
@@ -95,7 +96,7 @@ def test_an_id_is_explained_and_a_slip_gets_near_names() -> None:
 
 def test_whatever_names_a_page_names_one_that_exists() -> None:
     files = [*(ROOT / "modelcheck").rglob("*.py"), *(ROOT / "modelcheck").rglob("*.md")]
-    text = "".join(each.read_text("utf-8") for each in [*files, *(ROOT / "docs").glob("*.md")])
+    text = "".join(each.read_text("utf-8") for each in [*files, *(ROOT / "docs").rglob("*.md")])
     named = set(re.findall(r"`modelcheck explain ([a-z-]+)`", text))
     assert named and [each for each in named - set(explanations.ids()) if not find(each)] == []
 

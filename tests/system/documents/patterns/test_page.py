@@ -1,4 +1,4 @@
-"""The patterns of docs/patterns.md do what its text says, and its tables are in the language."""
+"""The examples on the page of patterns do what its text says, and its tables are valid code."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from modelcheck.report.topics import TOPICS
 from modelcheck.source import Source
 from tests.system.documents.test_language_page import ROOT, chapters, checked, read_page
 
-PAGE = ROOT / "docs" / "patterns.md"
+PAGE = ROOT / "docs" / "how-to" / "patterns.md"
 TEXT = PAGE.read_text("utf-8")
 NAMES = {each.heading: each.name for each in TOPICS if each.page == PAGE.name}
 PATTERNS = {NAMES[each.title]: each for each in chapters((PAGE,))}

@@ -45,7 +45,7 @@ def test_the_weights_are_those_that_the_recorded_searches_give() -> None:
 
 @pytest.mark.slow
 def test_the_page_tells_the_scores_that_were_measured() -> None:
-    page = (benchmark.DATA.parent.parent / "docs" / "engine.md").read_text("utf-8")
+    page = (benchmark.DATA.parent.parent / "docs" / "explanation" / "engine.md").read_text("utf-8")
     for name, share in benchmark.scores(benchmark.searches()):
         assert f"| {name} | {share:.0%} |" in page
 

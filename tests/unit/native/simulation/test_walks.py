@@ -34,7 +34,7 @@ def mix(z: int) -> int:
 
 
 def numbers(seed: int, run: int) -> Iterator[int]:
-    """The random numbers of a run, as docs/simulate.md says."""
+    """The random numbers of a run, as docs/how-to/simulate.md says."""
     s = mix(mix(seed + GAMMA & MASK) + (run + 1) * GAMMA & MASK)
     while True:
         s = s + GAMMA & MASK

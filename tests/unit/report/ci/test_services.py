@@ -1,4 +1,4 @@
-"""The action, the hooks and the files of docs/ci.md, run as far as can be without the services.
+"""The action, the hooks and the documented CI files, run as far as possible without the services.
 
 Only `--full` installs; otherwise this environment stands in for the new one.
 """
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.skipif(os.name == "nt", reason="the files are for bash"
 full = pytest.mark.full
 installing = pytest.mark.parametrize("installs", [False, pytest.param(True, marks=full)])
 
-PAGE = [ROOT / "docs" / "ci.md"]
+PAGE = [ROOT / "docs" / "how-to" / "ci.md"]
 WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (text for _, _, text in blocks("yaml", PAGE))
 ((_, _, JENKINS),) = blocks("groovy", PAGE)
 
