@@ -53,13 +53,13 @@ def test_a_computed_bound_is_written_as_the_file_has_it(keys: str) -> None:
         "Node, N",
     )
     is_found(text)
-    assert f" in {keys}: " in (line(text).results or "")
+    assert f" in {keys}: " in (line(text).lemma_text or "")
 
 
 def test_the_name_is_none_that_the_file_has() -> None:
     more = "lemma Found\n  s.ticked or not s.ticked\nreachable Suggested\n  s.ticked"
     text = alarm("s.armed", more=more)
-    assert line(text).results == "lemma Found2\n  not s.armed"
+    assert line(text).lemma_text == "lemma Found2\n  not s.armed"
     met = line(text.replace("by pdr", "by induction")).counterexample
     assert met is not None and met.suggestion is not None
     assert met.suggestion.text == "lemma Suggested2\n  not s.armed"
@@ -130,7 +130,7 @@ template Lamp(Owner: type)
     lamp.smokes := lamp.light == Broken
 use Lamp(Owner = bool) as desk
 """
-    found = line(alarm("desk.smokes", more=part)).results or ""
+    found = line(alarm("desk.smokes", more=part)).lemma_text or ""
     assert "desk.light != Broken" in found
     assert found.startswith("lemma Found  # needs names of a part or of another file: `Broken`\n")
 

@@ -16,7 +16,7 @@ from tests.system.documents.test_language_page import ROOT, chapters, checked, r
 
 PAGE = ROOT / "docs" / "how-to" / "patterns.md"
 TEXT = PAGE.read_text("utf-8")
-NAMES = {each.heading: each.name for each in TOPICS if each.page == PAGE.name}
+NAMES = {each.heading: each.name for each in TOPICS if each.page == "how-to/patterns.md"}
 PATTERNS = {NAMES[each.title]: each for each in chapters((PAGE,))}
 
 
