@@ -6,9 +6,12 @@ The text is docs/tour.toml, from which the tour's pages in docs/generated/ are w
 from __future__ import annotations
 
 import shlex
+import sys
 import tomllib
 from collections.abc import Callable, Sequence
 from typing import Any
+
+import click
 
 from modelcheck import shipped
 from modelcheck.commands.interruption import interruption
@@ -18,10 +21,10 @@ from modelcheck.text import wrap_prose
 
 
 @frozen
-class Station:
-    """One step of the guided tour: a claim, and the commands that demonstrate it.
+class Section:
+    """One section of the guided tour: a claim, and the commands that demonstrate it.
 
-    number     the chapter and step, such as `6.2`
+    number     the chapter and section, such as `6.2`
     first_try  the design that most people would try first
     run        the command that shows the result of that design, without `modelcheck`
     story      an explanation of that command's output
@@ -41,14 +44,14 @@ class Station:
 
 @frozen
 class Chapter:
-    """One chapter of the guided tour, with its steps.
+    """One chapter of the guided tour, with its sections.
 
     part  the heading of the part of the tour that this chapter begins, or ""
     """
 
     number: str
     title: str
-    stations: tuple[Station, ...]
+    sections: tuple[Section, ...]
     part: str = ""
 
 
@@ -56,7 +59,7 @@ class Chapter:
 class Tour:
     """The chapters of the guided tour in one language.
 
-    phrases  the fixed texts that are printed around the steps
+    phrases  the fixed texts that are printed around the sections
     """
 
     phrases: dict[str, str]
@@ -68,9 +71,9 @@ class Tour:
         source = _in(language, tomllib.loads(shipped.document("tour.toml").read_text("utf-8")))
         chapters = []
         for number, chapter in enumerate(source["chapter"], start=1):
-            stations = enumerate(chapter.pop("station"), start=1)
-            here = tuple(Station(f"{number}.{n}", **each) for n, each in stations)
-            chapters.append(Chapter(str(number), stations=here, **chapter))
+            sections = enumerate(chapter.pop("section"), start=1)
+            here = tuple(Section(f"{number}.{n}", **each) for n, each in sections)
+            chapters.append(Chapter(str(number), sections=here, **chapter))
         return cls(source["phrases"], tuple(chapters))
 
     def contents(self) -> str:
@@ -81,12 +84,14 @@ class Tour:
             lines.append(f"{each.number:>4}  {each.title}")
         return "\n".join([*lines, "", *wrap_prose(self.phrases["begin"], terminal_width())])
 
-    def stations(self, number: str) -> list[Station]:
-        """Return the steps of a chapter (`6`), or the single step with this number (`6.2`)."""
-        return [s for c in self.chapters for s in c.stations if number in (c.number, s.number)]
+    def sections(self, number: str) -> list[Section]:
+        """Return the sections of a chapter (`6`), or the one section with this number (`6.2`)."""
+        return [s for c in self.chapters for s in c.sections if number in (c.number, s.number)]
 
-    def visit(self, stations: Sequence[Station], run: Callable[[list[str]], int]) -> int:
-        """Print the tour's steps and run their commands; return the most severe exit code.
+    def visit(self, sections: Sequence[Section], run: Callable[[list[str]], int]) -> int:
+        """Print the tour's sections and run their commands; return the most severe exit code.
+
+        On a terminal, the tour waits for a key between two sections, and the user may quit there.
 
         run  carries out a command, given as words, and returns its exit code
         """
@@ -96,7 +101,9 @@ class Tour:
             for each in paragraphs:
                 printer.show("\n".join([*wrap_prose(each, terminal_width()), ""]))
 
-        for each in stations:
+        for position, each in enumerate(sections):
+            if position > 0 and not self._user_continues(each):
+                break
             interruption.leave()
             say(f"== {each.number} {each.title}", each.claim)
             say(f"{self.phrases['first_try']} {each.first_try}")
@@ -106,6 +113,22 @@ class Tour:
             say(each.story, f"{self.phrases['change']} {each.change}")
             printer.show(f"    modelcheck {each.then}\n")
         return worst(codes)
+
+    def _user_continues(self, following: Section) -> bool:
+        """Wait for Enter (true) or q (false). Without a terminal, return true at once."""
+        if not (sys.stdin.isatty() and sys.stdout.isatty()):
+            return True
+        prompt = self.phrases["pause"].format(number=following.number)
+        Printer("never").show("\n".join([*wrap_prose(prompt, terminal_width()), ""]))
+        while True:
+            try:
+                keys = click.getchar()  # several characters, if they arrive together
+            except EOFError:  # Ctrl-D
+                return False
+            if not keys or "q" in keys.lower():  # no keys: the terminal was closed
+                return False
+            if "\r" in keys or "\n" in keys:
+                return True
 
 
 def _in(language: str, source: Any) -> Any:

@@ -1,4 +1,4 @@
-"""Every station of the tour runs, and both pages are what its commands give."""
+"""Every section of the tour runs, and both pages are what its commands give."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from click.testing import CliRunner
 from rich.cells import cell_len
 
 from modelcheck.cli import program
-from modelcheck.commands.tour import Station, Tour
+from modelcheck.commands.tour import Section, Tour
 from modelcheck.text import wrap_prose
 
 from .mechanisms import PROTOCOLS, ROOT
@@ -21,21 +21,21 @@ from .tour import DOCS, PICTURES, documents, output, picture, table
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
 ENGLISH, CHINESE = (
-    [each for chapter in Tour.read(language).chapters for each in chapter.stations]
+    [each for chapter in Tour.read(language).chapters for each in chapter.sections]
     for language in ("en", "zh")
 )
 HAN = re.compile(r"[\u4e00-\u9fff]")
 
 
 @pytest.mark.always_in("full")
-@pytest.mark.parametrize("station", ENGLISH, ids=lambda station: station.number)
-def test_a_station_shows_a_run_and_its_change_comes_out_as_expected(station: Station) -> None:
-    if station.run.startswith("matrix "):
-        assert "](../counterexamples/" in table(station.run)
+@pytest.mark.parametrize("section", ENGLISH, ids=lambda section: section.number)
+def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Section) -> None:
+    if section.run.startswith("matrix "):
+        assert "](../counterexamples/" in table(section.run)
     else:
-        assert picture(station.run)[1].startswith(shlex.split(station.run)[3])
-    assert station.then != station.run
-    output(station.then)
+        assert picture(section.run)[1].startswith(shlex.split(section.run)[3])
+    assert section.then != section.run
+    output(section.then)
 
 
 @pytest.mark.always_in("full")
@@ -54,26 +54,26 @@ def test_all_prose_is_in_both_languages() -> None:
             assert key in ("number", "run", "then") or HAN.search(getattr(chinese, key))
 
 
-def test_a_chapter_shows_its_stations_with_their_traces_in_any_folder(
+def test_a_chapter_shows_its_sections_with_their_traces_in_any_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
     shown = output("tour 2")
-    stations = Tour.read("en").stations("2")
+    sections = Tour.read("en").sections("2")
     assert re.findall(r"^== (\S+)", shown, re.MULTILINE) == ["2.1", "2.2"]
-    assert shown.count("\n 0  init ") == len(stations)
-    for each in stations:
+    assert shown.count("\n 0  init ") == len(sections)
+    for each in sections:
         assert f"$ modelcheck {each.run}\n" in shown and f"  modelcheck {each.then}\n" in shown
 
 
-def test_a_station_in_chinese_fits_the_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_section_in_chinese_fits_the_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "50")
     shown = output("tour 1.2 --language zh")
     assert shown.startswith(f"== 1.2 {CHINESE[1].title}\n") and "\n== " not in shown
     assert all(cell_len(line) <= 50 for line in shown.splitlines() if HAN.search(line))
 
 
-def test_a_station_that_an_edit_has_changed_ends_with_1(
+def test_a_section_that_an_edit_has_changed_ends_with_1(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     name = "eomp/id_dedup.model"

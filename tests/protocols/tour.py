@@ -15,7 +15,7 @@ from pathlib import Path
 from click.testing import CliRunner
 
 from modelcheck.cli import program
-from modelcheck.commands.tour import Station, Tour
+from modelcheck.commands.tour import Section, Tour
 
 from .mechanisms import ROOT, load, outcome, said
 
@@ -33,9 +33,9 @@ def output(command: str, *more: str) -> str:
     return result.output
 
 
-def picture_name(station: Station) -> str:
-    """After file, check and property, so that a new station renames no other picture."""
-    _, file, check, name, *_ = shlex.split(station.run)
+def picture_name(section: Section) -> str:
+    """After file, check and property, so that a new section renames no other picture."""
+    _, file, check, name, *_ = shlex.split(section.run)
     return f"{PICTURES.name}/{Path(file).name}.{check}.{name}.svg"
 
 
@@ -64,23 +64,23 @@ def table(command: str) -> str:
     return VERDICT.sub(linked, "\n".join(rows))
 
 
-def _station(station: Station, phrases: dict[str, str]) -> list[str]:
-    verb, file, *_ = shlex.split(station.run)
+def _section(section: Section, phrases: dict[str, str]) -> list[str]:
+    verb, file, *_ = shlex.split(section.run)
     if verb == "matrix":
-        shown = table(station.run)
+        shown = table(section.run)
     else:
-        shown = f"![{picture(station.run)[1]}]({picture_name(station)})"
+        shown = f"![{picture(section.run)[1]}]({picture_name(section)})"
     source = f"[{file}](../../protocols/{file}.model)"
-    answer = said(outcome(*shlex.split(station.then)[1:3]))
+    answer = said(outcome(*shlex.split(section.then)[1:3]))
     return [
-        f"#### {station.number} {station.title}",
-        f"**{station.claim}**",
-        f"<i>{phrases['first_try']}</i> {station.first_try} ({source})",
-        f"```sh\nmodelcheck {station.run}\n```",
+        f"#### {section.number} {section.title}",
+        f"**{section.claim}**",
+        f"<i>{phrases['first_try']}</i> {section.first_try} ({source})",
+        f"```sh\nmodelcheck {section.run}\n```",
         shown,
-        station.story,
-        f"<i>{phrases['change']}</i> {station.change}",
-        f"<details><summary><code>modelcheck {station.then}</code></summary>{answer}</details>",
+        section.story,
+        f"<i>{phrases['change']}</i> {section.change}",
+        f"<details><summary><code>modelcheck {section.then}</code></summary>{answer}</details>",
     ]
 
 
@@ -97,14 +97,14 @@ def page(tour: Tour) -> str:
     for chapter in tour.chapters:
         parts += [f"## {chapter.part}"] if chapter.part else []
         parts.append(f"### {headings[chapter.number]}")
-        parts += [line for each in chapter.stations for line in _station(each, phrases)]
+        parts += [line for each in chapter.sections for line in _section(each, phrases)]
     return "\n\n".join(parts) + "\n"
 
 
 def documents() -> dict[str, str]:
     """By their names below docs/generated/: both pages and all pictures."""
-    stations = [each for chapter in Tour.read("en").chapters for each in chapter.stations]
-    drawn = {picture_name(s): picture(s.run)[0] for s in stations if s.run.startswith("trace ")}
+    sections = [each for chapter in Tour.read("en").chapters for each in chapter.sections]
+    drawn = {picture_name(s): picture(s.run)[0] for s in sections if s.run.startswith("trace ")}
     return drawn | {name: page(Tour.read(language)) for language, name in PAGES.items()}
 
 
