@@ -1,14 +1,14 @@
 """The `modelcheck` command line: its commands, their options, and these exit codes:
 
-    0    every verdict as the file expects, and decided
-    1    a verdict differs from what the file expects
-    2    the specification or the call is wrong
-    3    not decided: a limit was hit
-    70   a bug of ours
+    0    every check passed: its verdict is the one that the file expects
+    1    a check failed
+    2    a file or the command line is invalid
+    3    a check is undecided, because a limit was reached
+    70   a bug in modelcheck
     130  interrupted
     143  terminated
 
-Of several results the first of 70, 2, 1, 3 that occurs wins.
+If several apply, the order of precedence is 70, 2, 1, 3.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from modelcheck.commands.help import HELP_WIDTH
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.options import Output, Seconds, reports, selection, shared
 from modelcheck.commands.program import Program
@@ -87,7 +88,8 @@ def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:
 
 
 @click.group(
-    cls=Program, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100}
+    cls=Program,
+    context_settings={"help_option_names": ["-h", "--help"], "max_content_width": HELP_WIDTH},
 )
 @click.option(
     "--version", is_flag=True, is_eager=True, expose_value=False, callback=_version,
@@ -96,7 +98,8 @@ def _version(context: click.Context, _: click.Parameter, wanted: bool) -> None:
 def program() -> None:
     """Check protocols and show shortest counterexamples.
 
-    `modelcheck FILE` is short for `modelcheck check FILE`.
+    `modelcheck FILE` is short for `modelcheck check FILE`. Run `modelcheck COMMAND --help` for the
+    options of a command.
     """
 
 
@@ -133,55 +136,55 @@ def _only(checks: Iterable[str]) -> str:
 )  # fmt: skip
 @click.option(
     "--vacuity", type=click.Choice(["error", "warn", "off"]),
-    help="How to report vacuous (trivially true) properties and actions that are never enabled, "
-    "in the checks that run (default: warn, if all checks of the file run without overrides).",
+    help="How to report properties that are vacuous (trivially true) and actions that are never "
+    "enabled.  [default: warn, if all checks of the file run with their own settings]",
 )  # fmt: skip
 @click.option(
     "--explain-fairness", is_flag=True,
-    help="Show which `fair` marks each liveness property needs, if it holds. Drops one mark at a "
-    "time and checks the property again.",
+    help="For each liveness property that holds, show which fairness assumptions it needs.",
 )  # fmt: skip
 @click.option(
-    "--cross-check", is_flag=True,
+    "--cross-check", is_flag=True, hidden=True,
     help="Compare each search with a few steps of bounded model checking and with the file's "
     "proofs. A disagreement is a bug in modelcheck: it saves a reproducer in a directory and "
     "exits with 70.",
 )  # fmt: skip
 @click.option(
     "--grow", type=Seconds(min=0), metavar="SECONDS",
-    help="After each check that holds, search larger instances for so long: more members, higher "
-    "bounds, more faults. Shows the smallest that fails.",
+    help="After each check that holds, spend up to SECONDS on larger instances (more members, "
+    "higher bounds, more faults), and show the smallest one that fails.",
 )  # fmt: skip
 @click.option(
     "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
-    help="Keep verdicts in DIR, and search again only what has changed.",
+    help="Cache verdicts in DIR, and skip the checks that have not changed.",
 )  # fmt: skip
-@click.option("--watch", is_flag=True, help="Check again after each save, and show what changed.")
+@click.option("--watch", is_flag=True, help="Run the checks again whenever a file is saved.")
 @reports
-@shared(but="--format")
+@shared(but=("--format",))
 @selection("check")
 def check(
     options: Options, out: Console, selected: Selection, emit: str | None, watch: bool
 ) -> None:
     """Run all checks in the files, or only the named ones.
 
-    A FILE is a path (`.model` may be left out), a directory with all its *.model
-    files (but for hidden ones and those in virtual environments), or the name of a
-    shipped file: fencing/fenced_leader.
+    FILE is a path (`.model` is optional), a directory, or the name of a shipped protocol such as
+    fencing/fenced_leader. A directory stands for all *.model files below it, except hidden ones
+    and those in virtual environments.
 
-    Exit code: 0 if all verdicts are as expected, 1 if not, 2 if a file or the command
-    line is invalid, 3 if a limit left something undecided.
+    A check passes if its verdict is the one that the file expects. The exit code is 0 if all
+    checks pass, 1 if one fails, 2 if a file or the command line is invalid, and 3 if a limit left
+    a check undecided.
     """
     from modelcheck.commands.check import Checking
     from modelcheck.commands.loader import Loader
 
     if (emit or watch) and out.wants_cases:
-        raise click.UsageError("`--emit` and `--watch` write no reports")
+        raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
     if watch:
         from modelcheck.commands.watch import watch_files
 
         if emit or out.format != "text":
-            raise click.UsageError("`--watch` shows text: leave out `--emit` and `--format`")
+            raise click.UsageError("`--watch` cannot be combined with `--emit` or `--format`")
         watch_files(options, out, selected)
         return
     files = Loader(out).to_check(selected)
@@ -201,37 +204,40 @@ def check(
 @click.argument("file")
 @click.argument("check", required=False)
 @click.argument("properties", nargs=-1, metavar="[PROPERTY]...")
-@click.option("--full", is_flag=True, help="Show whole states instead of what has changed.")
+@click.option("--full", is_flag=True, help="Show the whole state at each step, not only changes.")
 @click.option(
     "--only", multiple=True, metavar="NAME",
-    help="Show only this column or variable: n1, Node, n1.role, service.holder. May be repeated.",
+    help="Show only this process, sort or variable, such as n1, Node or n1.role. May be repeated.",
 )  # fmt: skip
 @click.option(
-    "--show", "shown", multiple=True, metavar="TERM",
-    help="Add a column with the value of a term at every step. May be repeated.",
+    "--show", "shown", multiple=True, metavar="EXPRESSION",
+    help="Add a column with the value of an expression at every step. May be repeated.",
 )  # fmt: skip
-@click.option("--svg", type=_OUT, metavar="OUT", help="Write the trace as a picture.")
-@click.option("--html", type=_OUT, metavar="OUT", help="Write a single-file interactive page.")
+@click.option("--svg", type=_OUT, metavar="OUT", help="Write the trace to OUT as a picture.")
+@click.option("--html", type=_OUT, metavar="OUT", help="Write the trace to OUT as a web page.")
 @click.option(
     "--theme", type=click.Choice(["auto", "light", "dark"]), default="auto", show_default=True,
-    help="Colours of the --svg picture; auto follows the viewer's colour scheme.",
+    help="Colours of the --svg picture. `auto` follows the viewer's colour scheme.",
 )  # fmt: skip
 @click.option(
     "--format", "format_", type=click.Choice(["text", "mermaid", "json"]), default="text",
     show_default=True, help="Output format.",
 )  # fmt: skip
-@shared(but="--format")
+@shared(but=("--format", "--stats"))
 def trace(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
-    """Show a check's counterexample, expected or not.
+    """Show a check's counterexample step by step.
 
-    CHECK may be left out if the file has only one. Without PROPERTY, shows the first violation,
-    or else the first reachability witness. With PROPERTY, the search stops at its first violation.
-    A PROPERTY may also be deadlock, range, capacity, undefined or two-writes.
+    CHECK is optional if the file has only one check. Without PROPERTY, the command shows the first
+    violation, even an expected one, or else the first trace that reaches a `reachable` property.
+    With PROPERTY, the search stops when it finds that property's trace.
+
+    PROPERTY may also be `deadlock` or a runtime error: `range`, `capacity`, `undefined` or
+    `two-writes`.
     """
     from modelcheck.commands.trace import Tracing
 
     properties = how.pop("properties")
-    for each in _single(out, file, "a trace is of one file"):
+    for each in _single(out, file, "`trace` takes a single file"):
         Tracing(options, out, **how).trace(each, check or _only(each), properties)
 
 
@@ -239,23 +245,25 @@ def trace(options: Options, out: Console, file: str, check: str | None, **how: A
 @click.argument("file", required=False)
 @click.argument("check", required=False)
 @click.argument("name", required=False, metavar="[PROPERTY]")
-@click.option("--at", type=click.IntRange(min=0), metavar="STEP", help="Open at this step.")
+@click.option(
+    "--at", type=click.IntRange(min=0), metavar="STEP", help="Open the trace at this step."
+)
 @click.option(
     "--port", type=click.IntRange(0, 65535), default=0, metavar="N",
-    help="Listen on this port of 127.0.0.1 (default: any free port).",
+    help="Listen on this port of 127.0.0.1.  [default: any free port]",
 )  # fmt: skip
-@click.option("--open/--no-open", "opens", default=True, help="Whether to open the browser.")
-@shared("-D", "--without", "--faults", "--seconds", "--memory", "-j", "--trace", "--color")
-def browse(options: Options, out: Console, **where: Any) -> None:
+@click.option("--no-open", is_flag=True, help="Print the address, but do not open a browser.")
+@shared("-D", "--without", "--faults", "--seconds", "--memory", "-j", "--trace-order", "--color")
+def browse(options: Options, out: Console, no_open: bool, **where: Any) -> None:
     """Explore runs in the browser, step by step.
 
-    Take any enabled step, see what disables the others, change sizes and faults, run checks. The
-    page reloads when you save FILE. Without FILE it lists the shipped protocols. A search stops
-    after 30 seconds unless you set --seconds.
+    On the page you can take any enabled step, see why the other actions are disabled, change sizes
+    and faults, and run checks. The page reloads when you save FILE. Without FILE, it lists the
+    shipped protocols. A search stops after 30 seconds unless you set --seconds.
     """
     from modelcheck.commands.browse import Browsing
 
-    Browsing(options, out).browse(**where)
+    Browsing(options, out).browse(opens=not no_open, **where)
 
 
 # --- record, replay --------------------------------------------------------------------
@@ -270,15 +278,19 @@ def browse(options: Options, out: Console, **where: Any) -> None:
     metavar="DIR",
     help="Output directory.",
 )
-@click.option("--no-new-pages", is_flag=True, help="Write JSON, and update existing pages only.")
+@click.option(
+    "--no-new-pages",
+    is_flag=True,
+    help="Write the JSON traces, but only update pictures and pages that already exist.",
+)
 @shared("-j", "--seconds", "--memory", "--color")
 @selection("check")
 def record(options: Options, out: Console, selected: Selection, **how: Any) -> None:
-    """Record counterexamples and witnesses, to replay and to read.
+    """Save counterexamples as files, to replay or to read.
 
-    Each check that is expected to fail, and does, gets a trace in JSON, a picture and a page,
-    under the name of its file. So does the first check that holds, with a trace to each of its
-    `reachable` properties. DIR/README.md lists them all.
+    For each check that finds the violation it expects, the command writes a JSON trace, a picture
+    and a Markdown page into a directory named after the file. For the first check that holds, it
+    saves a trace to each `reachable` property. DIR/README.md lists all traces.
     """
     from modelcheck.commands.loader import Loader
     from modelcheck.commands.record import Recording
@@ -298,10 +310,10 @@ def record(options: Options, out: Console, selected: Selection, **how: Any) -> N
 def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     """Replay recorded counterexamples as regression tests.
 
-    A TRACE is a JSON file that `record` has written, or a directory of them. If the current
-    protocol no longer allows a trace, the report names the step and what has changed.
+    TRACE is a JSON file that `record` has written, or a directory of such files. If the protocol no
+    longer allows a trace, the report names the step and explains what has changed.
 
-    Exit code: 0 if all traces replay and still show what was recorded, 1 if not.
+    The exit code is 0 if every trace can be replayed with the recorded result, and 1 otherwise.
     """
     from modelcheck.commands.replay import Replay
 
@@ -317,31 +329,29 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 @program.command()
 @click.argument("file")
 @click.argument("check", required=False)
-@click.option(
-    "--traces/--no-traces", default=True, show_default=True,
-    help="Whether to show the trace of each violated cell below the table.",
-)  # fmt: skip
+@click.option("--no-traces", is_flag=True, help="Show only the table, without counterexamples.")
 @click.option(
     "--format", "format_", type=click.Choice(["text", "markdown", "json"]), default="text",
     show_default=True, help="Output format.",
 )  # fmt: skip
-@click.option("--html", type=_OUT, metavar="OUT", help="Write a page with each cell's trace.")
+@click.option("--html", type=_OUT, metavar="OUT", help="Write the table to OUT as a web page.")
 @shared(
     "-D", "--without", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color"
 )
 def matrix(
-    options: Options, out: Console, file: str, check: str | None, traces: bool, html: Path | None
+    options: Options, out: Console, file: str, check: str | None, no_traces: bool, html: Path | None
 ) -> None:
-    """Tabulate verdicts for every combination of axis values.
+    """Compare design variants in a table of verdicts.
 
-    An axis is a parameter declared with `axis`. Other settings come from CHECK, or from the first
-    check of the file. Where the file has a check for a combination, its expectations apply.
-    The file's other checks are run too, unless an option changes their settings.
+    The command checks every combination of values of the parameters that are declared with `axis`.
+    All other settings come from CHECK, or from the first check of the file. If the file has a check
+    for a combination, the expectations of that check apply. The file's other checks are run too,
+    unless an option changes their settings.
     """
     from modelcheck.commands.matrix import MatrixSearch
 
-    for each in _single(out, file, "a matrix is of one file"):
-        MatrixSearch(options, out, traces and not html, html).span(each, check)
+    for each in _single(out, file, "`matrix` takes a single file"):
+        MatrixSearch(options, out, not (no_traces or html), html).span(each, check)
 
 
 # --- simulate --------------------------------------------------------------------------
@@ -354,7 +364,7 @@ def matrix(
     "--runs",
     type=click.IntRange(min=1, max=1 << 48),
     metavar="N",
-    help="Number of runs.  [default: 1000; with --seconds as many as there is time for]",
+    help="Number of runs.  [default: 1000, or with --seconds as many as time allows]",
 )
 @click.option(
     "--seed",
@@ -375,19 +385,20 @@ def matrix(
 @click.option(
     "--keep-going",
     is_flag=True,
-    help="Do all runs, even after finding every expected result or an unexpected one.",
+    help="Do all runs, even after the outcome of the check is known.",
 )
 @shared("-D", "--without", "--faults", "--seconds", "-j", "--format", "--color")
 def simulate(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
-    """Simulate random runs of a check too large to search.
+    """Try random runs of a model that is too large to search.
 
-    CHECK may be left out if the file has only one. Simulation stops once it finds everything
-    the check lists, or an unexpected result. Each violation comes with a shortened trace.
-    Finding no violation proves nothing: the exit code is then 3.
+    CHECK is optional if the file has only one check. The simulation stops when it has found every
+    result that the check expects, or an unexpected one. Each violation is shown with a shortened
+    trace. Random runs cannot show that a property holds, so the exit code is 3 if they find no
+    violation.
     """
     from modelcheck.commands.simulate import simulate
 
-    for each in _single(out, file, "a simulation is of one file"):
+    for each in _single(out, file, "`simulate` takes a single file"):
         simulate(options, out, each, check or _only(each), **how)
 
 
@@ -403,12 +414,12 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
     "--at",
     type=click.IntRange(min=0),
     metavar="STEP",
-    help="Ask about the state after this step of a trace, 0 being the initial state.  "
-    "[default: the initial state, or with --trace the trace's last]",
+    help="Use the state after this step of the trace. Step 0 is the initial state.  "
+    "[default: the last step with --trace, otherwise 0]",
 )
 @click.option(
     "--trace", metavar="PROPERTY",
-    help="Property whose trace to use (default: first violation).",
+    help="Use the trace of this property.  [default: the first violation]",
 )  # fmt: skip
 @shared(
     "-D",
@@ -425,14 +436,17 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
 def why_not(options: Options, out: Console, file: str, check: str, **query: Any) -> None:
     """Explain why an action is disabled.
 
-    Also finds the nearest state that enables it. An ARGUMENT is a value as traces show it, or `_`
-    for any (default: all choices). Uses the initial state unless you give --at or --trace.
+    The command shows which guard is false, and finds the nearest state in which the action is
+    enabled. It looks at the initial state unless you give --at or --trace.
+
+    ARGUMENT is a value for a parameter of the action, written as in a trace, or `_` for any value.
+    Without arguments, all values are tried.
     """
     from modelcheck.commands.why_not import WhyNot
     from modelcheck.diagnose.why_not import WhyNotQuery
 
     out.answer["why_not"] = None
-    for each in _single(out, file, "the question is about one file"):
+    for each in _single(out, file, "`why-not` takes a single file"):
         WhyNot(options, out).ask(each, check, WhyNotQuery(**query))
 
 
@@ -444,7 +458,7 @@ def why_not(options: Options, out: Console, file: str, check: str, **query: Any)
     "--query-seconds",
     type=Seconds(min=0, min_open=True),
     metavar="T",
-    help="Give up a query after T seconds.  [default: 20]",
+    help="Stop each solver query after T seconds.  [default: 20]",
 )
 @click.option(
     "--seed",
@@ -456,34 +470,34 @@ def why_not(options: Options, out: Console, file: str, check: str, **query: Any)
     "--certificate",
     type=click.Path(file_okay=False, path_type=Path),
     metavar="DIR",
-    help="Write every query into DIR, in SMT-LIB, for another solver to check.",
+    help="Write every query to DIR in SMT-LIB format, so that another solver can check it.",
 )
 @click.option(
     "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
-    help="Instead of proofs, run bounded model checking on CHECKs, to depth K.",
+    help="Run bounded model checking to depth K on the checks, instead of running the proofs.",
 )  # fmt: skip
 @reports
 @shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
 @selection("proof")
 def prove(options: Options, out: Console, selected: Selection, **how: Any) -> None:
-    """Run all proofs in the files, or only the named ones.
+    """Prove properties for every size of the model.
 
-    A proof holds for every size of the sorts and every value of the parameters that it leaves
-    open; -D fixes one to a single value. With --bounded the words after the files are names of
-    checks, and -D and --faults change them.
+    The command runs all proofs in the files, or only the named ones. A proof covers every size of
+    the sorts and every value of the parameters that it does not set. Use -D to set one of them.
+    With --bounded, the names after the files select checks, and -D and --faults apply to those.
 
-    Exit code: 0 if everything is proved, 1 if something is violated or not inductive, 2 if a
-    file or the command line is invalid, 3 if the solver has no answer, the time is up, or a bounded
-    search finds no violation.
+    The exit code is 0 if everything is proved, 1 if a property is violated or not inductive, and 2
+    if a file or the command line is invalid. It is 3 if the solver gives no answer, a time limit is
+    reached, or bounded model checking finds no violation.
     """
     from modelcheck.commands.prove import Proving
 
     bound = how.pop("bound")
     how["seconds"] = how.pop("query_seconds")
     if bound is None and options.faults is not None:
-        raise click.UsageError("`--faults` is for checks: a proof has the budgets of the file")
+        raise click.UsageError("`--faults` needs `--bounded`: a proof uses the file's budgets")
     if bound is not None and how["certificate"] is not None:
-        raise click.UsageError("`--certificate` is for proofs")
+        raise click.UsageError("`--certificate` cannot be combined with `--bounded`")
     proving = Proving(options, out, {k: v for k, v in how.items() if v is not None})
     if bound is None:
         proving.prove(selected)
@@ -499,11 +513,11 @@ def prove(options: Options, out: Console, selected: Selection, **how: Any) -> No
 @click.argument("file", required=False)
 @shared("--color")
 def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
-    """Write a first specification to start from, and check it.
+    """Write an example model to start from, and check it.
 
     STARTER is lock, lease (a leader with a lease), queue (a queue and its consumers), commit
-    (two-phase commit) or log (a replicated log). Without it, asks which. FILE is STARTER.model
-    unless you name another. An existing file is never replaced.
+    (two-phase commit) or log (a replicated log). Without STARTER, the command asks you to choose.
+    FILE defaults to STARTER.model. An existing file is never overwritten.
     """
     from modelcheck.commands.new import new
 
@@ -519,8 +533,9 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
 def tour(chapter: str | None, language: str) -> int:
     """Take a guided tour through the shipped protocols.
 
-    Without CHAPTER, lists the chapters. With a chapter (6) or one of its stations (6.2), states
-    each claim, shows the run that bears it out, and suggests one thing to change.
+    Without CHAPTER, the command lists the chapters. CHAPTER is the number of a chapter (6) or of
+    one section (6.2). Each section makes a claim, shows a trace that demonstrates it, and suggests
+    a change to try. On a terminal, the tour pauses after each section.
     """
     from modelcheck.commands.tour import Tour
 
@@ -528,10 +543,10 @@ def tour(chapter: str | None, language: str) -> int:
     if chapter is None:
         Printer("never").show(guide.contents())
         return 0
-    if not (stations := guide.stations(chapter)):
-        raise click.UsageError(f"no chapter or station `{chapter}`; `modelcheck tour` lists them")
+    if not (sections := guide.sections(chapter)):
+        raise click.UsageError(f"no chapter or section `{chapter}`; `modelcheck tour` lists them")
     return guide.visit(
-        stations, lambda words: program.main(words, "modelcheck", standalone_mode=False)
+        sections, lambda words: program.main(words, "modelcheck", standalone_mode=False)
     )
 
 
@@ -540,9 +555,10 @@ def tour(chapter: str | None, language: str) -> int:
 
 @program.command()
 def lsp() -> int:
-    """Run the language server, for an editor.
+    """Run the language server for an editor.
 
-    The editor starts it, and talks to it on the standard streams. It needs the extra `lsp`.
+    The editor starts this command and communicates with it over standard input and output. It
+    requires modelcheck to be installed with the `lsp` extra.
     """
     import modelcheck
     from modelcheck.commands.lsp import serve
@@ -559,12 +575,12 @@ def lsp() -> int:
     "--check",
     "only_check",
     is_flag=True,
-    help="Change nothing; exit with 1 if a file would be changed.",
+    help="Do not write the files. Exit with 1 if a file would change.",
 )
 def format_(files: tuple[str, ...], only_check: bool) -> int:
     """Format files in place.
 
-    `-` reads the standard input and writes to the standard output.
+    If FILE is `-`, the command reads standard input and writes to standard output.
     """
     from modelcheck.commands.format import format_files
 
@@ -595,7 +611,7 @@ def explain(words: tuple[str, ...], list_: bool) -> int:
 def list_(files: tuple[str, ...]) -> int:
     """List checks, their expectations, and proofs.
 
-    Without FILE, lists the shipped files under the names that `check` and `trace` accept.
+    Without FILE, the command lists the shipped files by the names that `check` and `trace` accept.
     """
     from modelcheck.commands.list import list_files
 

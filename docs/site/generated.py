@@ -61,17 +61,17 @@ def _commands() -> str:
     top = click.Context(program, info_name="modelcheck")
     commands = sorted((name, each) for name, each in program.commands.items() if not each.hidden)
     rows = [(f"[`{name}`](#{name})", each.get_short_help_str(100)) for name, each in commands]
-    parts = ["# Commands", "`modelcheck COMMAND --help` says the same."]
+    parts = ["# Commands", "`modelcheck COMMAND --help` prints the same text."]
+    parts.append("The [debugging options](../docs/reference/debugging.md) have their own page.")
     parts.append(_table(("command", ""), *rows))
     for name, command in commands:
         context = click.Context(command, top, name)
         usage = " ".join([context.command_path, *command.collect_usage_pieces(context)])
         parts += [f"## {name}", f"```text\n{usage}\n```"]
         parts += [_text(each) for each in (command.help or "").split("\n\n")]
-        options = [each for each in command.params if isinstance(each, click.Option)]
-        records = filter(None, (each.get_help_record(context) for each in options))
-        if rows := [(f"`{words}`", _text(said)) for words, said in records]:
-            parts.append(_table(("option", ""), *rows))
+        for title, options in command.option_groups(context).items():
+            rows = [(f"`{flags}`", _text(description)) for flags, description in options]
+            parts.append(_table((title, ""), *rows))
     return "\n\n".join(parts)
 
 

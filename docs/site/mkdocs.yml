@@ -38,6 +38,7 @@ nav:
       - Histories: docs/reference/histories.md
       - Reports: docs/reference/reports.md
       - Commands: reference/commands.md
+      - Debugging options: docs/reference/debugging.md
       - Diagnostics: reference/diagnostics.md
       - JSON: docs/reference/json.md
       - Python API: docs/reference/api.md

@@ -38,13 +38,10 @@ from modelcheck.text import visible
 if TYPE_CHECKING:
     from modelcheck.report.ci.cases import Case
 
-_DOCUMENTS = ("json", "junit", "sarif")
-"""The formats that take the place of the log."""
-
 
 @define
 class Console:
-    """The output and exit code of one command. JSON, JUnit and SARIF are printed by `close`.
+    """The output and exit code of one command. JSON and CI reports are written by `close`.
 
     seconds   the value of `--seconds`
     reports   the report files that `close` writes, by format
@@ -76,7 +73,7 @@ class Console:
     @property
     def wants_cases(self) -> bool:
         """True if a CI report was requested, so that test cases must be recorded."""
-        return bool(self.reports) or self.format in ("junit", "sarif", "github")
+        return bool(self.reports) or self.format == "github"
 
     @property
     def code(self) -> int:
@@ -109,7 +106,7 @@ class Console:
             with self.guarded(f"writing {path}"):
                 text = written(format, completed(self._cases.values(), self.code))
                 write_file(path, f"{text}\n", "a" if format == "summary" else "w")
-        if self.format not in ("text", "json") and (
+        if self.format == "github" and (
             text := written(self.format, completed(self._cases.values(), self.code))
         ):
             self.printer.show(text)
@@ -132,10 +129,10 @@ class Console:
             self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
-        """Print a text, unless the output format is a document such as JSON."""
+        """Print a text, unless the output format is JSON."""
         if self.format == "github":  # a quoted line or a file's name must be no workflow command
             text = re.sub(r"(?m)^\s*:(?=:\w)|##(?=\[)", r"\g<0> ", text)
-        if self.format not in _DOCUMENTS:
+        if not self.as_json:
             self.printer.show(f"\n{text}" if self._apart else text)
         self._apart, self._has_printed = blank_after, True
 

@@ -27,10 +27,10 @@ def _settings(
 ) -> tuple[tuple[str, str], ...]:
     pairs = []
     for value in values:
-        name, equals, term = value.partition("=")
-        if not equals or not name.strip() or not term.strip():
+        name, equals, expression = value.partition("=")
+        if not equals or not name.strip() or not expression.strip():
             raise click.BadParameter(f"{value!r} is not of the form NAME=value")
-        pairs.append((name.strip(), term.strip()))
+        pairs.append((name.strip(), expression.strip()))
     return tuple(pairs)
 
 
@@ -79,19 +79,22 @@ class Bytes(click.ParamType):  # type: ignore[type-arg]
 _SHARED = (
     click.option(
         "-D", "settings", multiple=True, metavar="NAME=VALUE", callback=_settings,
-        help="Override a parameter or the size of a sort. The file's expectations still apply.",
+        help="Set a parameter or the size of a sort, as in `-D Node=3`. May be repeated. "
+        "The file's expectations still apply.",
     ),
     click.option(
         "--without", multiple=True, metavar="RULE",
-        help="Leave out a named rule. May be repeated. The file's expectations still apply.",
+        help="Remove a named rule from the model. May be repeated. "
+        "The file's expectations still apply.",
     ),
     click.option(
         "--faults", metavar="BUDGETS",
-        help="Override the check's fault budgets: `crash=2,suspect=any`, `only crash=1`, `none`.",
+        help="Set how often each fault may happen, as in `crash=2,suspect=any`, `only crash=1` "
+        "or `none`.",
     ),
     click.option(
         "--states", type=click.IntRange(min=1), metavar="N",
-        help="Stop after N states, at the end of that search level.",
+        help="Stop once N states are found, after finishing the current depth.",
     ),
     click.option(
         "--depth", type=click.IntRange(min=0), metavar="N",
@@ -99,60 +102,58 @@ _SHARED = (
     ),
     click.option(
         "--seconds", type=Seconds(min=0), metavar="T",
-        help="Stop each check or proof after T seconds, and report what is known.",
+        help="Stop each check or proof after T seconds, and report partial results.",
     ),
     click.option(
         "--total-seconds", type=Seconds(min=0), metavar="T",
-        help="Stop the whole command after T seconds, and report what is known.",
+        help="Stop the whole command after T seconds, and report partial results.",
     ),
     click.option(
         "--memory", type=Bytes(), metavar="SIZE",
-        help="Memory limit for states and their hash table: 500M, 8G "
-        "(default: 80% of free memory).",
+        help="Limit the memory for stored states, as in 500M or 8G.  "
+        "[default: 80% of free memory]",
     ),
     click.option(
         "-j", "threads", type=click.IntRange(min=1, max=256), metavar="N",
-        help="Search with N threads (default: one per processor). "
-        "The results do not depend on it.",
+        help="Use N threads. The results do not depend on N.  [default: one per processor]",
     ),
     click.option(
         "--checkpoint", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
-        help="Write each finished level of a search to DIR. After a crash or a limit, the same "
-        "command goes on from there.",
+        help="Save the progress of each search in DIR. After a crash or a limit, run the same "
+        "command again to resume.",
     ),
     click.option(
-        "--cluster", metavar="auto|HOST:PORT",
-        help="Hand a search over to this Ray cluster when it becomes large. "
-        "Liveness still needs room for all states on this machine.",
+        "--cluster", metavar="ADDRESS",
+        help="Move a search to a Ray cluster when it becomes large. ADDRESS is HOST:PORT or "
+        "`auto`. To check liveness, all states must still fit in this machine's memory.",
     ),
     click.option(
         "--hand-over", type=click.IntRange(min=1), metavar="N", hidden=True,
-        help="With --cluster: hand over when a level has N states (default: a million), or when "
-        "memory is short.",
+        help="With --cluster, move the search when a level has N states or memory runs low.  "
+        "[default: one million]",
     ),
     click.option(
         "--keep-going", is_flag=True,
-        help="Search every state, even when all the check's expectations are decided.",
+        help="Search all states, even after every expectation of the check is decided.",
     ),
     click.option(
         "--engine", type=click.Choice(["native", "reference"]), default="native",
-        show_default=True,
+        hidden=True,
         help="Search engine: native compiles the model to machine code; reference is the slow "
         "reference implementation.",
     ),
     click.option(
-        "--symmetry", type=click.Choice(["on", "off"]), default="on", show_default=True,
-        help="Store one state for all that differ by a renaming of members. "
-        "Verdicts, counts and traces do not depend on it.",
+        "--symmetry", type=click.Choice(["on", "off"]), default="on", hidden=True,
+        help="Whether to use symmetry reduction. Verdicts, counts and traces do not depend on it.",
     ),
     click.option(
-        "--trace", "trace_order", type=click.Choice(["calm", "least"]), default="calm",
-        hidden=True,
-        help="Which shortest trace to show: calm has the fewest process switches and faults; "
-        "least is the first in file order.",
+        "--trace-order", type=click.Choice(["fewest-switches", "file"]),
+        default="fewest-switches", hidden=True,
+        help="Which shortest trace to show: the one with the fewest context switches and faults, "
+        "or the first in file order.",
     ),
     click.option(
-        "--stats", is_flag=True, help="Print search statistics: time, memory, bits per state."
+        "--stats", is_flag=True, help="Print search statistics, such as time and memory."
     ),
     click.option(
         "--format", "format_", type=click.Choice(["text", "json"]), default="text",
@@ -166,21 +167,24 @@ _SHARED = (
 
 
 _REPORTS = {
-    "junit": "Also write the results as JUnit XML.",
-    "sarif": "Also write the problems as SARIF, for code scanning.",
-    "markdown": "Also write a summary with pictures that fits into a comment on a pull request.",
+    "junit": "Write the results to OUT as JUnit XML.",
+    "sarif": "Write failures and diagnostics to OUT as SARIF, for code scanning.",
+    "markdown": "Write a summary with diagrams to OUT, to post as a pull request comment.",
 }
 
 
 def reports(command: Command) -> Command:
-    """Add the CI report options and `--format` to a command that has the shared options."""
+    """Add the CI report options and `--format` to a command that has the shared options.
+
+    `--format` selects what goes to the standard output. Each report file has its own option.
+    """
     file = Output(dir_okay=False, path_type=Path)
     for name, help in reversed(_REPORTS.items()):
         click.option(f"--{name}", type=file, metavar="OUT", help=help)(command)
     return click.option(
-        "--format", "format_", type=click.Choice(["text", "json", "junit", "sarif", "github"]),
+        "--format", "format_", type=click.Choice(["text", "json", "github"]),
         default="text", show_default=True,
-        help="Output format. github is text with annotations and a summary for GitHub Actions.",
+        help="Output format. `github` adds annotations and a job summary for GitHub Actions.",
     )(command)  # fmt: skip
 
 
@@ -207,7 +211,8 @@ def selection(kind: str) -> Callable[[Command], Command]:
 
         click.option(
             "--paths-only", is_flag=True,
-            help=f"Read every argument as a path on disk, never as a {kind} or a shipped file.",
+            help=f"Treat every argument as a path, never as the name of a {kind} or of a "
+            "shipped file.",
         )(run)  # fmt: skip
         click.option(
             "--name", "names", multiple=True, metavar=kind.upper(),
@@ -249,24 +254,24 @@ def _take_search_options(given: dict[str, Any]) -> SearchOptions:
         raise click.UsageError("`--hand-over` needs `--cluster`")
     # These need a conversion or a default. Any other option goes into the field of its name.
     given["limits"] = Limits(**take_fields(Limits, given))
-    given["least"] = given.pop("trace_order", None) == "least"
+    given["least"] = given.pop("trace_order", None) == "file"
     given["symmetry"] = given.get("symmetry") != "off"
     given["threads"] = given.get("threads") or processors()
     given["hand_over"] = given.get("hand_over") or HAND_OVER
     options = SearchOptions(**take_fields(SearchOptions, given))
     native_only = {
-        "--trace least": options.least,
+        "--trace-order file": options.least,
         "--checkpoint": options.checkpoint,
         "--cluster": options.cluster,
     }
     for name, value in native_only.items():
         if value and options.engine != "native":
-            raise click.UsageError(f"`{name}` is for the native engine")
+            raise click.UsageError(f"`{name}` requires the native engine")
     return options
 
 
-def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
-    """Give a command the shared options of these names, or all but one.
+def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Command]:
+    """Give a command the shared options of these names, or all except those in `but`.
 
     `--seconds` brings `--total-seconds`. The command is called with `Options` and a `Console`
     first. An option of its own goes into `SearchOptions` or `Options` if one of them has a field
@@ -301,7 +306,7 @@ def shared(*names: str, but: str = "") -> Callable[[Command], Command]:
             return out.code
 
         for option in reversed(_SHARED):
-            if _name(option) in names if names else _name(option) != but:
+            if _name(option) in names if names else _name(option) not in but:
                 option(run)
         return run
 

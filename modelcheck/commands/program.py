@@ -6,14 +6,16 @@ import os
 
 import click
 
+from modelcheck.commands.help import GroupedCommand
 from modelcheck.commands.terminal import INVALID_INPUT, complain
 
 _START = """\
-modelcheck explores every state a protocol can reach, and shows the shortest way it goes wrong.
+modelcheck explores every state that a protocol can reach, and shows the
+shortest sequence of steps that makes it fail.
 
-  modelcheck new lease                   write a first specification, lease.model
+  modelcheck new lease                   write an example model, lease.model
   modelcheck check lease.model           run its checks
-  modelcheck trace lease.model unfenced  see how it fails when one rule is left out
+  modelcheck trace lease.model unfenced  show a counterexample step by step
 
 `modelcheck --help` lists all commands."""
 
@@ -21,11 +23,14 @@ _SECTIONS = {
     "Start here": ("new", "check", "trace", "tour"),
     "Understand a result": ("browse", "why-not", "explain"),
     "Go further": ("simulate", "prove", "matrix"),
+    "Keep counterexamples as tests": ("record", "replay"),
 }
 
 
 class Program(click.Group):
     """The click group of all commands, which treats `modelcheck FILE` as `check FILE`."""
+
+    command_class = GroupedCommand
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments; if there are none, print an introduction and exit with 2."""

@@ -91,8 +91,8 @@ class Options:
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """Return the shell command that shows a property's trace again with these options."""
-        least = ["--trace", "least"] if self.search.least else []
-        return command_line(["modelcheck", verb, path, check, name, *self.words, *least])
+        order = ["--trace-order", "file"] if self.search.least else []
+        return command_line(["modelcheck", verb, path, check, name, *self.words, *order])
 
 
 def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:

@@ -266,7 +266,7 @@ def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
     assert resumed.return_value == 0 and "going on from the checkpoint" in resumed.stderr
     refused = run(folder=files(tmp_path)[0] / "below a file")
     assert refused.return_value == 2 and "error[no-checkpoint]" in refused.stdout
-    assert "is for the native engine" in str(run("--engine", "reference").exception)
+    assert "requires the native engine" in str(run("--engine", "reference").exception)
 
 
 @pytest.mark.slow

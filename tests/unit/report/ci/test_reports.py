@@ -166,12 +166,8 @@ def test_a_report_that_cannot_be_written_is_refused_before_the_search(capsys):
     assert cli._run(["check", "a.model", "--junit", "r", "--watch"]) == 2
 
 
-def test_a_format_prints_its_report_and_a_file_leaves_the_log_alone(capsys):
+def test_a_report_file_leaves_the_log_alone(capsys):
     made = reports(WRONG)
-    cli._run(["check", "a.model", "--format", "sarif"])
-    assert capsys.readouterr().out == Path("r.sarif").read_text()
-    cli._run(["check", "a.model", "--format", "junit"])
-    assert ElementTree.fromstring(capsys.readouterr().out).get("failures") == "1"
     cli._run(["check", "a.model"])
     assert capsys.readouterr().out == re.sub(r"(?m)^::.*\n", "", made.log)
 
