@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 from attrs import field
 
-from modelcheck.interpreter.choices import acceptance, domain_values
+from modelcheck.interpreter.choices import Selector, acceptance, selected_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.failure import Failure
@@ -108,8 +108,13 @@ class Attempt:
         return isinstance(self.answer, NotTaken | ChangesNothing | ChangesOnlyGhosts | Changes)
 
 
-def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Attempt]:
-    """Try an action in a state, yielding one attempt per choice of arguments, and at least one."""
+def attempts(
+    semantics: Semantics, action: Action, state: State, select: Selector | None = None
+) -> Iterator[Attempt]:
+    """Try an action in a state, yielding one attempt per choice of arguments, and at least one.
+
+    select  restricts the arguments that are tried
+    """
     if action.at_most is not None:
         assert action.counter is not None
         used = state[action.counter]
@@ -118,15 +123,15 @@ def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Att
             yield Attempt((), 0, BudgetSpent(action.at_most))
             return
     results: dict[tuple[Value, ...], tuple[State | None, Failure | None]] = {}
-    for attempt in _choose(semantics, action, Frame(state, {}), 0):
+    for attempt in _choose(semantics, action, Frame(state, {}), 0, select):
         if not isinstance(attempt.answer, Changes):
             yield attempt
             continue
         if not results:  # computed lazily, because it takes every step from the state
             results = {
                 each.arguments: (each.after, each.failure)
-                for each in semantics.successors(state)
-                if each.action.name == action.name and each.enabled
+                for each in semantics.steps_of(action.name, state, select)
+                if each.enabled
             }
         after, failure = results[attempt.arguments]
         answer: Answer = attempt.answer
@@ -139,7 +144,9 @@ def attempts(semantics: Semantics, action: Action, state: State) -> Iterator[Att
         yield Attempt(attempt.arguments, attempt.passed, answer)
 
 
-def _choose(semantics: Semantics, action: Action, frame: Frame, depth: int) -> Iterator[Attempt]:
+def _choose(
+    semantics: Semantics, action: Action, frame: Frame, depth: int, select: Selector | None
+) -> Iterator[Attempt]:
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
     if depth == len(action.binders):
         yield _guards(semantics, action, frame, arguments)
@@ -149,7 +156,7 @@ def _choose(semantics: Semantics, action: Action, frame: Frame, depth: int) -> I
     accept = acceptance(binder, of)
     offered = accepted = False
     try:
-        for value in domain_values(binder.domain, of)(frame):
+        for value in selected_values(binder, of)(frame, select):
             offered = True
             frame.names[binder.name] = value
             try:
@@ -160,7 +167,7 @@ def _choose(semantics: Semantics, action: Action, frame: Frame, depth: int) -> I
                 continue
             if fits:
                 accepted = True
-                yield from _choose(semantics, action, frame, depth + 1)
+                yield from _choose(semantics, action, frame, depth + 1, select)
     except Failed as failed:
         yield Attempt(arguments, depth, NoValue(failed.failure))
         return

@@ -33,6 +33,11 @@ from modelcheck.model.values import Value, make_set, show
 
 Choices: TypeAlias = Callable[[Frame], Iterator[None]]
 Quantified: TypeAlias = Collect | Forall | Exists | Count | Sum | The
+Selector: TypeAlias = Callable[[Binder, Iterable[Value]], Iterable[Value]]
+"""Picks the values of an action's parameter that are worth trying, from those of its domain.
+
+The domain of an interval is passed as a `range`, so a selector need not enumerate it.
+"""
 
 _FEW_VALUES = 32
 
@@ -53,6 +58,24 @@ def domain_values(domain: Domain, of: Of, *, occurrences: bool = False) -> Evalu
         # One poll is enough for a few values. A slice, since `len` fails for a very long range.
         is_short = isinstance(found, tuple | range) and not found[_FEW_VALUES : _FEW_VALUES + 1]
         return found if is_short else polling(found)
+
+    return values
+
+
+def selected_values(binder: Binder, of: Of) -> Callable[[Frame, Selector | None], Iterable[Value]]:
+    """Build a function that gives the values of a binder's domain that a selector picks.
+
+    Without a selector it gives all values. Like `domain_values`, it can raise OutOfTime.
+    """
+    everything = domain_values(binder.domain, of)
+    unpolled = _domain_values(binder.domain, of, False)
+
+    def values(frame: Frame, select: Selector | None) -> Iterable[Value]:
+        if select is None:
+            found: Iterable[Value] = everything(frame)
+            return found
+        found = select(binder, unpolled(frame))
+        return found if isinstance(found, tuple) and len(found) < 2 else polling(found)
 
     return values
 

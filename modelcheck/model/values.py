@@ -24,7 +24,9 @@ linearizable, the number of their history (see `histories/numbering.py`).
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import lru_cache
 from itertools import combinations, combinations_with_replacement, product
 from math import comb
@@ -264,6 +266,31 @@ def _first_misfit(
     return None
 
 
+_MEMBER_NAMES: ContextVar[Mapping[str, Sequence[str]] | None] = ContextVar("names", default=None)
+
+
+@contextmanager
+def naming_members(names: Mapping[str, Sequence[str]]) -> Iterator[None]:
+    """Open a block in which `show` uses a real system's names for the members of sorts.
+
+    names  for the name of a sort, the names of its first members
+    """
+    outer = _MEMBER_NAMES.set(names)
+    try:
+        yield
+    finally:
+        _MEMBER_NAMES.reset(outer)
+
+
+def _member_name(sort: Sort, member: int) -> str:
+    default = f"{sort.stem or sort.name.lower()}{member + 1}"
+    names = (_MEMBER_NAMES.get() or {}).get(sort.name, ())
+    if member < len(names):
+        return names[member]
+    # The system may have given the default name to another member.
+    return f"{default}'" if default in names else default
+
+
 def show(type_: Type, value: Value) -> str:
     """Format a value in the language's syntax: `Write(n1, 1, 2)`, `{n1, n2}`, `none`."""
     match type_:
@@ -273,7 +300,7 @@ def show(type_: Type, value: Value) -> str:
             return str(int(value))  # type: ignore[arg-type]
         case Sort():
             assert isinstance(value, int)
-            return f"{type_.stem or type_.name.lower()}{value + 1}"
+            return _member_name(type_, value)
         case Union(_, forms):
             assert isinstance(value, tuple)
             form = forms[value[0]]  # type: ignore[index]

@@ -21,7 +21,7 @@ from attrs import evolve
 from modelcheck.analysis.collective import is_collective
 from modelcheck.analysis.equations import least_value
 from modelcheck.histories.numbering import BEGIN, tracker_of
-from modelcheck.interpreter.choices import acceptance, domain_values
+from modelcheck.interpreter.choices import Selector, acceptance, domain_values, selected_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.interpreter.next_state import Written, reset, write_all
@@ -68,6 +68,7 @@ class Semantics:
         self.statements = Statements(self.evaluators, self.tracker)
         self._processes: dict[tuple[str, Value | None], Process] = {}
         self._actions = [_Steps(action, self) for action in model.actions]
+        self._by_name = {steps.action.name: steps for steps in self._actions}
         self._initial = [
             self._first_values(variable, first)
             for variable, first in zip(model.variables, model.initial, strict=True)
@@ -188,11 +189,33 @@ class Semantics:
         for steps in self._actions:
             yield from steps.at(state)
 
-    def steps_of(self, action: str, state: State) -> Iterator[Instance]:
-        """Yield the instances of the named action in a state, as `successors` would."""
-        for steps in self._actions:
-            if steps.action.name == action:
-                yield from steps.at(state)
+    def steps_of(
+        self, action: str, state: State, select: Selector | None = None
+    ) -> Iterator[Instance]:
+        """Yield the instances of the named action in a state, as `successors` would.
+
+        select  restricts the arguments that are tried
+        """
+        steps = self._by_name.get(action)
+        return iter(()) if steps is None else steps.at(state, select)
+
+    def argument_choices(
+        self, action: str, state: State, select: Selector | None = None
+    ) -> Iterator[Frame]:
+        """Yield a new frame for each choice of an action's arguments, whatever its guards say.
+
+        A frame binds the parameters and the names of their patterns. Choices that a `where`
+        excludes or that raise a runtime error are left out, and a spent fault has no choices.
+        """
+        return self._by_name[action].choices(state, select)
+
+    def execute(self, action: str, frame: Frame) -> Instance:
+        """Execute an action's updates without evaluating its guards.
+
+        The frame must bind the parameters and the names that the guards bind; KeyError otherwise.
+        """
+        steps = self._by_name[action]
+        return steps.step(frame, tuple([frame.names[name] for name in steps.names]))
 
     def progress_steps(self, state: State) -> Iterator[Instance]:
         """The steps from the state that can be taken and are not stuttering steps."""
@@ -265,7 +288,7 @@ class _Steps:
         of = semantics.evaluators.of
         self.names = [binder.name for binder in action.binders]
         self.header = [
-            (binder.name, domain_values(binder.domain, of), acceptance(binder, of))
+            (binder.name, selected_values(binder, of), acceptance(binder, of))
             for binder in action.binders
         ]
         self.guards = [guard_evaluator(each, semantics.evaluators) for each in action.guards]
@@ -276,12 +299,12 @@ class _Steps:
         keys = {o.name: o.key for o in semantics.model.owners if o.key is not None}
         self.members: Container[Value] = key_positions(keys[self.lane]) if self.lane in keys else ()
 
-    def at(self, state: State) -> Iterator[Instance]:
+    def at(self, state: State, select: Selector | None = None) -> Iterator[Instance]:
         """Yield the action's instances that are enabled in a state, or raise in a guard."""
         if self._is_spent(state):
             return
         frame = Frame(state, {})
-        for bound, failure in self._choose(frame, 0):
+        for bound, failure in self._choose(frame, 0, select):
             if failure is None:
                 try:
                     if self._first_false(frame) is not None:
@@ -290,9 +313,18 @@ class _Steps:
                     failure = failed.failure
             arguments = tuple([frame.names[name] for name in self.names[:bound]])
             if failure is None:
-                yield self._step(frame, arguments)
+                yield self.step(frame, arguments)
             else:
                 yield self._failed(arguments, failure)
+
+    def choices(self, state: State, select: Selector | None) -> Iterator[Frame]:
+        """Yield a new frame for each choice of arguments that raises no runtime error."""
+        if self._is_spent(state):
+            return
+        frame = Frame(state, {})
+        for _, failure in self._choose(frame, 0, select):
+            if failure is None:
+                yield Frame(state, dict(frame.names))
 
     def limits_at(self, state: State) -> Iterator[str]:
         """Yield, for each choice of arguments, the first false guard if that is a `limit`."""
@@ -328,7 +360,9 @@ class _Steps:
                 return position
         return None
 
-    def _choose(self, frame: Frame, depth: int) -> Iterator[tuple[int, Failure | None]]:
+    def _choose(
+        self, frame: Frame, depth: int, select: Selector | None = None
+    ) -> Iterator[tuple[int, Failure | None]]:
         """Bind the parameters from position `depth` on, yielding once per choice.
 
         Each item is the number of bound parameters, and a runtime error or None.
@@ -340,7 +374,7 @@ class _Steps:
             return
         name, domain, accept = self.header[depth]
         try:
-            values = domain(frame)
+            values = domain(frame, select)
         except Failed as failed:
             yield depth, failed.failure
             return
@@ -354,9 +388,9 @@ class _Steps:
             if accepted and depth + 1 == len(self.header):
                 yield depth + 1, None
             elif accepted:
-                yield from self._choose(frame, depth + 1)
+                yield from self._choose(frame, depth + 1, select)
 
-    def _step(self, frame: Frame, arguments: tuple[Value, ...]) -> Instance:
+    def step(self, frame: Frame, arguments: tuple[Value, ...]) -> Instance:
         """Execute the updates of the enabled instance whose arguments are in the frame."""
         written = Written()
         after, failure = None, None

@@ -1,0 +1,467 @@
+"""Converts what a system reports as JSON into patterns: model values with unknown parts.
+
+    7, true, null           a number, a Boolean, `none`
+    "web-3"                 a member of a sort
+    "Leading"               a variant, with any fields
+    {"token": 7}            a record; fields that are left out are unknown
+    {"Leading": {...}}      a variant, and some of its fields
+    [...]                   a set, a bag or a sequence
+    {"key": value}          a map; keys that are left out are unknown
+    "?"                     unknown
+
+A pattern has the layout of a value (see `model/values.py`), and an unknown part equals everything.
+So `pattern == value` tests whether a value matches.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, NamedTuple, TypeAlias
+
+from modelcheck.diagnostics import did_you_mean, listing
+from modelcheck.model import types
+from modelcheck.model.model import Action, Model
+from modelcheck.model.types import Type
+from modelcheck.model.values import State, Value, key_positions, show, values_of
+from modelcheck.model.variables import Variable
+
+Pattern: TypeAlias = Any
+"""A value in which any part may be `UNKNOWN`, `Entries` or `Opaque`."""
+
+
+class BadValue(ValueError):
+    """Reported data does not fit the names or the types of the model.
+
+    help     how to correct it
+    subject  the name or the value that is wrong, as it was reported
+    """
+
+    def __init__(self, message: str, help: str, subject: object = None) -> None:
+        super().__init__(message)
+        self.help = help
+        self.subject = subject
+
+
+class KeyOutOfRange(BadValue):
+    """A number that selects a map entry or a member of a group is outside the key type."""
+
+    def __init__(self, key: types.Range, number: int) -> None:
+        message = f"the key {number} is outside {key.low}..{key.high}"
+        super().__init__(message, "correct the key, or enlarge its type", number)
+        self.key = key
+        self.number = number
+
+
+class _Wildcard:
+    """A part of a pattern that equals every value."""
+
+    __slots__ = ()
+    __hash__ = None  # type: ignore[assignment]
+
+    def __eq__(self, other: object) -> bool:
+        return True
+
+
+UNKNOWN = _Wildcard()
+
+
+class Opaque(_Wildcard):
+    """A number that the system picked, and that stands for some number of the model.
+
+    It matches every number. The caller relates the two, with the help of `opaque_pairs`.
+    """
+
+    __slots__ = ("number", "type_name")
+
+    def __init__(self, type_name: str, number: int) -> None:
+        self.type_name = type_name
+        self.number = number
+
+
+class Entries:
+    """The pattern of a map: a pattern for each known entry, by the position of its key."""
+
+    __slots__ = ("known",)
+    __hash__ = None  # type: ignore[assignment]
+
+    def __init__(self, known: dict[int, Pattern]) -> None:
+        self.known = known
+
+    def __eq__(self, other: Any) -> bool:
+        return all(pattern == other[position] for position, pattern in self.known.items())
+
+
+class Fact(NamedTuple):
+    """The reported value of one variable.
+
+    name  the variable as the system named it: `store.fence`, `web-3.role`
+    slot  the position of the member in an `each` group; None for other variables
+    """
+
+    name: str
+    type: Type
+    position: int
+    slot: int | None
+    pattern: Pattern
+
+    def value(self, state: State) -> Value:
+        """Return the value that the variable has in a state of the model."""
+        value: Any = state[self.position]
+        found: Value = value if self.slot is None else value[self.slot]
+        return found
+
+
+def differing(facts: Iterable[Fact], state: State) -> list[Fact]:
+    """Return the facts that a state contradicts."""
+    return [fact for fact in facts if fact.pattern != fact.value(state)]
+
+
+def opaque_pairs(pattern: Pattern, value: Any) -> Iterator[tuple[Opaque, int]]:
+    """Yield each opaque number of a pattern with the number at its place in a matching value."""
+    if isinstance(pattern, Opaque):
+        yield pattern, value
+    elif isinstance(pattern, tuple):
+        for part, inner in zip(pattern, value, strict=True):
+            yield from opaque_pairs(part, inner)
+    elif isinstance(pattern, Entries):
+        for position, part in pattern.known.items():
+            yield from opaque_pairs(part, value[position])
+
+
+def show_pattern(type_: Type, pattern: Pattern) -> str:
+    """Format a pattern in the notation of the language, with `_` for unknown parts."""
+    if isinstance(pattern, Opaque):
+        return str(pattern.number)
+    if pattern is UNKNOWN:
+        return "_"
+    match type_:
+        case types.Union(_, forms) if forms[pattern[0]].fields:
+            form = forms[pattern[0]]
+            fields = map(show_pattern, (each.type for each in form.fields), pattern[1:])
+            return f"{form.name}({', '.join(fields)})"
+        case types.Option(item) if pattern:
+            return show_pattern(item, pattern[0])
+        case types.Set(element) | types.Bag(element) | types.Seq(element):
+            items = ", ".join(show_pattern(element, each) for each in pattern)
+            return f"[{items}]" if isinstance(type_, types.Seq) else f"{{{items}}}"
+        case types.Map(key, item):
+            keys = values_of(key)
+            known = pattern.known if isinstance(pattern, Entries) else dict(enumerate(pattern))
+            entries = [
+                f"{show(key, keys[n])}: {show_pattern(item, known[n])}" for n in sorted(known)
+            ]
+            rest = ["..."] if len(known) < len(keys) else []
+            return f"{{{', '.join(entries + rest)}}}"
+    return show(type_, pattern)
+
+
+class Names:
+    """Maps names to the members of sorts. This class knows the model's own names: `n1`, `n2`."""
+
+    def member(self, sort: types.Sort, name: str) -> int:
+        """Return the number of the member with this name. Raises BadValue."""
+        names = [show(sort, member) for member in values_of(sort)]
+        if name not in names:
+            message = f"`{name}` is not a member of `{sort.name}`"
+            raise BadValue(message, f"its members are {listing(names)}", name)
+        return names.index(name)
+
+
+class SystemNames(Names):
+    """A real system's names. Members are interchangeable, so they are numbered as they appear.
+
+    members  for the name of each sort, the number of each name
+    """
+
+    def __init__(self) -> None:
+        self.members: dict[str, dict[str, int]] = {}
+
+    def member(self, sort: types.Sort, name: str) -> int:
+        """Return the number of the member with this name; a new name gets the next number."""
+        known = self.members.get(sort.name)
+        if known is None:
+            known = self.members[sort.name] = {}
+        return known.setdefault(name, len(known))
+
+    def by_sort(self) -> dict[str, list[str]]:
+        """Return the names of each sort in order, as `naming_members` takes them."""
+        return {sort: list(known) for sort, known in self.members.items()}
+
+
+_Convert: TypeAlias = Callable[[Any], Pattern]
+
+
+class Patterns:
+    """Converts reported data to patterns for one model. All methods raise BadValue.
+
+    opaque     the names of the number types whose values become `Opaque`
+    on_opaque  is called with each `Opaque` that is created
+    """
+
+    def __init__(
+        self,
+        model: Model,
+        names: Names | None = None,
+        opaque: Iterable[str] = (),
+        on_opaque: Callable[[Opaque], None] = lambda _: None,
+    ) -> None:
+        self._model = model
+        self._names = names or Names()
+        self._opaque = frozenset(opaque)
+        self._on_opaque = on_opaque
+        # Keyed by identity, because equal ranges may belong to differently named types.
+        self._converters: dict[int, tuple[Type, _Convert]] = {}
+        self._places: dict[str, tuple[Variable, int | None, _Convert]] = {}
+
+    def pattern(self, type_: Type, data: object) -> Pattern:
+        """Convert JSON data to a pattern of the given type."""
+        return self._converter(type_)(data)
+
+    def arguments(self, action: Action, data: Mapping[str, object]) -> dict[str, Pattern]:
+        """Convert some of an action's arguments, given by the names of its parameters."""
+        given = {}
+        for binder in action.binders:
+            if binder.name in data:
+                given[binder.name] = self._converter(binder.type)(data[binder.name])
+        if len(given) < len(data):
+            name = next(each for each in data if each not in given)
+            known = [binder.name for binder in action.binders]
+            raise unknown_name(f"`{action.name}` has no parameter `{name}`", name, known)
+        return given
+
+    def facts(self, data: Mapping[str, object]) -> list[Fact]:
+        """Convert the values of variables, named as in a trace: `store.fence`, `n1.role`."""
+        facts = []
+        for name, value in data.items():
+            place = self._places.get(name)
+            if place is None:
+                place = self._places[name] = self._place(name)
+            variable, slot, convert = place
+            facts.append(Fact(name, variable.type, variable.position, slot, convert(value)))
+        return facts
+
+    def _place(self, name: str) -> tuple[Variable, int | None, _Convert]:
+        variables = self._model.visible_variables
+        for variable in variables:
+            if variable.owner.key is None and variable.full_name == name:
+                return variable, None, self._converter(variable.type)
+        member, _, last = str(name).rpartition(".")
+        fitting = [v for v in variables if member and v.name == last and v.owner.key is not None]
+        # `Node web-3.role` names the group, which is needed if two groups have a `role`.
+        fitting = [v for v in fitting if member.startswith(f"{v.owner.name} ")] or fitting
+        if len(fitting) > 1:
+            fitting = [v for v in fitting if self._is_model_member(v, member)] or fitting
+        if not fitting:
+            known = [
+                each.full_name if each.owner.key is None else f"{member or 'MEMBER'}.{each.name}"
+                for each in variables
+            ]
+            raise unknown_name(f"the model has no variable `{name}`", name, known)
+        if len(fitting) > 1:
+            spelled = listing([f"{each.owner.name} {name}" for each in fitting], "or")
+            raise BadValue(f"several groups have a variable `{last}`", f"write {spelled}", name)
+        variable = fitting[0]
+        assert variable.owner.key is not None
+        slot = self._position(variable.owner.key, member.removeprefix(f"{variable.owner.name} "))
+        return variable, slot, self._converter(variable.type)
+
+    def _is_model_member(self, variable: Variable, member: str) -> bool:
+        """Return true if `member` is the model's own name for a member of the variable's group."""
+        key = variable.owner.key
+        if key is None or (isinstance(key, types.Sort) and isinstance(self._names, SystemNames)):
+            return False
+        return any(show(key, each) == member for each in values_of(key))
+
+    def _position(self, key: Type, data: Any) -> int:
+        """Return the position of a map's key or a group's member. JSON has it as a string."""
+        if isinstance(key, types.Sort):
+            if data == "?":
+                raise _mismatch(data, f"the name of a member of `{key.name}`")
+            return int(self.pattern(key, data))
+        if isinstance(key, types.Range):
+            if key.declared is not None and key.declared.name in self._opaque:
+                message = f"the opaque type `{key.declared.name}` is used as a key"
+                raise BadValue(message, "leave this variable out", data)
+            if not re.fullmatch(r"-?[0-9]{1,100}", str(data)):
+                raise _mismatch(data, "an integer")
+            if not key.low <= int(data) <= key.high:
+                raise KeyOutOfRange(key, int(data))
+            return int(data) - key.low
+        if isinstance(data, str):
+            for position, value in enumerate(values_of(key)):
+                if show(key, value) == data and not self._has_system_names(key):
+                    return position
+            if data == "null" or data.startswith("{"):
+                try:
+                    data = json.loads(data)
+                except ValueError:
+                    raise _mismatch(data, "a key written as JSON") from None
+        value = _complete(self.pattern(key, data), data)
+        if isinstance(self._names, SystemNames) and self._has_system_names(key):
+            # The position depends on the size of the sort, which grows with each new name.
+            raise BadValue("a key that contains a member is not supported", "leave it out", data)
+        if value not in key_positions(key):
+            raise _mismatch(data, "one of the keys")
+        return key_positions(key)[value]
+
+    def _has_system_names(self, type_: Type) -> bool:
+        match type_:
+            case types.Sort():
+                return isinstance(self._names, SystemNames)
+            case types.Option(item):
+                return self._has_system_names(item)
+            case types.Union(_, forms):
+                return any(self._has_system_names(f.type) for form in forms for f in form.fields)
+        return False
+
+    def _converter(self, type_: Type) -> _Convert:
+        """Return the function that converts data of a type. It is built once, for speed."""
+        known = self._converters.get(id(type_))
+        if known is None:
+            known = self._converters[id(type_)] = (type_, self._build(type_))
+        return known[1]
+
+    def _build(self, type_: Type) -> _Convert:
+        match type_:
+            case types.Bool():
+                return lambda data: data if type(data) is bool else _unknown(data, "true or false")
+            case types.Range() | types.Int():
+                return self._number(type_)
+            case types.Sort():
+                return self._member(type_)
+            case types.Option(item):
+                inner = self._converter(item)
+                return lambda data: (
+                    () if data is None else UNKNOWN if data == "?" else (inner(data),)
+                )
+            case types.Union():
+                return self._union(type_)
+            case types.Set() | types.Bag() | types.Seq():
+                return self._collection(type_)
+            case types.Map():
+                return self._map(type_)
+        return lambda data: _unknown(data, "no value")
+
+    def _number(self, type_: types.Range | types.Int) -> _Convert:
+        if type_.declared is None or type_.declared.name not in self._opaque:
+            return lambda data: data if type(data) is int else _unknown(data, "an integer")
+        name = type_.declared.name
+
+        def convert(data: Any) -> Pattern:
+            if type(data) is not int:
+                return _unknown(data, "an integer")
+            number = Opaque(name, data)
+            self._on_opaque(number)
+            return number
+
+        return convert
+
+    def _member(self, sort: types.Sort) -> _Convert:
+        def convert(data: Any) -> Pattern:
+            if data != "?" and type(data) in (str, int):
+                return self._names.member(sort, str(data))
+            return _unknown(data, f"the name of a member of `{sort.name}`")
+
+        return convert
+
+    def _union(self, union: types.Union) -> _Convert:
+        variants = {
+            form.name: (index, {each.name: self._converter(each.type) for each in form.fields})
+            for index, form in enumerate(union.forms)
+        }
+
+        def convert(data: Any) -> Pattern:
+            if isinstance(data, str) and data != "?":
+                name, given = data, {}
+            elif not isinstance(data, dict):
+                return _unknown(data, f"a value of `{union.name}`")
+            elif len(variants) == 1 and union.forms[0].name not in data:
+                name, given = union.forms[0].name, data
+            elif len(data) == 1:
+                [(name, given)] = data.items()
+            else:
+                raise _mismatch(data, f"one variant of `{union.name}`")
+            if name not in variants:
+                raise unknown_name(f"`{union.name}` has no variant `{name}`", name, variants)
+            index, fields = variants[name]
+            if not isinstance(given, dict):
+                raise _mismatch(given, f"an object with fields of `{name}`")
+            for field in given:
+                if field not in fields:
+                    raise unknown_name(f"`{name}` has no field `{field}`", field, fields)
+            return (index, *[f(given[n]) if n in given else UNKNOWN for n, f in fields.items()])
+
+        return convert
+
+    def _collection(self, type_: types.Set | types.Bag | types.Seq) -> _Convert:
+        element = self._converter(type_.element)
+        ordered = isinstance(type_, types.Seq)
+
+        def convert(data: Any) -> Pattern:
+            if not isinstance(data, list | tuple) and (
+                ordered or not isinstance(data, set | frozenset)
+            ):
+                return _unknown(data, "an array")
+            items = [element(each) for each in data]
+            if ordered:
+                return tuple(items)
+            # Opaque numbers have the same order as the model's, so they can be sorted too.
+            keyed = [(_complete(item, data), item) for item in items]
+            if isinstance(type_, types.Set):
+                keyed = list(dict(keyed).items())
+            return tuple(item for _, item in sorted(keyed, key=lambda pair: pair[0]))
+
+        return convert
+
+    def _map(self, type_: types.Map) -> _Convert:
+        item = self._converter(type_.value)
+
+        def convert(data: Any) -> Pattern:
+            if not isinstance(data, dict):
+                return _unknown(data, "an object")
+            return Entries({self._position(type_.key, k): item(v) for k, v in data.items()})
+
+        return convert
+
+
+def _complete(pattern: Pattern, data: object) -> Any:
+    """Return the value of a pattern without unknown parts, by which it can be sorted."""
+    if isinstance(pattern, Opaque):
+        return pattern.number
+    if isinstance(pattern, tuple):
+        return tuple(_complete(each, data) for each in pattern)
+    if isinstance(pattern, Entries) and sorted(pattern.known) == list(range(len(pattern.known))):
+        return tuple(_complete(pattern.known[n], data) for n in range(len(pattern.known)))
+    if pattern is UNKNOWN or isinstance(pattern, Entries):
+        raise BadValue(
+            "a key, or an element of a set or bag, has an unknown part",
+            'give all of its fields, or write "?" for the whole collection',
+            data,
+        )
+    return pattern
+
+
+def _unknown(data: object, expected: str) -> Pattern:
+    """Return the pattern for "?". Any other data has the wrong type."""
+    if isinstance(data, str) and data == "?":
+        return UNKNOWN
+    raise _mismatch(data, expected)
+
+
+def _mismatch(data: object, expected: str) -> BadValue:
+    try:
+        text = json.dumps(data, ensure_ascii=False)
+    except (TypeError, ValueError):
+        text = repr(data)
+    if len(text) > 40:
+        text = f"{text[:37]}..."
+    return BadValue(f"expected {expected}, found {text}", 'write "?" if it is unknown', data)
+
+
+def unknown_name(message: str, name: object, known: Iterable[str]) -> BadValue:
+    """Build the error for a name that is not among the known ones, with a suggestion."""
+    names = list(known)
+    others = f"the choices are {listing(names)}" if names else "leave it out"
+    return BadValue(message, did_you_mean(str(name), names) or others, name)

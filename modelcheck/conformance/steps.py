@@ -1,0 +1,162 @@
+"""The steps of one action in one state, for arguments that are given in full or in part."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from modelcheck.conformance.patterns import Pattern
+from modelcheck.diagnose.disabled import Attempt, attempts
+from modelcheck.interpreter.choices import Selector
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.model import Action, Model
+from modelcheck.model.statements import Bind, Choice, Guard, Statement
+from modelcheck.model.terms import And, Binder, Call, Term
+from modelcheck.model.values import State, Value
+from modelcheck.reference.semantics import Semantics
+from modelcheck.report.why_not import reasons
+from modelcheck.text import WIDTH
+
+
+class Move(NamedTuple):
+    """An action with concrete arguments, tried in one state.
+
+    after     the next state; None if a guard is false or the step has a runtime error
+    truths    the value of each of `guard_conjuncts(action)`; None for one that is undefined
+    branches  the same for the conditions of the `if` statements that the step executes
+
+    Only `Stepper.tried` fills in `truths` and `branches`.
+    """
+
+    action: Action
+    arguments: tuple[Value, ...]
+    after: State | None
+    truths: tuple[bool | None, ...] = ()
+    branches: tuple[bool | None, ...] = ()
+
+
+class Stepper:
+    """Takes single steps of a model with the interpreter.
+
+    actions  the model's actions and faults by name
+    """
+
+    def __init__(self, model: Model) -> None:
+        self.model = model
+        self.semantics = Semantics(model)
+        self.actions = {action.name: action for action in model.actions}
+
+    @cached_property
+    def initial(self) -> list[State]:
+        """All initial states, in ascending order."""
+        return [state for state, failure in self.semantics.initial_states() if failure is None]
+
+    def taken(self, name: str, state: State, given: Mapping[str, Pattern]) -> Iterator[Move]:
+        """Yield the steps of an action that can be taken and whose arguments match `given`."""
+        for each in self.semantics.steps_of(name, state, matching(given)):
+            if each.after is not None:
+                yield Move(each.action, each.arguments, each.after)
+
+    def tried(self, name: str, state: State) -> Iterator[Move]:
+        """Yield a move for every choice of an action's arguments, whether enabled or not."""
+        action = self.actions[name]
+        for frame in self.semantics.argument_choices(name, state):
+            arguments = tuple(frame.names[binder.name] for binder in action.binders)
+            truths = self._guard_truths(action, frame)
+            after = None
+            if all(truths):
+                after = self._executed(name, frame)
+            branches = () if after is None else tuple(self._branches(action.updates, frame))
+            yield Move(action, arguments, after, truths, branches)
+
+    def forced(self, name: str, state: State, arguments: Sequence[Value]) -> State | None:
+        """Return the state to which an action's updates would lead if it had no guards.
+
+        The result is None if the arguments cannot be chosen or the updates are undefined.
+        """
+        action = self.actions[name]
+        given = {binder.name: each for binder, each in zip(action.binders, arguments, strict=True)}
+        for frame in self.semantics.argument_choices(name, state, matching(given)):
+            self._guard_truths(action, frame)  # guards bind names that the updates read
+            return self._executed(name, frame)
+        return None
+
+    def attempts(self, name: str, state: State, given: Mapping[str, Pattern]) -> list[Attempt]:
+        """Try an action with all arguments that match `given`; there is at least one attempt."""
+        return list(attempts(self.semantics, self.actions[name], state, matching(given)))
+
+    def why_not(
+        self, name: str, state: State, given: Mapping[str, Pattern], width: int = WIDTH
+    ) -> str:
+        """Explain what stops an action with matching arguments, as `modelcheck why-not` does."""
+        return reasons(self.actions[name], state, self.attempts(name, state, given), width)
+
+    def _executed(self, name: str, frame: Frame) -> State | None:
+        try:
+            return self.semantics.execute(name, frame).after
+        except KeyError:  # the updates read a name that an undefined guard did not bind
+            return None
+
+    def _guard_truths(self, action: Action, frame: Frame) -> tuple[bool | None, ...]:
+        """Evaluate every conjunct of the guards, also those after a false one."""
+        truths: list[bool | None] = []
+        for statement in action.guards:
+            if isinstance(statement, Guard):
+                truths += [self._truth(each, frame) for each in conjuncts(statement.condition)]
+            elif isinstance(statement, Bind):
+                self._bind(statement, frame)
+        return tuple(truths)
+
+    def _branches(self, block: Sequence[Statement], frame: Frame) -> Iterator[bool | None]:
+        for statement in block:
+            if isinstance(statement, Bind):
+                self._bind(statement, frame)
+            elif isinstance(statement, Choice):
+                truths = [self._truth(each, frame) for each in conjuncts(statement.condition)]
+                yield from truths
+                chosen = statement.then if all(truths) else statement.otherwise
+                yield from self._branches(chosen, frame)
+
+    def _bind(self, statement: Bind, frame: Frame) -> None:
+        try:
+            frame.names[statement.name] = self.semantics.evaluators.of(statement.value)(frame)
+        except (Failed, KeyError):
+            frame.names.pop(statement.name, None)
+
+    def _truth(self, condition: Term, frame: Frame) -> bool | None:
+        try:
+            return bool(self.semantics.evaluators.of(condition)(frame))
+        except (Failed, KeyError):  # KeyError: it reads a name of a pattern that did not match
+            return None
+
+
+def matching(given: Mapping[str, Pattern]) -> Selector:
+    """Build a selector for the arguments that match the patterns, given by parameter name."""
+
+    def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
+        if binder.name not in given:
+            return values
+        wanted = given[binder.name]
+        if isinstance(values, range) and isinstance(wanted, int):
+            return (wanted,) if wanted in values else ()
+        return (value for value in values if wanted == value)
+
+    return select
+
+
+def conjuncts(condition: Term) -> Iterator[Term]:
+    """Yield the operands of nested `and`s, also of those in a `let` without parameters."""
+    if isinstance(condition, And):
+        for operand in condition.operands:
+            yield from conjuncts(operand)
+    elif isinstance(condition, Call) and not condition.arguments:
+        yield from conjuncts(condition.function.body)
+    else:
+        yield condition
+
+
+def guard_conjuncts(action: Action) -> list[tuple[Guard, Term]]:
+    """List the conjuncts of an action's guards with their guards, in the order of `Move.truths`."""
+    guards = (each for each in action.guards if isinstance(each, Guard))
+    return [(guard, each) for guard in guards for each in conjuncts(guard.condition)]
