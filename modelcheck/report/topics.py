@@ -25,7 +25,7 @@ class Topic:
 
 
 TOPICS: Final = (
-    Topic("timeout", "How do I model a time-out?", "timer, deadline, failure detector, suspect"),
+    Topic("timeout", "How do I model a timeout?", "timer, deadline, failure detector, suspect"),
     Topic("clock", "How do I model a clock?", "time, now, sleep, tick, delay, heartbeat"),
     Topic("lease", "How do I model a lease?", "expiry, ttl, drift, skew, pause, fencing"),
     Topic(
@@ -38,7 +38,7 @@ TOPICS: Final = (
         "How do I model a network that loses, duplicates and reorders?",
         "lossy, loss, lose, lost, drop, duplicate, reorder, message, channel, udp",
     ),
-    Topic("fifo", "How do I model a connection that keeps the order?", "order, queue, tcp"),
+    Topic("fifo", "How do I model a FIFO connection?", "order, queue, tcp"),
     Topic("partition", "How do I model a partition?", "network partition, split brain"),
     Topic("quorum", "How do I model a quorum?", "majority, majorities, vote, voting"),
     Topic(
@@ -63,10 +63,10 @@ TOPICS: Final = (
         "What do I do when a check does not finish?",
         "finish, unfinished, slow, hang, memory, explosion, too large, too many states",
     ),
-    Topic("tla", "How do I say what I know from TLA+?", "tlaplus, tlc, unchanged"),
-    Topic("promela", "How do I say what I know from Promela?", "spin, chan, proctype"),
-    Topic("p", "How do I say what I know from P?", "plang"),
-    Topic("rules", "Rules", "without, leave out", "reference/language.md"),
+    Topic("tla", "How do I translate from TLA+?", "tlaplus, tlc, unchanged"),
+    Topic("promela", "How do I translate from Promela?", "spin, chan, proctype"),
+    Topic("p", "How do I translate from P?", "plang"),
+    Topic("rules", "Named rules", "without, leave out", "reference/language.md"),
     Topic("watch", "Check on every save", "save", "how-to/watch.md"),
     Topic("cache", "Search only what has changed", "cached", "how-to/cache.md"),
     Topic("checkpoint", "Checkpoints", "resume", "how-to/scale.md"),

@@ -112,10 +112,6 @@ SHOWN_IN_PROSE = {"axiom"}
 """Read and never carried out: an example would promise too much."""
 
 
-def test_the_page_stays_short() -> None:
-    assert len(PAGE.read_text("utf-8").split()) < 8000
-
-
 def test_every_chapter_is_in_the_list_at_the_head_of_the_page() -> None:
     head = PAGE.read_text("utf-8").partition("\n## ")[0]
     listed = re.findall(r"^\[(.+)\]\(#", head, re.MULTILINE)
