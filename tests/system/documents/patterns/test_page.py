@@ -88,7 +88,7 @@ def test_a_pattern_has_5_to_15_lines_below_its_name() -> None:
 def test_every_section_has_a_mistake_and_a_shipped_protocol() -> None:
     for section in re.split(r"^## ", TEXT, flags=re.M)[1:]:
         assert "**The usual mistake**" in section
-        links = re.findall(r"\[([^\]]+)\]\(\.\./protocols/(\S+)\.model\)", section)
+        links = re.findall(r"\[([^\]]+)\]\(\.\./\.\./protocols/(\S+)\.model\)", section)
         assert links and all(text == name for text, name in links)
         for part in re.findall(r"^use (\w+)\(", section, re.M):
             assert f"\nuse {part}(" in (ROOT / f"protocols/{links[0][1]}.model").read_text("utf-8")
