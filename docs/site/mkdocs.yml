@@ -36,6 +36,7 @@ nav:
       - Property templates: docs/reference/templates.md
       - Library modules: docs/reference/modules.md
       - Histories: docs/reference/histories.md
+      - Proofs: docs/reference/proofs.md
       - Reports: docs/reference/reports.md
       - Commands: reference/commands.md
       - Debugging options: docs/reference/debugging.md
