@@ -61,9 +61,10 @@ def _commands() -> str:
     top = click.Context(program, info_name="modelcheck")
     commands = sorted((name, each) for name, each in program.commands.items() if not each.hidden)
     rows = [(f"[`{name}`](#{name})", each.get_short_help_str(100)) for name, each in commands]
-    parts = ["# Commands", "`modelcheck COMMAND --help` prints the same text."]
+    parts = ["# Commands", "This page lists every command and its options."]
+    parts.append("`modelcheck COMMAND --help` prints the same text in a terminal.")
     parts.append("The [debugging options](../docs/reference/debugging.md) have their own page.")
-    parts.append(_table(("command", ""), *rows))
+    parts.append(_table(("command", "purpose"), *rows))
     for name, command in commands:
         context = click.Context(command, top, name)
         usage = " ".join([context.command_path, *command.collect_usage_pieces(context)])
@@ -86,20 +87,21 @@ def _diagnostics() -> str:
     for id in explanations.ids():
         title = (explanations.page(id) or "").partition("\n")[0].partition(": ")[2]
         rows.append((f"[`{id}`](../modelcheck/report/explain/{id}.md)", _text(title)))
-    about = "The id stands in brackets in the first line of a diagnostic. "
-    about += "`modelcheck explain ID` prints its page."
-    return "\n\n".join(["# Diagnostics", about, _table(("id", ""), *rows)])
+    about = "Every error and warning has an id, shown in brackets on its first line. "
+    about += "Look it up here for an explanation, or run `modelcheck explain ID`."
+    return "\n\n".join(["# Diagnostics", about, _table(("id", "meaning"), *rows)])
 
 
 def _models() -> str:
-    parts = ["# Models", "These come with the tool: `modelcheck check commit/two_phase`."]
+    parts = ["# Models", "These models are bundled with modelcheck, so you can check them by name."]
+    parts.append("For example, run `modelcheck check commit/two_phase`.")
     paths = [*sorted((ROOT / "protocols").rglob("*.model")), *sorted(ROOT.glob("specs/*.model"))]
     for folder, inside in groupby(paths, lambda path: path.parent):
         rows = [
             (f"[`{path.stem}`](../{path.relative_to(ROOT).as_posix()})", _about(path))
             for path in inside
         ]
-        parts += [f"## {folder.name}", _table(("file", ""), *rows)]
+        parts += [f"## {folder.name}", _table(("file", "description"), *rows)]
     return "\n\n".join(parts)
 
 
@@ -135,7 +137,7 @@ def _gallery() -> str:
     parts = [
         "---\nhide: [toc]\n---",
         "# A gallery of counterexamples",
-        "Each picture is drawn from a run that the checker has found "
+        "Each picture shows a run that modelcheck found in one of the bundled models "
         "([how to read one](../docs/how-to/pictures.md)). "
         "[The full list](README.md) has many more.",
     ]
@@ -185,5 +187,5 @@ def _end(run: Run, loop: int | None) -> str:
     if loop is None:
         return ""
     if loop == len(run.trace) - 1:
-        return "The run stays here for ever."
-    return f"The steps from {loop + 1} on repeat for ever."
+        return "The run stays in this state forever."
+    return f"The run repeats forever from step {loop + 1}."

@@ -22,7 +22,7 @@ nav:
       - Ask why an action is disabled: docs/how-to/why-not.md
       - Find vacuous properties: docs/how-to/vacuity.md
       - Try larger instances: docs/how-to/grow.md
-      - Run a large search: docs/how-to/scale.md
+      - Handle state explosion: docs/how-to/scale.md
       - Compare designs: docs/how-to/matrix.md
       - Simulate: docs/how-to/simulate.md
       - Prove for every size: docs/how-to/prove.md

@@ -27,14 +27,16 @@ PROTOCOLS = ROOT / "protocols"
 DATA, PAGE = ROOT / "docs" / "mechanisms.toml", ROOT / "docs" / "generated" / "mechanisms.md"
 
 HEAD = """\
-# Mechanisms, and what became of their claims
+# Mechanisms and claims
 
-Each row is a claim about a mechanism, or a bug that was found in the field, with the check that
-shows it. Where the claim is that a rule is needed, the check leaves that rule out and fails; the
-link leads to its trace. The verdicts are those of the instances in the files: see
+Use this page to find the model that demonstrates a particular mechanism or bug. Each row is a claim
+about a mechanism, or a bug reported in a real system, together with the check that demonstrates it.
+If the claim is that a rule is necessary, the check removes that rule and finds a violation, and the
+link leads to the trace. Each verdict applies to the instance in the model file; see
 [what a verdict means](../explanation/guarantees.md).
 
-`python -m tests.protocols.mechanisms` writes this page from `mechanisms.toml` and a run.
+`python -m tests.protocols.mechanisms` generates this page by running the checks listed in
+`mechanisms.toml`.
 """
 
 
