@@ -142,12 +142,17 @@ def did_you_mean(name: str, candidates: Iterable[str]) -> str:
 
 
 _PATTERNS = {
-    "timeout timer": "a time-out is an action of its own: see `modelcheck explain timeout`",
+    "timeout timer": "model a timeout as a separate action: see `modelcheck explain timeout`",
     "now sleep clock": "there is no built-in time: see `modelcheck explain clock`",
     "send receive recv": "messages are part of the state: see `modelcheck explain network`",
-    "unchanged": "leave it out: what a step does not write stays; see `modelcheck explain tla`",
+    "unchanged": (
+        "omit it: a variable that a step does not write keeps its value; "
+        "see `modelcheck explain tla`"
+    ),
     "chan": "a channel is a queue in the state: see `modelcheck explain fifo`",
-    "active proctype goto": "a process is variables and actions: see `modelcheck explain promela`",
+    "active proctype goto": (
+        "model a process as variables and actions: see `modelcheck explain promela`"
+    ),
 }
 
 

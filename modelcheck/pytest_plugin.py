@@ -90,7 +90,7 @@ _VACUITY = ("error", "warn", "off")
 
 _LIMITS: tuple[tuple[str, str, Callable[[str], Any], str], ...] = (
     ("states", "N", _count(1), "stop each check when N states have been seen"),
-    ("depth", "N", _count(0), "look no further than N steps from the initial states"),
+    ("depth", "N", _count(0), "search at most N steps from the initial states"),
     ("seconds", "T", _duration, "stop each check after T seconds"),
 )
 
@@ -98,8 +98,10 @@ _LIMITS: tuple[tuple[str, str, Callable[[str], Any], str], ...] = (
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the plugin's command-line options and ini settings (a pytest hook)."""
     group = parser.getgroup("modelcheck", "checks of .model files (modelcheck)")
-    group.addoption("--modelcheck-engine", metavar="NAME", help="what searches")
-    parser.addini("modelcheck_engine", "what searches the checks of .model files", default="")
+    group.addoption("--modelcheck-engine", metavar="NAME", help="the search engine")
+    parser.addini(
+        "modelcheck_engine", "the search engine for the checks of .model files", default=""
+    )
     does = "what to do about properties that hold vacuously in a check: error, warn, off"
     group.addoption("--modelcheck-vacuity", choices=_VACUITY, help=f"{does} (default: off)")
     parser.addini("modelcheck_vacuity", does, default="")
@@ -108,7 +110,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
             f"--modelcheck-{name}",
             metavar=metavar,
             type=parse,
-            help=f"{does}; one that is not decided then fails",
+            help=f"{does}; a check left undecided fails",
         )
         parser.addini(f"modelcheck_{name}", f"{does} of a .model file; empty: no limit", default="")
     parser.addini(
@@ -137,7 +139,9 @@ def _require_engine(name: str) -> None:
     from modelcheck.api import ENGINES
 
     if name not in ENGINES:
-        raise pytest.UsageError(f"modelcheck: no engine {name!r}; there is {', '.join(ENGINES)}")
+        raise pytest.UsageError(
+            f"modelcheck: no engine {name!r}; the engines are {', '.join(ENGINES)}"
+        )
 
 
 def _limit(config: pytest.Config, name: str, parse: Callable[[str], Any]) -> Any:
@@ -393,7 +397,7 @@ def _failure(
     return Report(text, Place(path, line, visible(message)))
 
 
-UNDECIDED = "not decided: the search ended before it could tell, and that is not a success"
+UNDECIDED = "not decided: the search stopped before it reached a verdict, which counts as a failure"
 
 BUG = """\
 this is a bug in modelcheck, not in the specification

@@ -250,7 +250,10 @@ def noting_hidden(error: SpecError, importing: str, origins: Mapping[str, str]) 
         is_readable = is_file(spec) and leads_to_model(spec)
         hidden = found and is_readable and not is_same_file(found, str(spec))
         if hidden and name in re.findall(r"\w+", spec.read_text("utf-8")):
-            note = f"your own `{path}` hides the shipped file of that name; rename it to get that"
+            note = (
+                f"your own `{path}` hides the shipped file of that name; "
+                "rename yours to use the shipped one"
+            )
             for i, each in enumerate(diagnostics):
                 is_missing = each.id in ("unknown-import", "unknown-template")
                 if is_missing and each.subject == name:

@@ -74,7 +74,7 @@ def too_many(model: Model) -> str | None:
     of = f"{shown(total)} choices"
     if len(counts) > 1:
         of += f", {shown(most.count)} of them of `{most.action.name}`"
-    return f"fairness is asked for {of}: {_repair(most.action)}"
+    return f"fairness is checked separately for {of}: {_repair(most.action)}"
 
 
 def shown(count: int) -> str:
@@ -97,12 +97,13 @@ def _repair(action: Action) -> str:
     if len(per) == 1:
         binder = action.binders[per[0]]
         return (
-            f"give the action an argument that says for whom, such as a field of `{binder.name}`, "
-            "and ask `fair per` that"
+            "give the action a parameter that identifies the process, "
+            f"such as a field of `{binder.name}`, "
+            "and use `fair per` with it"
         )
     # Suggest the acting process, since a scheduler is fair to processes. Otherwise suggest the
     # argument with the fewest values.
     kept = action.process if action.process in per else None
     if kept is None:
         kept = min(per, key=lambda position: (_count(action, (position,)), position))
-    return f"`fair per {action.binders[kept].name}` asks {shown(_count(action, (kept,)))}"
+    return f"`fair per {action.binders[kept].name}` needs only {shown(_count(action, (kept,)))}"

@@ -478,9 +478,9 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     'holds'
     """
     if options.engine not in ENGINES:
-        raise ValueError(f"no engine {options.engine!r}; there is {', '.join(ENGINES)}")
+        raise ValueError(f"no engine {options.engine!r}; the engines are {', '.join(ENGINES)}")
     if options.engine == "reference" and (options.checkpoint or options.cluster):
-        raise ValueError("checkpoints and clusters are for the native engine")
+        raise ValueError("checkpoints and clusters require the native engine")
     from modelcheck.diagnose.after_error import with_possible_causes
     from modelcheck.diagnose.empty_check import nothing_to_check
     from modelcheck.diagnose.fair_loop import with_loop_fairness
@@ -673,7 +673,7 @@ def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
             return Diagnostic(
                 "unknown-check",
                 f"`{name}` is a property, not a check",
-                help=(f"`{trace}` shows what becomes of it in a check",),
+                help=(f"`{trace}` shows its result in a check",),
             )
     help = hint(name, names)
     return Diagnostic("unknown-check", f"no check `{name}`", help=(help,) if names else ())

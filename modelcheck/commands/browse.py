@@ -58,7 +58,7 @@ class Browsing:
                 }
                 address += f"run?{urlencode({key: value for key, value in keys.items() if value})}"
                 address += "" if at is None else f"#{at}"
-            self.out.say(f"{address}\nCtrl-C ends the server.")
+            self.out.say(f"{address}\nPress Ctrl-C to stop the server.")
             if opens:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
             server.serve(lambda *request: self._answer(site, *request), lambda: interruption.came)
@@ -67,7 +67,7 @@ class Browsing:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
-        text = "The terminal says what went wrong."
+        text = "See the terminal for the error."
         return page({"kind": "refusal", "title": "No answer", "text": text, "live": {}})
 
     def _search(self, check: Check) -> Outcome:
@@ -83,5 +83,5 @@ def _listening(port: int) -> Server:
         return Server(port)
     except OSError as error:
         headline = f"cannot listen on port {port}: {(error.strerror or str(error)).lower()}"
-        help_ = ("without `--port` a free one is chosen",)
+        help_ = ("omit `--port` to use any free port",)
         raise SpecError([Diagnostic("bad-option", headline, help=help_)]) from None

@@ -162,7 +162,7 @@ class Checking:
         outcomes = self.out.outcomes[file.path]
         self.out.report(file.warnings)
         vacuous = 0
-        with self.out.guarded(f"looking over {file.path}"):
+        with self.out.guarded(f"warnings of {file.path}"):
             vacuous = self._report_vacuity(file, outcomes)
         results = [outcome.as_expected for outcome in outcomes]
         if self.options.stats:
@@ -223,7 +223,7 @@ class Checking:
 
         def decide(check: Check) -> Outcome:
             interruption.leave()
-            return search(self.options, check, f"{check.name}, other fairness")
+            return search(self.options, check, f"{check.name}, with weaker fairness")
 
         try:
             return with_fairness_needed(outcome, decide)

@@ -16,7 +16,10 @@ def serve(version: str) -> int:
             "missing-extra",
             "the language server needs pygls, which is not installed",
             help=(
-                "install modelcheck with the extra `lsp`; in its folder: `pip install '.[lsp]'`",
+                (
+                    "install modelcheck with the extra `lsp`; "
+                    "in its source directory, run `pip install '.[lsp]'`"
+                ),
             ),
         )
         complain(snippet.diagnostic(missing))

@@ -44,9 +44,9 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
     with out.guarded(f"writing {name}"):
         if os.path.lexists(path):
             other = _command("new", starter, path.with_stem(f"my_{path.stem}").as_posix())
-            headline = f"cannot write `{name}`: it exists, and `new` replaces nothing"
+            headline = f"cannot write `{name}`: the file already exists"
             raise SpecError(
-                [Diagnostic("unwritable-file", headline, help=(f"name another file: `{other}`",))]
+                [Diagnostic("unwritable-file", headline, help=(f"choose another name: `{other}`",))]
             )
         write_file(path, renamed(text_of(starter), path.stem), "x")
         out.say(f"wrote {visible(name)}", blank_after=True)
@@ -80,7 +80,7 @@ def _menu() -> str:
 def _ask(out: Console, file: str | None) -> str:
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         example = _command("new", "lease", *filter(None, [file]))
-        raise click.UsageError(f"say which starter, as in `{example}`\n\n{_menu()}")
+        raise click.UsageError(f"choose a starter, as in `{example}`\n\n{_menu()}")
     out.printer.show(f"{_menu()}\n")
     prompt = "Which is closest to your design?"
     return str(click.prompt(prompt, type=click.Choice(list(STARTERS)), prompt_suffix=" "))

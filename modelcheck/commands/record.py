@@ -39,7 +39,7 @@ class Recording:
 
     def prepare(self) -> bool:
         """Return true if the output directory is usable; report a README.md that is not ours."""
-        with self.out.guarded(f"looking into {self.into.as_posix()}"):
+        with self.out.guarded(f"reading {self.into.as_posix()}"):
             index = self.into / INDEX
             if index.exists() and not _read(index).startswith(markdown.TITLE):
                 raise SpecError([_not_ours(index)])
@@ -164,6 +164,6 @@ def _remove(directory: Path, check: str, but: Collection[str] = ()) -> None:
 def _not_ours(path: Path) -> Diagnostic:
     return Diagnostic(
         "unwritable-file",
-        f"`{path.as_posix()}` is no index of counterexamples, and would be replaced by one",
-        help=("name another directory with `--into`",),
+        f"`{path.as_posix()}` would be overwritten, but it is not an index of counterexamples",
+        help=("choose another directory with `--into`",),
     )

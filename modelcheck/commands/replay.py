@@ -99,10 +99,10 @@ class Replay:
             first = error.diagnostics[0]
             where = ""
             if first.id == "no-such-file":
-                where = ", neither above the record nor from here"
+                where = " in the record's parent directories or in the current directory"
             raise Departure(0, first.headline + where) from None
         if recorded.check not in list(file):
-            raise Departure(0, "the file has no such check any more")
+            raise Departure(0, "the file no longer has this check")
         check = file[recorded.check]
         return self._search(check).check if check.model.inferred else check
 
@@ -127,7 +127,7 @@ def _records(path: Path) -> Sequence[Path]:
     if path.is_dir():
         found = sorted(path.rglob("*.json"))
         if not found:
-            raise SpecError([_not_recorded(path, "there is no record in it")])
+            raise SpecError([_not_recorded(path, "it contains no recorded traces")])
         return found
     return [path]
 
@@ -136,5 +136,5 @@ def _not_recorded(path: Path, reason: str) -> Diagnostic:
     return Diagnostic(
         "not-recorded",
         f"cannot replay `{path.as_posix()}`: {reason}",
-        help=("`modelcheck record FILE` writes what can be replayed",),
+        help=("record traces first with `modelcheck record FILE`",),
     )

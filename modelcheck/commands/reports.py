@@ -45,7 +45,7 @@ _BUG = "a bug in modelcheck: see the log"
 
 def not_run(path: str, name: str, at: Span) -> Case:
     """Build the placeholder test case for a check or proof that has not finished yet."""
-    return cases.plain(path, name, at, "not decided", "did not run to its end")
+    return cases.plain(path, name, at, "not decided", "did not finish")
 
 
 def of_diagnostic(diagnostic: Diagnostic, code: int) -> Case:
@@ -85,7 +85,7 @@ def completed(so_far: Iterable[Case], code: int) -> list[Case]:
     elif sys.exception() or (
         code and all(each.status in ("passed", "warning") for each in all_cases)
     ):
-        message = "did not run to its end: see the log"
+        message = "did not finish: see the log"
     else:
         return all_cases
     return [*all_cases, cases.plain("", "modelcheck", None, "error", message)]

@@ -189,7 +189,7 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
     for result in so_far.violated:
         if result.name not in reported:
             reported.add(result.name)
-            yield f"violated    {label}  {finding(result)}; the search goes on"
+            yield f"violated    {label}  {finding(result)}; the search continues"
 
 
 def _counts(so_far: Snapshot) -> dict[str, str]:
@@ -199,10 +199,10 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
         shown["violated"] = ", ".join(result.name for result in so_far.violated)
     if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)
-        return {**shown, "judging": so_far.checking, "this pass": f"{done:.0%}"}
+        return {**shown, "checking": so_far.checking, "this pass": f"{done:.0%}"}
     if (machines := so_far.machines) is not None:
         shown["fullest"] = f"{machines.fullest} {machines.bytes / machines.allowed:.0%}"
-        shown["room for"] = _rounded(so_far.distinct * machines.allowed // machines.bytes)
+        shown["capacity"] = _rounded(so_far.distinct * machines.allowed // machines.bytes)
         shown["waiting"] = f"{machines.waiting:.0%}"
     if so_far.estimate is not None:
         shown["estimate"] = _expected(so_far, so_far.estimate)

@@ -84,7 +84,7 @@ def _round(options: Options, out: Console, selection: Selection, known: _Results
             where = f"{shipped.called(path)} " if len(out.outcomes) > 1 else ""
             lines.append(visible(f"changed     {where}{name}: {old} -> {new}"))
     took = f"{time.strftime('%H:%M:%S')}, {time.monotonic() - began:.1f} s"
-    lines.append(f"{_BY_CODE[out.code]} ({took}). Save to check again; Ctrl-C ends.\n")
+    lines.append(f"{_BY_CODE[out.code]} ({took}). Save to check again; Ctrl-C quits.\n")
     out.say_apart("\n".join(lines))
     return results
 

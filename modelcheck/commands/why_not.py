@@ -88,7 +88,9 @@ class WhyNot:
                 if not whole.complete:
                     self.out.codes.append(NOT_DECIDED)
                     self.out.say(summary.line(whole, summary.Columns.of([]), line_width()))
-                    self.out.say("not decided: the capacities are not known; write the bounds")
+                    self.out.say(
+                        "not decided: the bounds could not be inferred; declare them in the types"
+                    )
                     return
                 check = whole.check
             action = action_named(check, query.action)
@@ -117,7 +119,7 @@ class WhyNot:
         if outcome.limits and not has_trace(outcome, query.trace):
             self.out.codes.append(NOT_DECIDED)
             self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
-            self.out.say("not decided: a limit stopped the search before it had the trace")
+            self.out.say("not decided: a limit stopped the search before it found the trace")
             return None
         result = traced_result(outcome, query.trace)
         assert result.trace is not None
@@ -186,10 +188,10 @@ class WhyNot:
                 steps = plural(len(after.steps) - 1, "step")
                 self._show_path(check, after, f"after {steps} from there", "there")
             elif sure:
-                self.out.say_apart("from there on it can never be taken")
+                self.out.say_apart("from that state on, it can never be taken")
             else:
                 first = f"the first {_MOST_FROM_STATE:,} states"
-                self.out.say_apart(f"from there on it is taken in none of {first}")
+                self.out.say_apart(f"from that state on, it cannot be taken in any of {first}")
         shown = with_proof_variables(check.model, enabling.trace)
         self._record("from_start", json_output.run_of(*shown))
         count = len(enabling.trace.steps) - 1
@@ -209,9 +211,11 @@ class WhyNot:
     ) -> None:
         if enabling.why_open is not None:
             self.out.codes.append(NOT_DECIDED)
-            heading = f"{name} is taken in no state visited: {reason_text(enabling.why_open)}"
+            heading = (
+                f"{name} cannot be taken in any visited state: {reason_text(enabling.why_open)}"
+            )
         else:
-            heading = f"{name} can be taken in no reachable state"
+            heading = f"{name} cannot be taken in any reachable state"
         states, everything = enabling.states(_MOST_COUNTED)
         counted: Counter[str] = Counter()
         first: dict[str, Span | None] = {}

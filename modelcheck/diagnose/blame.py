@@ -188,7 +188,7 @@ class _Search:
             decider(term.binders, of(term.body), value, of)(frame)
         for _ in choices(() if settled else term.binders, of)(frame):
             if listed == _MOST_CHOICES:
-                yield "and so on for the other choices"
+                yield "likewise for the other choices"
                 return
             inside = evolve(frame, names=dict(frame.names))
             why = _Search(self.evaluators).explain(term.body, inside, value)

@@ -24,7 +24,7 @@ def no_initial_state(outcome: Outcome) -> Diagnostic | None:
         "no-initial-state",
         f"`{outcome.check.name}` has no initial state",
         Label(spans[0].to(spans[-1])) if spans else None,
-        notes=("`init` rules out every combination of the variables' first values",),
+        notes=("`init` rules out every combination of initial values",),
     )
 
 
@@ -45,10 +45,12 @@ def no_step(outcome: Outcome) -> Diagnostic | None:
     return Diagnostic(
         "no-step",
         f"in `{outcome.check.name}` no step is enabled from {where}",
-        None if first is None else Label(one_line(first), "nor is what follows"),
-        notes=("every property is judged in the initial states only",),
+        None
+        if first is None
+        else Label(one_line(first), "this and all later actions are disabled"),
+        notes=("the properties were checked only in the initial states",),
         help=(
-            f"`modelcheck why-not` says what disables an action: "
+            f"to see why an action is disabled, run "
             f"`modelcheck why-not FILE {outcome.check.name} {model.actions[0].name}`",
         ),
     )

@@ -12,6 +12,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.results.expectations import matters
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.text import plural
 
 _MOST_STATES = 300
 """The maximum number of states that are explored beyond the end of a trace."""
@@ -27,11 +28,13 @@ def with_edge(outcome: Outcome) -> Outcome:
     notes = []
     if outcome.complete:
         if len(reached) > 1:
-            parts = [f"`{text}` in {count:,}" for text, count in reached.items()]
+            parts = [f"`{text}` ({count:,})" for text, count in reached.items()]
         else:
             parts = [f"`{text}`" for text in reached]
-        states = "1 state lies" if counts[0] == 1 else f"{counts[0]:,} states lie"
-        notes.append(f"{states} at a limit: {', '.join(parts)}")
+        states = plural(counts[0], "state")
+        notes.append(
+            f"{states} reached the limit {', '.join(parts)}; the search did not go past it"
+        )
     for result in outcome.results:
         if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
             notes.append(
@@ -39,7 +42,7 @@ def with_edge(outcome: Outcome) -> Outcome:
             )
     held = [e.name for e in outcome.results if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
-        notes.append("liveness holds of the runs that the limits allow")
+        notes.append("liveness was checked only for runs within the limits")
     return evolve(
         outcome, warnings=(*outcome.warnings, *(note("at-limit", each) for each in notes))
     )

@@ -14,7 +14,9 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.source import one_line
 
 _ENABLE_IT = "add a check that enables it, or remove the action"
-_GO_ON = "a search ends when what its check lists is decided; `--keep-going` visits every state"
+_GO_ON = (
+    "a search stops once its check's expectations are decided; `--keep-going` visits every state"
+)
 
 
 def always_disabled(
@@ -38,10 +40,10 @@ def always_disabled(
         certain = all(outcome.complete for outcome in able)
         if count or name in without or not (certain or any(each.complete for each in able)):
             continue
-        where = "reachable state of any check" if certain else "state from which a check went on"
+        where = "reachable state of any check" if certain else "state that was explored"
         warning = Diagnostic(
             "always-disabled",
-            f"`{name}` is enabled in no {where}",
+            f"`{name}` is not enabled in any {where}",
             _header(_action(outcomes[0], name)),
             notes=tuple(_false_guards(name, outcomes)),
             help=(_ENABLE_IT if certain else _GO_ON,),
@@ -107,10 +109,10 @@ def no_fairness(check: Check) -> Diagnostic | None:
     known = [Label(one_line(span)) for span in spans if span is not None]
     return Diagnostic(
         "no-fairness",
-        f"no action is fair: a run may stop anywhere, and {listing(names)} must hold all the same",
+        f"no action is fair, so {listing(names)} must hold even if a run stops at any point",
         known[0] if known else None,
         tuple(known[1:]),
-        notes=("without `fair` an action that is enabled for ever need never be taken",),
-        help=("mark with `fair` the actions that the implementation will not put off for ever",),
+        notes=("without `fair`, an action may never be taken even if it stays enabled forever",),
+        help=("mark an action `fair` if the implementation will eventually take it",),
         severity=Severity.WARNING,
     )

@@ -71,13 +71,15 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
         if shows:
             return
         if shows is False:
-            verb = "reach" if run.is_witness else "violate"
-            raise Departure(0, f"its last step does not {verb} `{run.name}` any more")
+            verb = "reaches" if run.is_witness else "violates"
+            raise Departure(0, f"its last step no longer {verb} `{run.name}`")
     result = next((each for each in search(check).results if each.name == run.name), None)
     if result is None:
-        raise Departure(0, f"the check does not judge `{run.name}` any more")
+        raise Departure(0, f"the check no longer includes `{run.name}`")
     if result.verdict.value != run.verdict:
-        raise Departure(0, f"`{run.name}` {result.verdict.value}, and {run.verdict} when recorded")
+        raise Departure(
+            0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
+        )
     if run.trace and run.loop is not None and result.kind == "liveness":
         steps = tuple(Step(e.action, e.arguments, e.process, e.result) for e in taken)
         _require_lasso(semantics, Trace(tuple(states), steps, run.loop), result)
@@ -110,7 +112,7 @@ def _begin(semantics: Semantics, entry: Entry) -> State:
     if first is None:
         raise Departure(0, "there is no initial state any more")
     difference = _difference(model, first, entry.state)
-    raise Departure(0, f"it begins in no initial state any more: {difference}")
+    raise Departure(0, f"it no longer starts in an initial state: {difference}")
 
 
 def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Instance:
@@ -134,11 +136,15 @@ def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Inst
             if after == entry.state:
                 return each
             if after is None or entry.state is None:
-                reason = each.failure.reason if each.failure else "and it could not be taken"
+                reason = (
+                    each.failure.reason
+                    if each.failure
+                    else "it raised a runtime error when it was recorded"
+                )
                 can = "can be taken now" if entry.state is None else "cannot be taken any more"
                 raise Departure(number, f"{name} {can}: {reason}")
             difference = _difference(model, each.after or state, entry.state)
-            raise Departure(number, f"{name} leads elsewhere: {difference}")
+            raise Departure(number, f"{name} leads to a different state: {difference}")
     raise Departure(
         number, f"{name} is not enabled any more", _hindered(semantics, action, state, entry)
     )

@@ -95,7 +95,9 @@ def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
 
 def _as_far_as_seen(warning: Diagnostic) -> Diagnostic:
     """Qualify a warning's notes for a search that ended before the property was decided."""
-    return evolve(warning, notes=tuple(f"{note}, as far as they went" for note in warning.notes))
+    return evolve(
+        warning, notes=tuple(f"{note}, as far as the searches got" for note in warning.notes)
+    )
 
 
 def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] | None:
@@ -128,7 +130,7 @@ def _nothing_to_choose(silent: _Silent) -> Diagnostic:
         f"{_what(silent)} only because there is never {_a(names)} to choose",
         _first(spans, silent.prop),
         _rest(spans),
-        notes=("what it goes through is empty in every state of every check",),
+        notes=("the collection that it quantifies over is empty in every state of every check",),
         severity=Severity.WARNING,
     )
 
@@ -151,17 +153,17 @@ def _a(names: Sequence[str]) -> str:
 def _never_triggered(silent: _Silent) -> Diagnostic:
     spans = [line.condition for line in silent.lines if line.triggered is not None]
     never = {
-        StepProperty: "no step that it judges is taken in any check",
-        Liveness: "in no state of any check is its goal owed",
+        StepProperty: "no check takes a step that the property applies to",
+        Liveness: "its goal is never pending in any check",
         Linearizable: "none of its operations returns in any check",
         SequentiallyConsistent: "none of its operations returns in any check",
     }
-    note = never.get(type(silent.prop), "its condition is true in no state of any check")
+    note = never.get(type(silent.prop), "its condition is false in every state of every check")
     if isinstance(silent.prop, StepProperty) and len(spans) == len(silent.lines):
-        note = "its condition is true of no step of any check"
+        note = "its condition is false for every step of every check"
     return Diagnostic(
         "vacuous",
-        f"{_what(silent)} only because what it speaks of never comes up",
+        f"{_what(silent)} only because it is never triggered",
         _first(spans, silent.prop),
         _rest(spans),
         notes=(note,),
@@ -171,15 +173,15 @@ def _never_triggered(silent: _Silent) -> Diagnostic:
 
 def _not_needed(silent: _Silent) -> Diagnostic:
     spans = [line.condition or line.span for line in silent.lines]
-    where = "of every step" if isinstance(silent.prop, StepProperty) else "in every state"
+    where = "for every step" if isinstance(silent.prop, StepProperty) else "in every state"
     if isinstance(silent.prop, Liveness):
-        headline = f"{_what(silent)} because its goal is never missed"
+        headline = f"{_what(silent)} trivially, because its goal is always true"
         note = "the goal is true in every state of every check"
-        help_ = "an invariant says more, and is cheaper"
+        help_ = "write it as an invariant, which is stronger and cheaper to check"
     else:
-        headline = f"{_what(silent)} whether or not its condition does"
-        note = f"what the condition leads to is true {where} of every check"
-        help_ = "leave the condition out, or add a check in which it matters"
+        headline = f"{_what(silent)} even without its condition"
+        note = f"its conclusion is true {where} of every check"
+        help_ = "remove the condition, or add a check in which it matters"
     return Diagnostic(
         "condition-not-needed",
         headline,
@@ -242,8 +244,8 @@ def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
             Label(one_line(known[0])) if known else None,
             _rest(known),
             notes=(
-                "in every check the budget of every fault is none",
-                "what holds may hold only for want of faults",
+                "every fault has a budget of 0 in every check",
+                "the properties may hold only because no fault happens",
             ),
             help=("add a check in which faults happen, or remove them from the file",),
             severity=Severity.WARNING,
@@ -265,7 +267,7 @@ def _cuts_nothing(outcomes: Sequence[Outcome]) -> list[Diagnostic]:
             "constraint-cuts-nothing",
             "the constraint is true in every state of every check",
             None if constraint.span is None else Label(one_line(constraint.span)),
-            help=("leave it out, or add a check in which it cuts something off",),
+            help=("remove it, or add a check in which it excludes some states",),
             severity=Severity.WARNING,
         )
     ]

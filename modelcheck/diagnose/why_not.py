@@ -80,10 +80,10 @@ def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | No
             [
                 Diagnostic(
                     "why-not-arguments",
-                    f"`{action.name}` has {plural(len(action.binders), 'argument')}, and "
+                    f"`{action.name}` has {plural(len(action.binders), 'argument')}, but "
                     f"{len(written)} {'is' if len(written) == 1 else 'are'} given",
                     notes=(f"they are ({names})",) if names else (),
-                    help=("write `_` for an argument that may be any",) if names else (),
+                    help=("write `_` to allow any value for an argument",) if names else (),
                 )
             ]
         )
@@ -107,10 +107,10 @@ def _value(name: str, type_: Type, text: str) -> Value:
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()
     note = f"`{name}` has {count:,} values"
     if not shown:
-        note += ", too many to look through"
+        note += ", too many to search"
     elif count <= _MOST_NAMED:
         note = f"`{name}` is {listing(shown, 'or')}"
-    message = f"`{text}` is no value of `{name}`"
+    message = f"`{text}` is not a value of `{name}`"
     raise SpecError([Diagnostic("why-not-arguments", message, notes=(note,), help=help)])
 
 
@@ -137,7 +137,7 @@ def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
     violated = [each for each in outcome.results if each.verdict in VIOLATED]
     traced = [each for each in violated if each.trace is not None]
     if not traced:
-        raise SpecError([_no_trace(f"`{check}` violates nothing, so that it has no trace")])
+        raise SpecError([_no_trace(f"`{check}` has no violation, so there is no trace")])
     return traced[0]
 
 
@@ -149,7 +149,7 @@ def _no_trace(headline: str) -> Diagnostic:
     return Diagnostic(
         "no-trace",
         headline,
-        help=("leave `--at` and `--trace` out to ask about the initial state",),
+        help=("omit `--at` and `--trace` to ask about the initial state",),
     )
 
 

@@ -115,7 +115,7 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResu
     for name, each in met.items():
         steps = replayed[name].steps if name in replayed else None
         if steps != each.steps:
-            came = "shows nothing" if steps is None else f"shows it after {steps} steps"
+            came = "has no violation" if steps is None else f"has the violation after {steps} steps"
             raise NotARun(name, each.states, f"of {each.steps} steps {came}")
     return {name: replayed[name] for name in met}
 
@@ -156,7 +156,7 @@ class _Walk:
             return
         number, graph = self._numbers.get(state), self.seen.graph
         if number is None or graph.depths[number] != depth:
-            where = "is not in the model" if number is None else "has a detour"
+            where = "is not in the model" if number is None else "is not a shortest run"
             raise NotARun(name, self.met[name].states, f"{where} at step {depth}")
         graph.inside[number] = self.seen.safety.see_constraint(graph, number)
         self.seen.safety.see_state(graph, number)
@@ -164,7 +164,9 @@ class _Walk:
     def _begins(self, state: State, name: str) -> bool:
         """Add an initial state to the graph; return false if `init` has a runtime error there."""
         if self.semantics.solved(state) not in self.semantics.combinations():
-            raise NotARun(name, self.met[name].states, "does not begin as the variables do")
+            raise NotARun(
+                name, self.met[name].states, "does not begin with the declared initial values"
+            )
         try:
             initial = self.semantics.is_initial(state)
         except Failed as failed:

@@ -224,14 +224,16 @@ def _maybe_not_shortest(result: PropertyResult) -> Diagnostic:
 def _growing(small: Inferred, error: PropertyResult) -> Diagnostic:
     headline = f"`{small.owner}.{small.name}` was still growing{_by(error)}"
     if error.failure is None:
-        headline = f"a `{error.kind}` error has no trace to tell what lacks room"
+        headline = (
+            f"a `{error.kind}` error has no trace, so it is not known which bound is too small"
+        )
     return note("keeps-growing", headline)
 
 
 def _by(error: PropertyResult) -> str:
     if error.trace is None or not error.trace.steps:
         return ""
-    return f", by `{error.trace.steps[-1].action.name}`"
+    return f" in `{error.trace.steps[-1].action.name}`"
 
 
 def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
@@ -245,7 +247,10 @@ def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
         Label(error.failure.span) if error.failure.span else None,
         notes=(f"after {error.steps:,} steps {error.failure.reason}",),
         help=(
-            "hold the action back with a `limit`; if it does end, write the bound into the type",
+            (
+                "add a `limit` to the action; or, "
+                "if the growth is finite, declare the bound in the type"
+            ),
             "see `modelcheck explain bounds`, and for time `modelcheck explain clock`",
         ),
     )

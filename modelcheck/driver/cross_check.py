@@ -135,9 +135,9 @@ def _differ(outcome: Outcome, each: PropertyResult, found: Bounded) -> Disagreem
         agree = True
     if agree:
         return None
-    says = f"comes to it after {_steps(ours)}" if ours is not None else "does not come to it"
+    says = f"finds it after {_steps(ours)}" if ours is not None else "does not find it"
     return Disagreement(
-        each.name, _verdict_text(each), f"the bounded search {says}, of {_steps(looked)}"
+        each.name, _verdict_text(each), f"the bounded search {says} (depth {looked})"
     )
 
 
@@ -163,7 +163,7 @@ def _is_late(outcome: Outcome, each: PropertyResult) -> bool:
 
 def _verdict_text_of(outcome: Outcome, name: str) -> str:
     return next(
-        (_verdict_text(each) for each in outcome.results if each.name == name), "is not judged"
+        (_verdict_text(each) for each in outcome.results if each.name == name), "is not checked"
     )
 
 

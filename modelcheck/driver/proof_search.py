@@ -41,7 +41,7 @@ from modelcheck.results.trace import Trace
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Settings
 
-FIRST = "the first state"
+FIRST = "the assumed state"
 """The name of the `reachable` property that tests whether a given state is reachable."""
 
 LIMITS = Limits(states=500_000, seconds=10.0)

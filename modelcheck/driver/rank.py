@@ -58,7 +58,7 @@ def by_rank(
         try:
             failed: Condition | str | None = prover.failed_condition()
         except Unsupported as unsupported:
-            failed = f"the encoding has no formula for {unsupported.what}"
+            failed = f"the solver does not support {unsupported.what}"
         for posed, answer in prover.proved():
             each = evolve(each, queries=(*each.queries, query_result(posed, answer)))
             if certificate is not None:
@@ -92,7 +92,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         each, queries=(*each.queries, query_result(posed, answer, refuted=bool(example)))
     )
     if example is None:
-        reason = f"the solver does not know {posed.about}"
+        reason = f"the solver could not decide {posed.about}"
         if answer.status == "sat":
             reason = f"no finite instance confirms the solver's answer on {posed.about}"
         return evolve(queried, status=ProofStatus.UNKNOWN, reason=reason)
@@ -101,7 +101,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
         fair = breach.helpers[0]
         why = prover.unreliable[fair]
-        doubted = f"the proof cannot count on `{fair}`: {why}"
+        doubted = f"the proof cannot rely on `{fair}`: {why}"
         return _explained(each, prover, doubted if isinstance(why, str) else why)
     return evolve(queried, status=ProofStatus.NOT_INDUCTIVE, counterexample=met)
 

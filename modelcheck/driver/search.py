@@ -51,9 +51,9 @@ def rejecting_uncompiled() -> Iterator[None]:
         span = unsupported.span
         diagnostic = Diagnostic(
             "not-native",
-            f"the native engine cannot take {unsupported.what}",
+            f"the native engine does not support {unsupported.what}",
             None if span is None else Label(span),
-            help=("`modelcheck check --engine reference` searches it, slowly",),
+            help=("use `modelcheck check --engine reference`, which is much slower",),
         )
         raise SpecError([diagnostic]) from None
 
@@ -112,7 +112,7 @@ def _run(
     except NotCompiled as stopped:
         return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     except NoCheckpoint as error:
-        help = ("try again, name another folder with `--checkpoint`, or leave it out",)
+        help = ("try again, give `--checkpoint` another directory, or omit the option",)
         raise SpecError([Diagnostic("no-checkpoint", str(error), help=help)]) from None
     except NoCluster as error:
         raise SpecError([Diagnostic("no-cluster", error.reason, help=error.help)]) from None

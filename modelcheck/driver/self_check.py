@@ -36,7 +36,7 @@ def self_check(
     """
     on_progress("checking the proof against small instances")
     if engine.refutes_initial_state(proof, alive, settings):
-        raise Disagreement(f"the solver denies the initial states of {_named(proof, alive)}")
+        raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
     for sizes, instance in _smallest(proof, instances):
         names = [NO_RUNTIME_ERRORS.name, *_claims(instance)]
         outcome = search_instance(instance, names, settings, BUDGET)

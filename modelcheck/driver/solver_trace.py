@@ -63,7 +63,7 @@ def _with_violation(
         trace = Trace((*trace.states, last.after), (*trace.steps, _step(last)))
     each = semantics.model.property(example.name)
     if _holds(semantics, each, trace.states, last, example.line):
-        raise Disagreement(f"`{example.name}` is broken for the solver only")
+        raise Disagreement(f"`{example.name}` is violated for the solver only")
     return evolve(start, trace=trace)
 
 
@@ -115,7 +115,7 @@ def _instance(semantics: Semantics, example: Example) -> Instance:
         if each.action.name == example.action and each.arguments == example.arguments:
             if each.after == example.after:
                 return each
-            raise Disagreement(f"`{example.action}` leads elsewhere for the solver")
+            raise Disagreement(f"`{example.action}` leads to a different state for the solver")
     raise Disagreement(f"`{example.action}` is possible for the solver only")
 
 

@@ -48,15 +48,15 @@ def prove_by_pdr(
         with limited.stopping():
             lines = Search(proof, argument, known, instances, limited, on_progress).lemmas()
     except Violated as violated:
-        reason = "a run of a small instance breaks a goal or a lemma"
+        reason = "a run of a small instance violates a goal or a lemma"
         return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))
     except (NoAnswer, OutOfTime):
         return InductionResult(
-            argument, (), unknown="no lemmas were found in time; `--seconds` gives more"
+            argument, (), unknown="no lemmas were found in time; allow more with `--seconds`"
         )
     except Unsupported as unsupported:
         return InductionResult(
-            argument, (), unknown=f"the encoding has no formula for {unsupported.what}"
+            argument, (), unknown=f"the solver does not support {unsupported.what}"
         )
     if lines is None:
         reason = "no lemmas were found that prove it; `by induction` shows what is missing"

@@ -134,7 +134,7 @@ def declaration(lemma: Invariant, proof: Proof) -> str:
                 lines.append(" " * 6)
             lines[-1] += f" {piece}" if lines[-1].strip() else piece
     if lacking := ", ".join(f"`{name}`" for name in sorted(words.declared - proof.names)):
-        lines[0] += f"  # needs names of a part or of another file: {lacking}"
+        lines[0] += f"  # needs names from a module or another file: {lacking}"
     return "\n".join(lines)
 
 

@@ -95,7 +95,7 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
         if after.file is None or len(after.errors) > len(before.errors):
             raise NotRenamed(f"with `{new}`, in {name}: {after.errors[0].headline}")
         if {frozenset(map(moved, each)) for each in _groups(before)} != _groups(after):
-            raise NotRenamed(f"`{new}` already has a meaning in {name}")
+            raise NotRenamed(f"`{new}` is already defined in {name}")
     return spans
 
 

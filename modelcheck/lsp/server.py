@@ -334,7 +334,7 @@ def _prepare_rename(ls: Server, params: lsp.PrepareRenameParams) -> lsp.Range | 
 def _rename(ls: Server, params: lsp.RenameParams) -> lsp.WorkspaceEdit:
     analysis, symbol = ls.symbol(params)
     if symbol is None:
-        raise _Failed("there is no name here that has a meaning")
+        raise _Failed("there is no name to rename here")
     try:
         spans = rename.rename(_with_folders(ls), analysis, symbol, params.new_name)
     except (rename.NotRenamed, SpecError) as error:
@@ -409,7 +409,7 @@ def _actions(ls: Server, params: lsp.CodeActionParams) -> list[lsp.Command]:
 async def _run(ls: Server, uri: str, name: str) -> None:
     runs = ls.runs_of(ls.analysis(uri))
     if unsaved := runs.unsaved():
-        ls.say(f"save {Path(unsaved[0]).name} first: a check runs what is on disk")
+        ls.say(f"save {Path(unsaved[0]).name} first: a check reads the file from disk")
     elif name not in runs.running:
         good, line = await runs.run(name, ls.refresh_lenses)
         if ls.runs.get(_path(uri)) is runs:

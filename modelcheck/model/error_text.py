@@ -49,13 +49,13 @@ def index_failure(position: int, length: int, span: Span | None = None) -> Failu
         message = f"index {position} of an empty sequence"
     if position != 0:
         return Failure("undefined", message, span)
-    help = "positions count from 1; write `first(...)` or `[1]` for the first element"
+    help = "indexes start at 1; write `first(...)` or `[1]` for the first element"
     return Failure("undefined", message, span, help=help)
 
 
 def no_field_message(name: str, form: str) -> str:
     """Return the error message for reading a field that the value's variant lacks."""
-    return f"field `{name}` of `{form}`"
+    return f"the variant `{form}` has no field `{name}`"
 
 
 def division_message(operator: str, divisor: int) -> str:
@@ -87,11 +87,11 @@ def twice_message(name: str, other: str) -> str:
     """Return the error message for two conflicting writes to overlapping places."""
     if name == other:
         return f"`{name}` is written twice"
-    return f"`{name}` and, in the same step, `{other}` are written"
+    return f"`{name}` and `{other}` overlap, and both are written"
 
 
 RETURNS_TWICE = "the step returns twice"
-STILL_OPEN = "{} calls while its operation before is open"
-NOTHING_OPEN = "{} returns without an open operation"
-NO_ITEM = "the item of `none`"
+STILL_OPEN = "{} calls an operation while its previous one is still pending"
+NOTHING_OPEN = "{} returns without a pending operation"
+NO_ITEM = "the optional value is `none`"
 NO_RESULT = "`result` of a step that returns nothing"

@@ -83,7 +83,7 @@ def object_code_in_subprocess(
     with contextlib.suppress(OSError, ValueError, MemoryError):
         status, code = _run_compiler(text, str(level), str(memory), _digest(level, parts), *parts)
         if status == _OUT_OF_MEMORY:
-            raise OutOfMemory("the compiler needs more")
+            raise OutOfMemory("the compiler needs more memory")
         if status == 0 and code:
             return code
     return object_code(text, level, parts)

@@ -45,7 +45,7 @@ class Budget:
         if self.deadline.has_expired:
             raise OutOfTime
         if self.memory < inf and _resident() - self._before > self.memory:
-            raise OutOfMemory("the compiler needs more")
+            raise OutOfMemory("the compiler needs more memory")
 
     def count_block(self) -> None:
         """Count one generated basic block, and call `check` every few thousand blocks."""

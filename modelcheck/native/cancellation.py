@@ -133,7 +133,7 @@ def _addresses() -> dict[str, int]:
     python = ctypes.pythonapi
     key = ctypes.PYFUNCTYPE(ctypes.c_void_p)(("PyThread_tss_alloc", python))()
     if not key or python.PyThread_tss_create(ctypes.c_void_p(key)):
-        raise MemoryError("there is no room for a thread-specific key")
+        raise MemoryError("cannot allocate a thread-specific key")
     library = ctypes.CDLL("msvcrt" if os.name == "nt" else None)
     return {
         "key": key,

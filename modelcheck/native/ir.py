@@ -86,7 +86,10 @@ class Module:
         """Add a finished function. Raises Unsupported if the stack frames become too large."""
         self._frame_words += function.frame_words
         if self._frame_words > _MAX_FRAME_WORDS:
-            raise Unsupported(f"terms whose values take {self._frame_words * 8:,} bytes at a time")
+            raise Unsupported(
+                "expressions whose intermediate values take "
+                f"{self._frame_words * 8:,} bytes at a time"
+            )
         self._functions.append(function.text())
 
     def text(self) -> str:

@@ -42,7 +42,7 @@ def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
     except (RuntimeError, MemoryError) as error:
         if started == 0:
             pool.shutdown(wait=False, cancel_futures=True)
-            raise MemoryError("there is no room for a thread") from error
+            raise MemoryError("not enough memory to start a thread") from error
     finally:
         threading.stack_size(before)
         everybody.set()

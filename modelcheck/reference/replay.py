@@ -22,9 +22,9 @@ def replay(model: Model, trace: Trace) -> str | None:
         return "the trace has no state"
     first = trace.states[0]
     if not any(s == first and failure is None for s, failure in semantics.initial_states()):
-        return "its first state is not an initial one"
+        return "it does not start in an initial state"
     if len(trace.steps) not in (len(trace.states) - 1, len(trace.states)):
-        return f"{len(trace.steps)} steps do not lie between {len(trace.states)} states"
+        return f"{len(trace.steps)} steps do not match {len(trace.states)} states"
     for number, step in enumerate(trace.steps):
         after = trace.states[number + 1] if number + 1 < len(trace.states) else None
         complaint = _replay_step(semantics, trace.states[number], step, after)
@@ -68,9 +68,9 @@ def _replay_step(
     if instance is None:
         return "is not enabled"
     if (instance.process, instance.result) != (step.process, step.result) and after is not None:
-        return "is another process's, or returns something else"
+        return "belongs to another process, or returns a different value"
     if instance.after != after:
-        return "leads elsewhere"
+        return "leads to a different state"
     return None
 
 

@@ -58,7 +58,7 @@ def result_text(outcome: Outcome, bound: int) -> str:
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
     parts.append(
-        reason_text(_short_of(outcome, bound)) or f"no further than {plural(bound, 'step')}"
+        reason_text(_short_of(outcome, bound)) or f"searched up to {plural(bound, 'step')}"
     )
     return "; ".join(parts)
 

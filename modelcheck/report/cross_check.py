@@ -20,7 +20,7 @@ def remark(agreement: Agreement) -> str:
     if agreement.reason is not None:
         text += f"; bounded search: {why_no_further(agreement)}"
     if agreement.open:
-        text += f"; the solver does not know of {', '.join(agreement.open)}"
+        text += f"; the solver could not decide {', '.join(agreement.open)}"
     return text
 
 

@@ -57,7 +57,7 @@ def only_faults(model: Model, trace: Trace | None) -> tuple[str, ...]:
         return ()
     them, one = ("the fault", "it") if len(could) == 1 else ("the faults", "one")
     named = listing(could)
-    counted = f"make {one} an action if the protocol counts on it"
+    counted = f"make {one} an action if the protocol relies on it"
     return (f"only {them} {named} can still happen there: {counted}",)
 
 
@@ -65,9 +65,9 @@ def obstacle(answer: Answer, state: State) -> str:
     """Describe in a phrase why an attempt to take an action failed, or that it succeeded."""
     match answer:
         case BudgetSpent(0):
-            return "its budget is none"
+            return "its fault budget is 0"
         case BudgetSpent(most):
-            return f"its budget of {most} is spent"
+            return f"its fault budget of {most} is used up"
         case NothingToChoose(binder, ruled_out):
             if ruled_out:
                 return f"no `{binder.name}` satisfies its `where`"
@@ -77,7 +77,7 @@ def obstacle(answer: Answer, state: State) -> str:
         case NoValue(failure):
             return failure.reason
         case NotTaken(failure):
-            return f"it is not taken: {failure.reason}"
+            return f"it raises a runtime error: {failure.reason}"
         case ChangesNothing():
             return "it changes nothing"
         case ChangesOnlyGhosts():

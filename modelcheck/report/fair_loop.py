@@ -34,7 +34,7 @@ def fair_loop(result: PropertyResult, most: int = _MOST_LINES) -> list[str]:
     lines = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
     if len(lines) > most:
         left = lines[most - 1 :]
-        lines[most - 1 :] = [f"fair to {len(left)} groups more; --format json has them"]
+        lines[most - 1 :] = [f"fair to {len(left)} more groups; --format json lists them"]
     return lines
 
 

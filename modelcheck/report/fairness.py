@@ -23,21 +23,21 @@ def needs(outcome: Outcome) -> list[str]:
 
 def _sum(each: FairnessNeeded) -> str:
     if not each.marks:
-        return "holds without fairness: no action has any"
+        return "holds without fairness: no action is marked `fair`"
     if each.without_any is None:
         return "holds thanks to fairness:"
     if each.without_any.verdict is Verdict.UNDECIDED:
         return f"holds, and without any fairness it {_became(each.without_any)}:"
     if each.without_any.verdict is Verdict.HOLDS:
         return "holds without fairness:"
-    return f"needs no mark by itself, and without any it {_became(each.without_any)}:"
+    return f"needs no single `fair` mark, but without any of them it {_became(each.without_any)}:"
 
 
 def _mark_text(mark: Mark) -> str:
     match mark.needed:
         case "strong":
             assert mark.weakened is not None
-            return f"strong fairness needed: with weak it {_became(mark.weakened)}"
+            return f"strong fairness needed: with weak fairness it {_became(mark.weakened)}"
         case "weak":
             assert mark.dropped is not None
             word = "weak fairness is enough: " if mark.strong else "needed: "
@@ -53,15 +53,15 @@ def _mark_text(mark: Mark) -> str:
 def _became(result: PropertyResult) -> str:
     """Describe a liveness property's result after fairness was weakened or removed.
 
-    Example: `livelocks, its loop 3 steps away`, `blocks after 1 step`
+    Example: `livelocks, looping from the start`, `blocks after 1 step`
     """
     match result.verdict:
         case Verdict.LIVELOCKS:
             assert result.trace is not None and result.trace.loop is not None
             away = result.trace.loop
-            where = f"in a loop {plural(away, 'step')} away" if away else "in a loop from the start"
+            where = f"looping after {plural(away, 'step')}" if away else "looping from the start"
             if result.trace.loop == len(result.trace.states) - 1:
-                where = f"standing still after {plural(away, 'step')}" if away else "standing still"
+                where = f"stuck after {plural(away, 'step')}" if away else "stuck"
             return f"livelocks, {where}"
         case Verdict.BLOCKS:
             return f"blocks after {plural(result.steps or 0, 'step')}"

@@ -326,7 +326,7 @@ def _grown(grown: LargerInstances) -> dict[str, Any]:
     return {
         "holds": [dict(zip(grown.names, each, strict=True)) for each in grown.frontier],
         "fails": grown.failed and check(grown.failed[1]),
-        "left_alone": list(grown.left_alone),
+        "not_increased": list(grown.left_alone),
     }
 
 

@@ -21,7 +21,7 @@ def larger_instances_lines(grown: LargerInstances) -> list[str]:
 
     lines = [f"also holds for {shown(each, '<=')}" for each in grown.frontier[:_MOST_SHOWN]]
     lines += (
-        f"no verdict from {shown(at, '=')} on: {_why_skipped(why)}"
+        f"no verdict for {shown(at, '=')} or larger: {_why_skipped(why)}"
         for at, why in grown.skipped[:_MOST_SHOWN]
     )
     if grown.failed is not None:
@@ -29,11 +29,11 @@ def larger_instances_lines(grown: LargerInstances) -> list[str]:
         broken = summary.few([finding(each) for each in unexpected_violations(outcome)])
         lines.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
     if not grown.names:
-        lines.append("nothing to enlarge: no sort, no fault budget, no parameter that is a bound")
+        lines.append("nothing to grow: the check has no sort, fault budget or size parameter")
     if not lines:
-        lines.append("no larger instance was searched to its end")
+        lines.append("no search of a larger instance finished")
     if grown.left_alone:
-        lines.append(f"not raised: {', '.join(grown.left_alone)}; try other values with -D")
+        lines.append(f"not increased: {', '.join(grown.left_alone)}; try other values with -D")
     return [" " * 12 + each for each in lines]
 
 

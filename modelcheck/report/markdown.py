@@ -80,7 +80,7 @@ def index(recorded: Iterable[tuple[Recorded, bool]]) -> str:
     lines = [
         TITLE,
         "",
-        "How protocols go wrong that leave one rule out: the shortest trace of each failing check.",
+        "How each protocol fails when a rule is removed: the shortest trace of each failing check.",
         "Where something *is reached*, the trace is a witness: it shows what can happen.",
         "`modelcheck record` writes these pages, and the traces beside them. `modelcheck replay`",
         "compares the traces with the protocols as they are now.",

@@ -50,9 +50,12 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
     """
     trace = result.trace
     if result.verdict is Verdict.BLOCKS:
-        blocks = "it blocks: no path of actions, faults excluded, leads from there to the goal"
+        blocks = (
+            "it blocks: no sequence of actions (faults "
+            "excluded) reaches the goal from the last state"
+        )
         return (blocks, *only_faults(model, trace))
-    avoids = "it livelocks: the goal stays within reach, and a fair run never takes the way to it"
+    avoids = "it livelocks: the goal stays reachable, but this fair run avoids it forever"
     if trace is None or trace.loop is None:
         return (avoids,)
     semantics = Semantics(model)
@@ -61,7 +64,7 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
     ghosts = _ghost_notes(semantics, trace)
     if trace.loop == len(trace.states) - 1:
         since = f", since {listing(idle)} {are}" if idle else ""
-        return (f"it livelocks: the run may stay in the last state{since}", *ghosts)
+        return (f"it livelocks: the run may stay in the last state forever{since}", *ghosts)
     undone = (
         None
         if obligation is None
@@ -97,9 +100,9 @@ def _marks(obligation: Obligation, result: PropertyResult) -> tuple[Mark, ...]:
         return () if obligation.span is None else (Mark(obligation.span),)
     never = {
         "leads to": "never holds after that",
-        "always eventually": "holds no more from some point on",
+        "always eventually": "eventually stays false forever",
         "eventually": "never holds",
-        "eventually always": "never holds for good",
+        "eventually always": "never stays true forever",
     }
     marks = [Mark(goal, never[obligation.kind])]
     if obligation.premise is not None and obligation.premise.span is not None:

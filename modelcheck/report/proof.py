@@ -4,8 +4,8 @@
                    FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
                    NoLostUpdate by induction: not inductive, 4 queries
 
-The first state of a counterexample to induction need not be reachable. It is shown in full and
-labelled `assumed`, and a note says whether it can be reached.
+The state in which a counterexample to induction starts need not be reachable. It is shown in
+full and labelled `assumed`, and a note says whether it can be reached.
 """
 
 from __future__ import annotations
@@ -44,10 +44,10 @@ _STATUS_WIDTH = len(ProofStatus.NOT_INDUCTIVE.value)
 _HANG = " " * (_STATUS_WIDTH + 2)
 _MOST_OPEN = 6
 _NO_ERRORS = "the absence of runtime errors"
-_CONDITIONAL = "a `conditional` line depends on the absence of runtime errors"
+_CONDITIONAL = "a `conditional` line is proved only if there are no runtime errors"
 _NOT_ALIVE = (
-    "no instance was found in which the axioms hold and a step can be taken: "
-    "such a proof says nothing, and does not count"
+    "no instance was found in which the axioms hold and a step can be taken, "
+    "so the proof may be vacuous and is not accepted"
 )
 
 
@@ -64,7 +64,7 @@ def sequel(
 ) -> str:
     """Format the rest of a proof's report, after the `findings` of an early result were printed."""
     if any(a.status is not b.status for a, b in zip(early.lines, proof_result.lines, strict=True)):
-        intro = "a larger instance has a violation, which no lemma would mend:"
+        intro = "a larger instance has a real violation, so no lemma can fix the proof:"
         return f"{intro}\n\n{report(proof_result, command, width)}"
     stopped = [] if proof_result.stopped is None else [f"not finished: {proof_result.stopped}"]
     return "\n\n".join([*_advice(proof_result, width), *stopped])
@@ -77,14 +77,14 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
     for each in proof_result.lines:
         if each.lemma_text is not None and each.status is ProofStatus.PROVED:
             goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
-            intro = f"found for {goals}, and proved too:"
+            intro = f"lemmas that were found and proved for {goals}:"
             parts.append("\n".join([*wrap(intro, width), "", *_indented(each.lemma_text)]))
         if each.counterexample is not None:
             parts.append(counterexample(each, each.counterexample, command, width, known))
         if each.rejected is not None:
             parts.append(rejected(each.rejected, command, width))
         if each.status is ProofStatus.UNKNOWN and (each.reason or each.queries):
-            parts.append(unknown(each, command, width))
+            parts.append(unknown(each, command, width, proof_result.stopped))
         if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
             known += [name for name in _invariants(each.argument) if name not in known]
     return "\n\n".join(parts)
@@ -215,14 +215,16 @@ def _excerpt(
     if run is not None:
         lemmas = [lemma.name for lemma in of.argument.lemmas]
         if met.name in lemmas:
-            notes.append(f"a lemma that is false somewhere proves nothing: `{met.name}`")
+            notes.append(
+                f"the lemma `{met.name}` is false in a reachable state, so the proof cannot use it"
+            )
         return violation(met.model, result, command, width, notes)
     kind = result.kind
     notes = [_assumed(of, met, known), _reached(met), *notes]
     if met.failure is not None:
         headline = f"unproved[{kind}]: {met.failure.reason}, in {met.action}"
     else:
-        kept = "does not hold of" if kind == "step" else "is not kept by"
+        kept = "is violated by" if kind == "step" else "is not preserved by"
         headline = f"unproved[{kind}]: {met.name} {kept} {step_name(met.trace.steps[-1])}"
     return violation(met.model, result, command, width, notes, headline)
 
@@ -236,7 +238,7 @@ def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
     """Format the error for a proof instance in which a variable has no valid initial value."""
     footers = [
         ("note", f"the instance is {instance(of.instance)}"),
-        ("help", "widen the type, or exclude such values of the parameters by an `axiom`"),
+        ("help", "widen the type, or exclude these parameter values with an `axiom`"),
     ]
     if command:
         footers.append(("reproduce", command))
@@ -269,9 +271,9 @@ def _assumed(of: GoalResult, met: Counterexample, known: Sequence[str]) -> str:
     names = [*own, *(name for name in known if name not in own)]
     # No state follows a runtime error.
     states = len(met.trace.states) if met.failure else max(1, len(met.trace.states) - 1)
-    which = "the first state" if states == 1 else f"the first {states} states"
+    which = "the assumed state" if states == 1 else f"the first {states} states"
     if not names:
-        return f"{which} may be any at all: no invariant is assumed"
+        return f"{which} can be arbitrary: no invariant is assumed"
     verb = "satisfies" if states == 1 else "satisfy"
     return f"{which} {verb} {listing(names)}"
 
@@ -283,11 +285,11 @@ def _invariants(of: Argument) -> list[str]:
 def _reached(met: Counterexample) -> str:
     match met.reach:
         case Reach.REACHABLE:
-            return "the first state can be reached: no lemma rules it out"
+            return "the assumed state is reachable, so no lemma can rule it out"
         case Reach.NOT_IN_SCOPE:
-            return "the first state cannot be reached in this instance"
+            return "the assumed state is unreachable in this instance"
         case Reach.UNKNOWN:
-            return "whether the first state can be reached is not known"
+            return "it is not known whether the assumed state is reachable"
 
 
 # --- what is missing -----------------------------------------------------------------
@@ -304,20 +306,21 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
                 end = ": a lemma seems to be missing"
             else:
                 end = "; larger instances may have one"
-            what = "has a runtime error" if met.failure else f"breaks `{met.name}`"
+            what = "has a runtime error" if met.failure else f"violates `{met.name}`"
             head = f"the search found no run that {what}{end}"
             yield _noted(head, _searched(each), width)
         if met.suggestion is not None:
-            intro = "this lemma is true and rules the first state out, but may not be enough:"
+            intro = "this lemma is true and rules out the assumed state, but may not be enough:"
             if met.suggestion.proves:
-                intro = "with this lemma after `using`, the line is proved:"
+                intro = "add this lemma and name it after `using` to prove the line:"
             if met.suggestion.proves and met.failure is not None:
-                intro = "with this lemma as a last line `by induction`, no runtime error is left:"
+                intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
             yield "\n".join([*wrap(intro, width), "", *_indented(met.suggestion.text)])
         if met.nearest is not None:
             intro = (
-                "no lemma was found; one would have to tell the assumed state from the nearest "
-                "reachable one, which differs only in this:"
+                "no lemma was found; "
+                "it would have to distinguish the assumed state from the nearest "
+                "reachable state, which differs only in these variables:"
             )
             rows = _beside(met.model, met.trace.states[0], met.nearest, width)
             yield "\n".join([*wrap(intro, width), "", *rows])
@@ -337,7 +340,7 @@ def _searched(of: GoalResult) -> Iterator[str]:
     def together(words: Sequence[str]) -> str:
         return words[0] if len(words) == 1 else f"({', '.join(words)})"
 
-    for complete, how in ((True, "searched"), (False, "searched in part")):
+    for complete, how in ((True, "searched"), (False, "partly searched")):
         some = [dict(each.instance) for each in of.searched if each.complete is complete]
         if some and some[0]:
             some.sort(key=lambda each: [(len(value), value) for value in each.values()])
@@ -378,11 +381,16 @@ def _beside(model: Model, assumed: State, reachable: State, width: int) -> list[
 # --- what was not answered -----------------------------------------------------------
 
 
-def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
-    """Format the report of an undecided proof line: the unanswered solver queries, and why."""
-    notes = [] if of.reason is None else [f"note: {of.reason}"]
+def unknown(of: GoalResult, command: str, width: int = WIDTH, stopped: str | None = None) -> str:
+    """Format the report of an undecided proof line: the unanswered solver queries, and why.
+
+    stopped  why the whole proof ended early. The summary gives that reason, so it is left out here
+    """
+    notes = [] if of.reason in (None, stopped) else [f"note: {of.reason}"]
     unanswered = [each for each in of.queries if each.answer == "unknown"]
-    notes += [f"note: {query(each)}" for each in unanswered[:_MOST_OPEN]]
+    said = {stopped, of.reason}
+    for each in unanswered[:_MOST_OPEN]:
+        notes.append(f"note: {query(evolve(each, reason=None) if each.reason in said else each)}")
     if len(unanswered) > _MOST_OPEN:
         notes.append(f"note: and {len(unanswered) - _MOST_OPEN} more")
     notes += _searched(of)
@@ -394,7 +402,7 @@ def unknown(of: GoalResult, command: str, width: int = WIDTH) -> str:
 def query(of: QueryResult) -> str:
     """Describe a solver query that was not answered, with the reason.
 
-    Example: `NoLostUpdate`, line 2, after accept was not answered: timeout
+    Example: the solver could not decide line 2 of `NoLostUpdate` (after accept): timeout
     """
     match of.about:
         case RankCondition():
@@ -405,5 +413,5 @@ def query(of: QueryResult) -> str:
             where = f"after {of.about}"
     reason = f": {of.reason}" if of.reason else ""
     if of.name == NO_RUNTIME_ERRORS.name:
-        return f"the query about runtime errors in {of.about} was not answered{reason}"
-    return f"`{of.name}`, line {of.line + 1}, {where} was not answered{reason}"
+        return f"the solver could not rule out runtime errors in {of.about}{reason}"
+    return f"the solver could not decide line {of.line + 1} of `{of.name}` ({where}){reason}"

@@ -28,11 +28,11 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
     return {
         "name": proof.name,
         "verdict": verdict(proof_result),
-        "general": list(proof.general),
+        "for_any": list(proof.general),
         "settings": dict(proof.settings),
         "axioms": [each.name for each in proof.axioms],
         "assumptions": assumptions(proof),
-        "alive": None if proof_result.alive is None else dict(proof_result.alive),
+        "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),
         "seconds": round(proof_result.seconds, 3),
         "stopped": proof_result.stopped,
         "arguments": [_goal_result(each) for each in proof_result.goal_results],

@@ -1,6 +1,6 @@
 """Formats a failed condition of a liveness proof by ranking function.
 
-unproved[rank]: draw(c2) raises the rank of Served
+unproved[rank]: draw(c2) increases the rank of Served
   --> ticket_lock.model:52:18
    |
 52 |   Served by rank lock.next - lock.serving
@@ -48,13 +48,13 @@ def headline(met: Counterexample, failed: FailedCondition) -> str:
     step = step_name(met.trace.steps[-1]) if met.trace.steps else ""
     rank = f"the rank of {met.name}"
     return {
-        "undefined": f"a term that {met.name} needs has no value",
+        "undefined": f"an expression in the proof of {met.name} is undefined",
         "negative": f"{rank} is negative",
-        "uncovered": f"{met.name} is owed, and the term after `while` is false",
-        "dropped": f"after {step} nothing says that {met.name} is still owed",
-        "raised": f"{step} raises {rank}",
-        "stuck": f"no fair step lowers {rank}",
-        "disabled": f"after {step}, {_helper(failed)} no longer lowers {rank}",
+        "uncovered": f"{met.name} is pending, but the `while` condition is false",
+        "dropped": f"after {step}, {met.name} is still pending, but the proof loses track of it",
+        "raised": f"{step} increases {rank}",
+        "stuck": f"no fair step decreases {rank}",
+        "disabled": f"after {step}, {_helper(failed)} no longer decreases {rank}",
     }[failed.condition.kind]
 
 
@@ -70,12 +70,12 @@ def explained(
     if failed.binding:
         own.append("with " + ", ".join(f"{n} = {show(t, v)}" for n, t, v in failed.binding))
     label = {
-        "undefined": "has no value",
+        "undefined": "is undefined",
         "uncovered": "is false",
         "dropped": "is false after the step, and so is the goal",
     }.get(kind, values)
     if kind in ("raised", "negative") and len(ranking.parts) > 1:
-        label = "rises" if kind == "raised" else "is negative"
+        label = "increases" if kind == "raised" else "is negative"
         own.append(f"the rank is {values}")
     own += _fair_steps(met) if kind == "stuck" else ()
     footers = [("note", visible(each)) for each in (*own, *notes)]
@@ -111,7 +111,7 @@ def _parts(ranking: Ranking, values: Sequence[Value | None]) -> list[str | None]
 
 
 def _shown(ranking: Ranking, values: Sequence[Value | None]) -> str:
-    parts = [each or "no value" for each in _parts(ranking, values)]
+    parts = [each or "undefined" for each in _parts(ranking, values)]
     return parts[0] if len(parts) == 1 else f"({', '.join(parts)})"
 
 
@@ -134,24 +134,30 @@ def _fair_steps(met: Counterexample) -> list[str]:
             notes.append(why_disabled(semantics, action, state))
         elif all(each.after is None for each in own):
             notes.append(
-                f"`{action.name}` is not taken: {own[0].failure and own[0].failure.reason}"
+                f"`{action.name}` raises a runtime error: "
+                f"{own[0].failure and own[0].failure.reason}"
             )
         else:
-            notes.append(f"`{action.name}` is enabled, but may be taken without lowering it")
+            notes.append(f"`{action.name}` is enabled, but does not always decrease the rank")
     return notes[:_MOST_ACTIONS] or ["no action is `fair`"]
 
 
 def _help(met: Counterexample, failed: FailedCondition) -> list[str]:
     if met.reach is not Reach.REACHABLE:
-        return ["if no run gets there, rule the first state out by a lemma after `using`"]
+        return ["if the assumed state is unreachable, rule it out with a lemma after `using`"]
     match failed.condition.kind:
         case "dropped":
-            return ["say after `while` what holds from the premise until the goal"]
+            return [
+                "add a `while` condition that stays true from the premise until the goal is reached"
+            ]
         case "raised" if met.trace.steps[-1].action.fault:
-            return ["only a fault with `at most` may raise a rank at any time"]
+            return ["only a fault with `at most` may increase the rank at any time"]
         case "disabled":
             assert failed.helper is not None and failed.helper[0].fairness is not None
             if failed.helper[0].fairness.strong:
-                return ["strong fairness helps only if it lowers the rank whenever it is enabled"]
-            return ["let this step lower the rank, or ask for `strongly fair`"]
+                return [
+                    "strong fairness helps only if the action "
+                    "decreases the rank whenever it is enabled"
+                ]
+            return ["make this step decrease the rank, or mark the disabled action `strongly fair`"]
     return []

@@ -11,19 +11,20 @@ from modelcheck.results.reasons import Evaluated, Reason, Undecided
 from modelcheck.text import plural
 
 _UNDECIDED = {
-    Undecided.ENDED_EARLY: "the search ended when what was asked for was decided",
-    Undecided.NO_VALUE: "it has no value in some reachable state",
+    Undecided.ENDED_EARLY: "the search stopped early, once the check's expectations were decided",
+    Undecided.NO_VALUE: "it is undefined in some reachable state",
     Undecided.CONSTRAINED: (
-        "the constraint cut runs off, and nothing is known of what comes later in them"
+        "the constraint cut some runs short, and their later states were not searched"
     ),
-    Undecided.CAPACITY_TOO_SMALL: "a limit stopped the search (capacities)",
+    Undecided.CAPACITY_TOO_SMALL: "the search exceeded an inferred bound",
     Undecided.CAPACITY_UNKNOWN: (
-        "an error may hide that a collection or a number needs more room; write its bound"
+        "a runtime error may hide that an inferred bound is too small; "
+        "declare the bound in the type"
     ),
-    Undecided.BEYOND_BOUNDED: "a bounded search says nothing of it",
-    Undecided.BEYOND_SIMULATION: "random runs do not judge it",
-    Undecided.NO_TIME: "the time was up",
-    Undecided.ONLY_SOME_RUNS: "only some runs were taken",
+    Undecided.BEYOND_BOUNDED: "a bounded search cannot check it",
+    Undecided.BEYOND_SIMULATION: "simulation cannot check it",
+    Undecided.NO_TIME: "the time limit was reached",
+    Undecided.ONLY_SOME_RUNS: "only some runs were explored",
 }
 
 _WHERE = {
@@ -48,19 +49,19 @@ def reason_text(reason: Reason | None) -> str:
         case reasons.NeedsOneMachine(memory):
             return f"it needs all states on one machine (memory: {_size(memory)})"
         case reasons.NotWithinSteps(steps):
-            return f"bounded {steps}"
+            return f"not found within {plural(steps, 'step')}"
         case reasons.SolverGaveUp(steps, message):
-            return f"of runs of {steps} steps nothing is known: {message}"
+            return f"the solver could not decide runs of {plural(steps, 'step')}: {message}"
         case reasons.NoFormula(what):
-            return f"the encoding has no formula for {what}"
+            return f"the solver does not support {what}"
         case reasons.NotInRuns(runs, is_goal):
-            return f"not {'reached' if is_goal else 'met'} in {plural(runs, 'run')}"
+            return f"not {'reached' if is_goal else 'found'} in {plural(runs, 'run')}"
         case reasons.TraceTooLong(steps):
             if steps is None:
-                return "a fair loop was found, but it is too long to be put together"
-            return f"a trace of {steps:,} steps is not put together"
+                return "a fair loop was found, but it is too long to reconstruct"
+            return f"its trace of {steps:,} steps is too long to reconstruct"
         case reasons.TraceLost():
-            return "the states of its trace were lost with a machine"
+            return "the states of its trace were on a machine that failed"
         case reasons.NoTimeForTrace():
             return "no time was left to build its trace"
         case reasons.Where(part, name):
@@ -72,7 +73,7 @@ def reason_text(reason: Reason | None) -> str:
         case reasons.MappedOutside(message):
             return message
         case reasons.AbstractLiveness(name, blocks, has_trace):
-            omitted = "" if has_trace else ", with a trace too long to be put together"
+            omitted = "" if has_trace else ", with a trace that is too long to reconstruct"
             return f"`{name}` {'blocks' if blocks else 'livelocks'}{omitted}"
         case _:
             assert_never(reason)
@@ -103,8 +104,8 @@ def _stop_text(stop: Stop) -> str:
             return "an interruption"
         case StopReason.MACHINE_LOST:
             if stop.amount is None:
-                return "the loss of a machine"
-            return f"{stop.amount} losses of a machine in a row"
+                return "a machine failure"
+            return f"{stop.amount} machine failures in a row"
         case _:
             assert_never(stop.reason)
 

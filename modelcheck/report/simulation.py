@@ -1,6 +1,6 @@
 """Formats the result of a simulation as a summary line and as JSON.
 
-sampled 1,000  fenced             nothing violated; 998,204 steps, ...   Node = 2, MAX = 2
+sampled 1,000  fenced             no violation found; 998,204 steps, ...   Node = 2, MAX = 2
 violated       read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
 """
 
@@ -72,7 +72,7 @@ def met(outcome: Outcome) -> list[str]:
     settled += [f for f in about if f.verdict is Verdict.HOLDS and is_listed(outcome.check, f.name)]
     text = ", ".join(finding(each) for each in settled)
     if not text:
-        return [] if beside(outcome) else ["nothing violated"]
+        return [] if beside(outcome) else ["no violation found"]
     return [text + (", as expected" if outcome.as_expected else "")]
 
 
@@ -96,7 +96,7 @@ def left_open(outcome: Outcome) -> list[str]:
                 if named[name].verdict is Verdict.UNDECIDED:
                     phrases.append(_undecided(named[name]))
                 elif steps is not None and (named[name].steps or 0) >= steps:
-                    phrases.append(f"{expectation(expected)}: the number is not decided")
+                    phrases.append(f"{expectation(expected)}: the number of steps is not decided")
             case ExpectError(kind):
                 if named[kind].verdict is Verdict.UNDECIDED:
                     phrases.append(_undecided(named[kind]))
@@ -105,11 +105,11 @@ def left_open(outcome: Outcome) -> list[str]:
 
 def _undecided(result: PropertyResult) -> str:
     if result.kind in _NOT_CHECKED:
-        return f"{result.name} is not judged"
+        return f"{result.name} is not checked"
     if result.kind == "reachable":
         return f"{result.name} was not reached"
     if result.kind == "deadlock" or result.kind in ERROR_KINDS:
-        return f"{result.name} was not met"
+        return f"{result.name} did not occur"
     return f"{result.name} held so far"
 
 
@@ -118,10 +118,10 @@ def origin(sampled: SimulationResult, result: PropertyResult) -> list[str]:
     came = sampled.origin(result.name)
     if came is None or result.steps is None:
         return []
-    where = f"met in run {came.run + 1}, after {plural(came.steps, 'step')}"
+    where = f"found in run {came.run + 1}, after {plural(came.steps, 'step')}"
     if result.steps < came.steps:
-        return [f"{where}; shortened since, perhaps not to the shortest"]
-    return [f"{where}; there may be a shorter way"] if came.steps else [where]
+        return [f"{where}; the trace was then shortened, but may not be the shortest"]
+    return [f"{where}; a shorter trace may exist"] if came.steps else [where]
 
 
 def record(sampled: SimulationResult) -> dict[str, Any]:
@@ -143,5 +143,5 @@ def record(sampled: SimulationResult) -> dict[str, Any]:
     }
     for each in entry["properties"]:
         came = sampled.origin(each["name"])
-        each["met"] = None if came is None else {"run": came.run + 1, "steps": came.steps}
+        each["found_in"] = None if came is None else {"run": came.run + 1, "steps": came.steps}
     return entry

@@ -26,11 +26,11 @@ def estimate_of(outcome: Outcome) -> Estimate | None:
 def estimate_lines(outcome: Outcome) -> list[str]:
     """Return the line with the estimated size of an unfinished search; [] if there is none.
 
-    Example: `estimate: about 1,800,000 states in all`
+    Example: `estimate: about 1,800,000 states in total`
     """
     if (guess := estimate_of(outcome)) is None:
         return []
-    states = f"{guess.states(outcome.stats.distinct):,} states in all"
+    states = f"{guess.states(outcome.stats.distinct):,} states in total"
     text = f"{states}, or far more" if guess.early else f"about {states}"
     return [f"{_INDENT}estimate: {text}"]
 
@@ -50,7 +50,7 @@ def smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[s
         lines += _proposed(failed, "FAILS", ", ".join(broken))
     if smaller.tried and not lines:
         lines.append(
-            f"no smaller instance to propose: {smaller.tried} tried, too large or too small"
+            f"no smaller instance to propose: {smaller.tried} tried, each too large or too small"
         )
     lines.append("help: `modelcheck explain does-not-finish` says what to try")
     return [_INDENT + visible(each) for each in lines]
@@ -69,7 +69,11 @@ def _seconds(outcome: Outcome) -> float:
 def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
     if small.complete and (idle := [each.name for each in small.results if not each.triggered]):
-        notes.append(f"it says nothing of {', '.join(summary.few(idle))}, which never came up")
+        notes.append(
+            f"it does not test {', '.join(summary.few(idle))}: never triggered at this size"
+        )
     if not check_expectations(first.check, small.results, small.stats, complete=small.complete)[0]:
-        notes.append("it will say NOT AS EXPECTED, since the check expects counts of its own size")
+        notes.append(
+            "that command will fail, because the expected counts are for the original size"
+        )
     return notes

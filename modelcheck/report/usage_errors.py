@@ -14,8 +14,8 @@ def long_chain() -> Diagnostic:
     """Build the error for a chain of definitions that exceeds Python's recursion limit."""
     return Diagnostic(
         "too-deep",
-        "names stand for other names in a chain that is too long to follow",
-        help=("let fewer `let`s, types or parameters build on one another",),
+        "definitions are nested too deeply",
+        help=("shorten the chain of `let`s, types or parameters that refer to one another",),
     )
 
 
@@ -29,7 +29,7 @@ def no_checks(path: str, *, library: bool, unset: Mapping[str, bool] | None = No
             "no-checks",
             f"`{path}` is a library: it has no checks",
             notes=("it is checked by the protocols that import it",),
-            help=("a protocol begins with `protocol Name`; `modelcheck new` writes a first one",),
+            help=("a protocol begins with `protocol Name`; `modelcheck new` creates an example",),
         )
     settings = [f"{name} = {2 if is_sort else '...'}" for name, is_sort in (unset or {}).items()]
     lines = ["check small", *filter(None, [", ".join(settings)]), "expect holds"]
@@ -65,8 +65,8 @@ def no_axes(path: str, has_checks: bool) -> Diagnostic:
         return no_checks(path, library=False)
     return Diagnostic(
         "no-axes",
-        f"`{path}` has no axis that is left to vary",
-        help=("declare a parameter that spans a matrix with `axis` in place of `param`",),
+        f"`{path}` has no axis to vary",
+        help=("to vary a parameter in the matrix, declare it with `axis` instead of `param`",),
     )
 
 
@@ -75,7 +75,7 @@ def too_many_cells(total: int) -> Diagnostic:
     return Diagnostic(
         "axis-values",
         f"the matrix has {total:,} cells",
-        help=("leave one value of an axis: `-D NAME=VALUE`",),
+        help=("fix an axis to one value: `-D NAME=VALUE`",),
     )
 
 

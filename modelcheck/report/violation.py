@@ -247,10 +247,12 @@ def _property(model: Model, prop: Property, result: PropertyResult) -> Explanati
             explanation = _with_values(headline, result, parts, frame, whole)
             return evolve(explanation, step=trace.steps[-1])
         case Reachable(name, parts):
-            return _plain(f"violated[{kind}]: {name}, in no state reached", _span_of(parts, whole))
+            return _plain(
+                f"violated[{kind}]: {name}, not reached in any state", _span_of(parts, whole)
+            )
         case AlwaysPossible(name, parts):
-            headline = f"violated[{kind}]: {name}, out of reach {_after(result)}"
-            note = "no path of actions, faults excluded, leads from there to a state where it holds"
+            headline = f"violated[{kind}]: {name}, unreachable {_after(result)}"
+            note = "no sequence of actions (faults excluded) makes it true from the last state"
             return evolve(
                 _plain(headline, _span_of(parts, whole)), notes=(note, *only_faults(model, trace))
             )
@@ -346,11 +348,11 @@ def _deadlock(model: Model, result: PropertyResult) -> Explanation:
     lines = [why_disabled(semantics, action, state) for action in actions[:_MOST_DISABLED]]
     left = len(actions) - len(lines)
     if left > 0:
-        lines.append(f"and so on for {plural(left, 'more action')}")
+        lines.append(f"and {plural(left, 'more disabled action')}")
     notes = (*lines, *only_faults(model, result.trace))
     if model.stops is None:
         notes += (
-            "if it may end here, say `stops when ...`, or in one check `expect holds, deadlock`",
+            ("if the protocol may stop here, add `stops when ...` or `expect holds, deadlock`"),
         )
     return Explanation(headline, notes=notes)
 

@@ -54,7 +54,7 @@ def reasons(action: Action, state: State, tried: Sequence[Attempt], width: int) 
     left = ordered[_MOST_REASONS:]
     if left:
         choices = sum(map(len, left))
-        shown.append(f"and so on for {plural(choices, 'more choice')}")
+        shown.append(f"and {plural(choices, 'more choice')} of arguments")
     return "\n\n".join(shown)
 
 
@@ -85,7 +85,7 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
             notes = list(explanation.all_notes)
             if len({_values(each, state) for each in group}) > 1:
                 of = call(action.name, action.binders, first.arguments)
-                notes.append(f"the values are those of {of}")
+                notes.append(f"the values shown are for {of}")
             footers = [("note", note) for note in notes]
             return excerpt(
                 headline, explanation.marks, footers, at=explanation.at, hanging=True, width=width
@@ -155,11 +155,11 @@ def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
         case NothingToChoose(binder):
             return obstacle(attempt.answer, state), binder.domain.span
         case NoValue(failure):
-            return "a guard has no value", failure.span
+            return "a guard is undefined", failure.span
         case BudgetSpent():
             return obstacle(attempt.answer, state), None
         case NotTaken(failure):
-            return f"its step cannot be taken: {failure.reason}", failure.span
+            return f"it raises a runtime error: {failure.reason}", failure.span
         case ChangesNothing() | ChangesOnlyGhosts() | Changes():
             return "it can be taken", None
         case _:
@@ -178,5 +178,5 @@ def shares(counted: Sequence[tuple[str, int]], total: int, *, everything: bool) 
         lines.append(f"  {part}: {text}")
     left = counted[_MOST_REASONS:]
     if left:
-        lines.append(f"  in {sum(count for _, count in left):,}: something else")
+        lines.append(f"  in {sum(count for _, count in left):,}: other reasons")
     return lines

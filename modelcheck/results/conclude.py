@@ -83,10 +83,10 @@ def _warnings(model: Model, results: Sequence[PropertyResult], outside: int) -> 
     if wide is not None:
         warnings.append(note("fairness-per-choice", wide))
     if model.constraint is not None and outside == 0:
-        warnings.append(note("constraint-cuts-nothing", "the constraint cut nothing"))
+        warnings.append(note("constraint-cuts-nothing", "the constraint excluded no state"))
     elif model.constraint is not None:
         states = "1 state" if outside == 1 else f"{outside} states"
-        headline = f"verdicts are for states within the constraint; it cut {states}"
+        headline = f"the verdicts cover only states within the constraint; it excluded {states}"
         warnings.append(note("within-constraint", headline))
     return warnings
 

@@ -81,7 +81,7 @@ KINDS: dict[type, PropertyKind] = {
 class Vacuity(Enum):
     """The reasons why a line of a property can hold vacuously, or has a redundant condition."""
 
-    NOTHING_TO_CHOOSE = "nothing to choose"
+    NOTHING_TO_CHOOSE = "empty domain"
     """The domain of the line's quantifier was always empty."""
     NEVER_TRIGGERED = "never triggered"
     """The line's condition was never true."""

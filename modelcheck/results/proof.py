@@ -58,7 +58,7 @@ class Reach(Enum):
     """The reachability of the first state of a counterexample to induction, found by search."""
 
     REACHABLE = "reachable"
-    NOT_IN_SCOPE = "not in this scope"
+    NOT_IN_SCOPE = "unreachable in this instance"
     UNKNOWN = "unknown"
 
 

@@ -49,7 +49,7 @@ class Consequence:
     """Query subject: the states that satisfy the invariants proved earlier in the proof."""
 
     def __str__(self) -> str:
-        return "what was proved before"
+        return "the invariants proved earlier"
 
 
 @frozen
@@ -75,12 +75,12 @@ class RankCondition:
         return {
             "undefined": "whether an expression is undefined",
             "negative": "whether the rank is negative",
-            "uncovered": "whether the expression after `while` is false at first",
-            "dropped": f"whether {action} gives up the goal",
-            "raised": f"whether {action} raises the rank",
-            "stuck": "whether no fair step lowers the rank",
+            "uncovered": "whether the `while` condition is false when the goal becomes pending",
+            "dropped": f"whether {action} loses track of the pending goal",
+            "raised": f"whether {action} increases the rank",
+            "stuck": "whether no fair step decreases the rank",
             "disabled": f"whether {action} disables {fair}",
-            "in vain": f"whether {fair} is taken in vain",
+            "in vain": f"whether {fair} is taken without decreasing the rank",
         }[condition.kind]
 
 

@@ -49,7 +49,7 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
-from modelcheck.solver.queries import Settings, set_timeout, words
+from modelcheck.solver.queries import TIME_UP, Settings, set_timeout, words
 
 CHECKED_KINDS = (Invariant, Reachable, StepProperty)
 """The kinds of property that bounded model checking supports."""
@@ -157,7 +157,7 @@ class Formulas:
     def of(cls, model: Model) -> Formulas:
         """Encode a finite model. Raises Unsupported and OutOfTime."""
         if model.history is not None:
-            raise Unsupported("claims about calls and returns")
+            raise Unsupported("properties of calls and returns, such as linearizability")
         system = System(model)
         before, after = system.state("s"), system.state("t")
         initial, failed = system.initial(before)
@@ -361,7 +361,7 @@ class _Unrolling:
         """Ask if a run satisfies one of the conditions. If unknown, return None and the reason."""
         if self.deadline.has_expired:
             self.late = True
-            return None, "the time was up"
+            return None, TIME_UP
         set_timeout(self._solver, self.deadline.remaining(self.settings.seconds))
         switch = z3.FreshConst(z3.BoolSort(), "asked")
         self._solver.add(z3.Implies(switch, z3.Or(list(conditions))))

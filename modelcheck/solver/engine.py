@@ -105,7 +105,7 @@ def prove_by_induction(
                 if answer.status == "unsat":
                     keep(query, answer)
                 else:
-                    show_progress(f"looking for a counterexample to {query.name} and {query.about}")
+                    show_progress(f"looking for a counterexample to {query.name} ({query.about})")
                     seconds = None if answer.status == "sat" else how.seconds
                     found = example(induction, query, instances, settings, seconds)
                     if found is not None:
@@ -125,7 +125,7 @@ def prove_by_induction(
         # Hard queries are postponed, so that they do not delay a counterexample to a later one.
         found = refuted(induction.queries(done), quick)
     except Unsupported as unsupported:
-        reason = f"the encoding has no formula for {unsupported.what}"
+        reason = f"the solver does not support {unsupported.what}"
         return InductionResult(argument, (), unknown=reason)
     # Past the deadline, queries may have been left out: nothing is proved then.
     unknown = TIME_UP if settings.deadline.has_expired else None
@@ -158,7 +158,7 @@ def prove_initial_values(
             if certificate is not None:
                 certificate.add(query, "unsat")
     except Unsupported as unsupported:
-        return evolve(result, unknown=f"the encoding has no formula for {unsupported.what}")
+        return evolve(result, unknown=f"the solver does not support {unsupported.what}")
     return result
 
 
@@ -187,12 +187,12 @@ def _query_result(query: Query, answer: Answer, word: str) -> QueryResult:
 
 
 def _why(query: Query, answer: Answer) -> str:
-    where = f"`{query.name}` and {query.about}"
+    where = f"`{query.name}` ({query.about})"
     if query.name == NO_RUNTIME_ERRORS.name:
         where = f"the absence of runtime errors in {query.about}"
     if answer.status == "sat":
-        return f"the solver has a counterexample to {where}, and no small instance has one"
-    return f"the solver does not know about {where}: {answer.reason}"
+        return f"the solver has a counterexample to {where}, but no small instance has one"
+    return f"the solver could not decide {where}: {answer.reason}"
 
 
 def alive(

@@ -29,7 +29,7 @@ from modelcheck.solver.formulas.algebra import Expr, formula
 from modelcheck.solver.formulas.finite_sets import is_costly
 from modelcheck.solver.order import ordered
 
-TIME_UP = "the time was up"
+TIME_UP = "the time limit was reached"
 
 
 def _shared(context: z3.Context) -> z3.Context:
@@ -250,7 +250,7 @@ def _ask(
     query: Query, settings: Settings, strategies: Sequence[_Strategy], dropped: Event | None
 ) -> Answer:
     started = time.monotonic()
-    reason = "no way to ask it was tried"
+    reason = "no solver strategy was tried"
     too_weak: list[_Strategy] = []
     for strategy in strategies:
         if settings.deadline.has_expired or (dropped is not None and dropped.is_set()):
@@ -293,7 +293,7 @@ def words(reason: str) -> str:
     if "timeout" in reason or "canceled" in reason:
         return TIME_UP
     if "incomplete" in reason:
-        return "outside the fragment that the solver decides"
+        return "the formula is outside the logic that the solver can decide"
     return reason
 
 

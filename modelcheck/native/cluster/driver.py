@@ -189,7 +189,7 @@ class ClusterSearch(Search):
 
     def _what_follows(self) -> str:
         kept = max(self.first, 0 if self.checkpoint is None else self.checkpoint.end)
-        return f"all go on from depth {kept - 1}"
+        return f"all machines resume from depth {kept - 1}"
 
     def _set_up(self) -> None:
         """Start new parts, and load all finished levels into them."""

@@ -143,8 +143,8 @@ class Part(Searcher):
     def __init__(self, code: Code, memory: int | None, folder: Path | None, place: Place) -> None:
         if folder is not None and not (folder / INDEX).exists():
             raise NoCluster(
-                f"not every machine has the folder `{folder.parent}`",
-                "for `--checkpoint`, name a folder that all machines share under the same path",
+                f"not every machine has the directory `{folder.parent}`",
+                "for `--checkpoint`, use a directory that all machines share under the same path",
             )
         self.code = code
         self.place = place

@@ -138,8 +138,8 @@ class Driver:
         absent = NoCluster("no Ray cluster runs on this machine", *_HOW_TO_START)
         if address != "auto":
             absent = NoCluster(
-                f"no Ray cluster answers at {address}, or this machine is none of its nodes",
-                "run modelcheck on the cluster's head; `ray status` tells whether that runs",
+                f"no Ray cluster answers at {address}, or this machine is not one of its nodes",
+                "run modelcheck on the cluster's head; `ray status` shows whether it is running",
             )
         # Ray would try for minutes. The parent kills this process when it gets the error.
         timer = threading.Timer(seconds, self._pipe.send, [("error", absent)])
@@ -152,9 +152,9 @@ class Driver:
             ray.init(address, runtime_env=runtime_env or None, log_to_driver=False)
         except exceptions.AuthenticationError:
             raise NoCluster(
-                "the token for the cluster is missing or wrong, or the cluster asks for none",
+                "the token for the cluster is missing or wrong, or the cluster does not use one",
                 "`ray get-auth-token` on the head prints it: put it into RAY_AUTH_TOKEN",
-                "to use a cluster that is open to all who reach it, set RAY_AUTH_MODE=disabled",
+                "to use a cluster without authentication, set RAY_AUTH_MODE=disabled",
                 "if there is no cluster yet, see `modelcheck explain start-cluster`",
             ) from None
         except ConnectionError:
@@ -186,7 +186,7 @@ class Driver:
         surveys = self._gather([actor.survey.remote() for actor in self._actors], seconds)
         for number, (code, free) in enumerate(surveys):
             if code != digest:
-                what = "is missing" if code is None else "is not the same as here"
+                what = "is missing" if code is None else "differs from the version on this machine"
                 raise NoCluster(f"modelcheck on {self._names[number]} {what}", _SAME_VERSIONS)
             has = nodes[number]["Resources"]
             share = free / hosts.count(hosts[number]) - has.get("object_store_memory", 0)
@@ -249,7 +249,7 @@ class Driver:
                 late = next(name for n, name in enumerate(self._names) if n not in results)
                 raise NoCluster(
                     f"the processors of {late} did not become free within {seconds:g} s",
-                    "a search takes all processors of the cluster; `ray status` shows their use",
+                    "a search needs all processors of the cluster; `ray status` shows their use",
                 ) from None
             if (error := future.exception()) is not None:
                 raise _explained(error, self._names[number])
@@ -278,7 +278,7 @@ def _explained(error: BaseException, name: str) -> BaseException:
     """Convert a Ray error on the named machine to Lost; return any other error unchanged."""
     cause = error.cause if isinstance(error, exceptions.RayTaskError) else error
     if isinstance(cause, exceptions.OutOfMemoryError):
-        return Lost(f"Ray ended the worker on {name}, because memory ran short")
+        return Lost(f"Ray ended the worker on {name}, because it ran out of memory")
     if isinstance(cause, exceptions.RayActorError | exceptions.ActorUnschedulableError):
         return Lost(f"the worker on {name} is gone")
     if isinstance(cause, exceptions.RayError):

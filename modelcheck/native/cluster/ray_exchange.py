@@ -155,8 +155,8 @@ class _Driver:
             return self.pipe.recv()
         except (EOFError, OSError):
             raise NoCluster(
-                "the connection to the cluster has ended",
-                "`ray status` tells whether its head and the node on this machine still run",
+                "the connection to the cluster was lost",
+                "`ray status` shows whether its head and this machine's node are still running",
             ) from None
 
     def end(self) -> None:

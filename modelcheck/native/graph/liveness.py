@@ -127,7 +127,7 @@ class FairRuns:
         run = self.run.pinning(members, self.monitor.deadline.remaining(), self.monitor.report)
         if not run.explored.complete:
             self.monitor.check()
-            raise OutOfMemory("there is no room for the search of one choice of names")
+            raise OutOfMemory("not enough memory to check liveness for one `forall` value")
         return evolve(self, run=run)
 
 

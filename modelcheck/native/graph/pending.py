@@ -77,7 +77,7 @@ def shortest_pending(
     )
     if explored.first_hit[0] == NEVER:
         monitor.check()
-        raise OutOfMemory("there is no room for the search of a lasso")
+        raise OutOfMemory("not enough memory to search for a loop")
     goal = Goal(max(0, explored.first_hit[0] + 1), checking=0)
     if goal.steps > MOST_STEPS:
         raise TooLong(goal.steps)

@@ -253,7 +253,7 @@ def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight
     type_ = whole.type
     assert isinstance(type_, Set)
     if not (is_bit_set(type_) and is_small(type_)):
-        raise Unsupported("the subsets of a set over many values")
+        raise Unsupported("the subsets of a set with this many possible elements")
     assert isinstance(whole, Word)
     to = Set(type_.element)
     count = cardinality(type_.element)

@@ -175,7 +175,7 @@ def _reject_oversized_code(c: Context) -> None:
     if sum(map(weights.of, parts)) > MOST_CODE:
         widest = max(parts, key=weights.of)
         span = widest.span if isinstance(widest, Spanned) else None
-        raise Unsupported(f"`let`s that unfold to more than {MOST_CODE:,} operations", span)
+        raise Unsupported(f"`let`s that expand to more than {MOST_CODE:,} operations", span)
 
 
 # --- states ---

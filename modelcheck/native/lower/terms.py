@@ -347,7 +347,7 @@ def _call(c: Context, term: Call, scope: Scope) -> Value:
     inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
     c.depth += 1
     if c.depth > _INLINE_DEPTH:
-        raise Unsupported("a chain of that many `let`s")
+        raise Unsupported("such a long chain of `let`s")
     result = evaluate(c, function.body, inner)
     c.depth -= 1
     return checked_value(

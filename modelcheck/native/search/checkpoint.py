@@ -134,7 +134,7 @@ def read_packets(folder: Path, depth: int, extents: Iterable[Extent]) -> Iterato
                         raise struct.error
                     yield packet
         except FileNotFoundError:
-            raise _Damaged(f"`{folder / name}` is gone") from None
+            raise _Damaged(f"`{folder / name}` is missing") from None
         except OSError as error:
             raise NoCheckpoint(f"cannot read `{folder / name}`: {reason(error)}") from None
         except struct.error:
@@ -189,7 +189,7 @@ class Checkpoint:
             raise
         self._keep(self.end)
         if self._records:
-            _log.info(f"going on from the checkpoint, which has {self.end} levels")
+            _log.info(f"resuming from the checkpoint, which has {self.end} levels")
 
     def close(self) -> None:
         """Close the checkpoint's index file, which releases the lock."""
@@ -229,7 +229,7 @@ class Checkpoint:
     def say_what_is_kept(self) -> None:
         """Log how many levels the checkpoint holds, when a search stops early."""
         if self._records:
-            _log.info(f"the checkpoint has {self.end} levels; another run goes on from there")
+            _log.info(f"the checkpoint has {self.end} levels; run the same command again to resume")
 
     def give_up(self, why: str) -> None:
         """Log a failed write and stop checkpointing.
@@ -238,7 +238,7 @@ class Checkpoint:
         """
         _log.warning(
             f"cannot write to `{self.folder.parent}`: {why}; "
-            f"the search goes on, and the checkpoint stays at {self.end} levels"
+            f"the search continues, and the checkpoint stays at {self.end} levels"
         )
         self._failed = True
         self._keep(self.end)

@@ -274,7 +274,7 @@ class Store:
 
     def _check(self, more: int) -> None:
         if self.bytes + more > self.budget:
-            raise OutOfMemory("the budget is spent")
+            raise OutOfMemory("the memory limit was reached")
 
     def _add_segment(self) -> None:
         self._check(self.shape.segment_bytes)

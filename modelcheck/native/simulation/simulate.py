@@ -460,7 +460,7 @@ class _Verdicts:
         lost = self.simulation.tally.lost
         if lost:
             runs = "1 run" if lost == 1 else f"{lost} runs"
-            headline = f"{runs} found no combination of first values that `init` lets pass"
+            headline = f"{runs} found no combination of initial values that satisfies `init`"
             warnings.append(note("no-initial-state", headline))
         if self.model.constraint is not None:
             warnings.append(

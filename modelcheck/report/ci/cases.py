@@ -140,7 +140,7 @@ def of_proof(path: str, at: Span, proof_result: ProofResult, status: Status, com
         elif proof.run_of(met) is None:
             title = f"{met.name} is not inductive"
             if met.failure is not None:
-                title = f"no lemma excludes a runtime error: {met.failure.reason}"
+                title = f"no lemma rules out a runtime error: {met.failure.reason}"
             place = violation.explained(met.model, proof.as_property_result(met)).at
         else:
             problems.append(_violated(case, met.model, proof.as_property_result(met), command))
@@ -215,7 +215,7 @@ def _flow(picture: Picture, places: list[Span]) -> Iterator[Label]:
         description = [f"step {row.number}: {row.label}{fault}"]
         description += [f"{lane}: {text}" for lane, text in row.named.items()]
         if picture.loop == row.number - 1:
-            description.append("the steps from here on repeat for ever")
+            description.append("the steps from here on repeat forever")
         yield Label(places[row.number - 1], "; ".join(description))
         before = row.number
 

@@ -93,7 +93,7 @@ def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
         parts.append(f"<details><summary>{counts['passed']:,} passed</summary>\n")
         parts += ["| file | name | result |\n|---|---|---|", *rows, "\n</details>\n"]
     if left:
-        parts.append(f"No room for {left:,} more: see the log.\n")
+        parts.append(f"{left:,} more did not fit here: see the log.\n")
     return "\n".join(parts)
 
 

@@ -76,7 +76,9 @@ def busy_lanes(picture: Picture) -> list[Column]:
     busy = {name for row in picture.rows[1:] for name in row.cells}
     busy |= {end for m in picture.messages if m.arrives for end in (m.sender, m.receiver) if end}
     return [
-        e for e in picture.lanes if e.name in busy or e.kind in ("term", "abstract") or not busy
+        e
+        for e in picture.lanes
+        if e.name in busy or e.kind in ("expression", "abstract") or not busy
     ]
 
 

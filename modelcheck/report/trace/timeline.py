@@ -21,7 +21,7 @@ from modelcheck.model.values import State, show
 from modelcheck.text import visible
 
 _MOST_SHOWN = 4
-NO_PLACE = "no place"
+NO_PLACE = "no valid order"
 
 
 def time_line(line: Timeline, width: int) -> str:
@@ -41,16 +41,16 @@ def why_unplaced(line: Timeline) -> list[str]:
     who = f"{_caller(line, interval.caller)}'s `{_call(interval)}`"
     came = f"returns {_answer(interval)}" if interval.answer else "returns"
     if not unplaced.possible:
-        could = "it has not taken effect in any order that is left"
+        could = "it has not taken effect in any valid order"
     else:
         result = interval.operation.result
         answers = [
             show(result, each[0]) if each and result is not None else "nothing"
             for each in unplaced.possible
         ]
-        could = f"in every order that is left it answers {_either(answers)}"
+        could = f"in every valid order it would return {_either(answers)}"
     states = _either([_state(line, each) for each in unplaced.states])
-    return [f"{who} {came}; {could}", f"`{line.claim.name}` then has {states}"]
+    return [f"{who} {came}; {could}", f"`{line.claim.name}` has {states} at that point"]
 
 
 def record(line: Timeline) -> list[dict[str, Any]]:
@@ -186,7 +186,7 @@ def _listed(line: Timeline) -> list[str]:
         if is_call:
             text = f"{who} calls {what}"
         elif each.abandoned:
-            text = f"{who} is gone: {what} may take effect, or never"
+            text = f"{who} abandons {what}, which may or may not take effect"
         else:
             text = f"{who} returns {_answer(each)}" if each.answer else f"{who} returns"
             text += f" from {what}"

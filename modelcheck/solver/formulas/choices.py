@@ -130,7 +130,7 @@ def must_be_exact(of: Type) -> None:
     """Raise Unsupported if the encoding of the type may admit values that the type lacks."""
     large = any(isinstance(e, Set | Bag) and not is_small(e.element) for e in types_in(of))
     if large and (dependence(of) is not None or has_unseen_capacity(of)):
-        raise Unsupported("all values of a type with a set or a bag in it, of any size")
+        raise Unsupported("enumerating an unbounded type that contains a set or a bag")
 
 
 def _of_shapes(of: Type, has: Callable[[Sym], Expr]) -> list[Alternative]:
@@ -228,7 +228,7 @@ def _subsets(members: Members) -> list[Alternative]:
     table = members.table
     open_ = {value: bit for value, bit in table.items() if bit is not False}
     if 1 << len(open_) > MOST_SUBSETS:
-        raise Unsupported("all subsets of so many values, one by one")
+        raise Unsupported("enumerating the subsets of this many values")
     return [
         Alternative(
             members_by(members.element, {v: v in chosen for v in open_}),
@@ -371,7 +371,7 @@ def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choic
         if not so_far.variables:
             return [choose(holds, so_far.weight, 0)]
         if not _is_one(so_far.weight):
-            raise Unsupported("counting in a bag, with values of any number")
+            raise Unsupported("counting in a bag over an unbounded type")
         return [frame.space.sets.size(so_far.variables, holds, so_far.whole, frame.reach.bound)]
     first = binders[0]
     numbers = []
@@ -382,7 +382,7 @@ def _counted(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choic
         if option.variables:
             frame.space.open_sets(over or first.type, "counting")
             if isinstance(over, Bag):
-                raise Unsupported("counting in a bag, with values of any number")
+                raise Unsupported("counting in a bag over an unbounded type")
         frame.names[first.name] = option.value
         with frame.reach.quantified(option.variables, option.condition):
             fits = accepted(first, frame)
@@ -468,7 +468,7 @@ def walk(
     of_set = isinstance(first.domain, Values) and isinstance(first.domain.term.type, Set)
     for option in alternatives(first, frame, once=counting and of_set):
         if option.variables:
-            raise Unsupported("adding up values of any number")
+            raise Unsupported("a sum over an unbounded number of values")
         if option.condition is False:
             continue
         frame.names[first.name] = option.value

@@ -110,7 +110,7 @@ class Decoder:
         """
         if self.solution.num_sorts():
             # In a finite instance only handles have such a sort, and it may lack some values.
-            raise Unsupported("a collection inside an element, among so many values")
+            raise Unsupported("nested collections with this many possible values")
         values: list[Value] = []
         for variable in model.variables:
             sym = state[variable.position]

@@ -394,7 +394,9 @@ def _leaf_of_many(
     old: Sym, operator: str, condition: Expr, value: Sym, variables: list[Any]
 ) -> Sym:
     if operator == ":=" or not isinstance(old, Members):
-        raise Unsupported("a `for` over values of any number that writes one place")
+        raise Unsupported(
+            "a `for` over an unbounded number of values that all write the same variable"
+        )
     assert isinstance(value, Members)
 
     def has(element: Sym) -> Expr:

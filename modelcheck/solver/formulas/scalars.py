@@ -37,7 +37,7 @@ def value_of(term: Term) -> Any:
         case Size(Universe(Sort(_, None) as of)):
             return size_of_sort(of.name)
         case _:
-            raise Unsupported("a bound of this form")
+            raise Unsupported("this kind of expression as a bound")
 
 
 def open_sort(name: str) -> Any:

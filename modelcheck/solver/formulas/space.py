@@ -57,7 +57,7 @@ class Space:
         Raises Unsupported elsewhere, because formulas about a finite instance must be exact.
         """
         if not self.is_open and dependence(over) is None:
-            raise Unsupported(f"{what} among so many values")
+            raise Unsupported(f"{what} with this many possible values")
         return self.sets
 
     def majority(self, members: Members, of: Type, bound: list[Any]) -> Expr:
@@ -68,7 +68,7 @@ class Space:
         shape, *_ = shapes(of, "m")
         whole = whole_of(of)
         if whole is None:
-            raise Unsupported("a majority of a union of any size")
+            raise Unsupported("a majority of an unbounded union type")
         has = members.has(shape.value)
         return has is not False and self.sets.majority(shape.value, has, whole, bound)
 

@@ -178,7 +178,7 @@ def is_small(type_: Type) -> bool:
 def universe(type_: Type) -> Sequence[Value]:
     """List all values of a small type. Raises Unsupported if there are too many for a table."""
     if not is_small(type_):
-        raise Unsupported("a collection of so many values, taken apart")
+        raise Unsupported("enumerating a collection with this many possible values")
     return values_of(type_)
 
 
@@ -511,7 +511,7 @@ class Shape(NamedTuple):
 def shapes(type_: Type, name: str) -> list[Shape]:
     """List generic values that cover a type: one per choice of variants, with fresh variables."""
     if has_collection(type_) and dependence(type_) is None and is_finite(type_):
-        raise Unsupported("a collection inside an element, among so many values")
+        raise Unsupported("nested collections with this many possible values")
     return [
         Shape(forms, tuple(scalars), value, typed)
         for forms, scalars, value, typed in _shapes(type_, name)

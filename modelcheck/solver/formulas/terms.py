@@ -127,7 +127,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
             return frame.later().value(term.term)
         case Result():
             if frame.result is None:
-                raise Unsupported("what an operation returns")
+                raise Unsupported("the return value of an operation")
             frame.reach.fail("undefined", negated(frame.result[0]))
             return frame.result[1]
         case Let():

@@ -233,7 +233,7 @@ def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tup
     if isinstance(sym, Collection):
         of, handle = _HANDLES.get(sym, (None, None))
         if of != type_:
-            raise Unsupported("a collection inside an element of a bag, of any size")
+            raise Unsupported("an unbounded collection inside an element of a bag")
         return [(True, (), (handle,))]
     if not isinstance(sym, Tagged):
         return [(True, (), (sym,))]

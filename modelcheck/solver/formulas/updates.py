@@ -144,7 +144,7 @@ def _return(statement: ReturnOperation, frame: Frame, written: Written) -> None:
     condition = written.condition(frame)
     if not statement.one_of_many:
         if written.variables:
-            raise Unsupported("`return` for values of any number")
+            raise Unsupported("`return` for an unbounded number of values")
         frame.reach.fail("two-writes", written.has_returned)
         written.has_returned = either(written.has_returned, condition)
     if result is None:
@@ -200,7 +200,7 @@ def _lose(statement: Lose, frame: Frame, written: Written) -> None:
         member = frame.value(statement.index)
         _must_be_key(statement.owner, member, statement.index.type, frame)
     if written.variables:
-        raise Unsupported("`lose` for values of any number")
+        raise Unsupported("`lose` for an unbounded number of values")
     written.lost.append((written.condition(frame), statement.owner, member))
 
 

@@ -136,14 +136,14 @@ class Conditions:
         binders = self.ranking.obligation.binders
         for binder in binders:
             if not (options := alternatives(binder, frame)):
-                raise Unsupported("a `forall` with nothing to go through")
+                raise Unsupported("a `forall` over an empty domain")
             value = unknown(binder.type, f"chosen.{binder.name}")
             yield some(both(each.condition, same(value, each.value)) for each in options)
             frame.names[binder.name] = value
             yield accepted(binder, frame)
             bind_lets(binder, frame)
         if frame.reach.failed and read_in(binders):  # other instances with an error are rejected
-            raise Unsupported("a `forall` that may have no value for an open set or map")
+            raise Unsupported("a `forall` that may be undefined for a set or map of any size")
         self.names = frame.names
 
     @cached_property

@@ -121,7 +121,7 @@ class Prover:
                 try:
                     why_not = self._why_unreliable(action, level)
                 except Unsupported as unsupported:
-                    why_not = f"the encoding has no formula for {unsupported.what}"
+                    why_not = f"the solver does not support {unsupported.what}"
                 if why_not is None:
                     self.reliable += ((action.name, level),)
                 elif level == len(self.ranking.parts):

@@ -87,8 +87,8 @@ def test_c06_missing_fairness_is_said_before_the_search(tmp_path: Path) -> None:
     assert code == 1
     first, rest = out.split("\n", 1)
     assert first.startswith("warning[no-fairness]: no action is fair")
-    assert first.endswith("and `Leaves` must hold all the same")
-    assert "mark with `fair` the actions" in rest.partition("violated ")[0]
+    assert first.endswith("so `Leaves` must hold even if a run stops at any point")
+    assert "mark an action `fair` if" in rest.partition("violated ")[0]
     assert "no-fairness" not in told(tmp_path, UNFAIR.replace("holds", "Leaves livelocks"))[1]
     assert "no-fairness" not in told(tmp_path, THREE)[1]
 
@@ -122,7 +122,7 @@ check small
 
 def test_c06_the_warning_is_true_of_what_holds_without_fairness(tmp_path: Path) -> None:
     code, out = told(tmp_path, AT_ONCE)
-    assert code == 0 and "a run may stop anywhere, and `Answered` must hold all the same" in out
+    assert code == 0 and "so `Answered` must hold even if a run stops at any point" in out
     assert out.count("no action is fair") == 1
     assert outcome(AT_ONCE).warnings == ()
     waits = AT_ONCE.replace("ANSWERS = true", "ANSWERS = false")
@@ -149,7 +149,7 @@ def test_c07_liveness_is_left_open_where_a_constraint_cuts_runs_off(
     text = THREE.replace("liveness", "constraint box.x < 2\n\nliveness")
     code, out = told(tmp_path, text, "--engine", engine)
     assert code == 3
-    assert "the constraint cut runs off" in out
+    assert "the constraint cut some runs short" in out
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)

@@ -39,7 +39,7 @@ def test_c09_a_state_that_must_be_reachable_and_is_not_fails_the_check(tmp_path:
     text = COUNTER + "\nreachable Top\n  box.x == 3\n"
     code, out = told(tmp_path, text)
     assert code == 1
-    assert "violated[reachable]: Top, in no state reached" in out
+    assert "violated[reachable]: Top, not reached in any state" in out
 
 
 def test_c09_one_that_is_has_a_shortest_witness(tmp_path: Path) -> None:

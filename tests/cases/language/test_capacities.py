@@ -88,7 +88,7 @@ def test_an_initial_value_gets_its_room(value: int) -> None:
 
 def test_what_never_ends_is_refused_with_its_action() -> None:
     text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ncheck c\n  expect holds\n"
-    assert "`s.n` keeps growing, by `double`" in refusal(text)
+    assert "`s.n` keeps growing in `double`" in refusal(text)
 
 
 @pytest.mark.parametrize("domain", ["Message", "Log"])

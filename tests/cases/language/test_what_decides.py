@@ -162,5 +162,5 @@ check one_of_them
         "both": "undefined after 2 steps, Small fails after 2 steps, as expected; "
         "at least 3 states",
         "one_of_them": "NOT AS EXPECTED: expected holds, got undefined after 2 steps; "
-        "Other is undecided: it has no value in some reachable state; 4 states, depth 4",
+        "Other is undecided: it is undefined in some reachable state; 4 states, depth 4",
     }

@@ -125,20 +125,21 @@ def test_what_is_said():
         "\n".join(needs(needed(DOOR)))
         == """\
             Enters holds thanks to fairness:
-              swing  needed: without it livelocks, standing still after 1 step
-              enter  strong fairness needed: with weak it livelocks, in a loop 1 step away
+              swing  needed: without it livelocks, stuck after 1 step
+              enter  strong fairness needed: with weak fairness it livelocks, looping after 1 step
               rest   not needed
             Rests holds thanks to fairness:
               swing  not needed
               enter  not needed
-              rest   weak fairness is enough: without it livelocks, in a loop 2 steps away
+              rest   weak fairness is enough: without it livelocks, looping after 2 steps
             Swings holds without fairness:
               swing  not needed
               enter  not needed
               rest   not needed"""
     )
     assert needs(needed(TWO))[0] == (
-        "            Lights needs no mark by itself, and without any it livelocks, standing still:"
+        "            Lights needs no single `fair` mark, "
+        "but without any of them it livelocks, stuck:"
     )
 
 
@@ -148,7 +149,7 @@ def test_the_command_line_and_json(tmp_path):
     words = ["check", str(path), "--explain-fairness"]
     result = CliRunner().invoke(program, words, standalone_mode=False)
     assert result.return_value == 0
-    assert "Lights needs no mark by itself" in result.output
+    assert "Lights needs no single `fair` mark" in result.output
     result = CliRunner().invoke(program, [*words, "--format", "json"], standalone_mode=False)
     (check,) = json.loads(result.output)["files"][0]["checks"]
     mark = {

@@ -56,7 +56,8 @@ def test_they_are_counted_by_the_types_of_the_arguments():
 
 def test_a_large_number_is_warned_of_with_what_makes_it_smaller():
     assert too_many(model(POST)) == (
-        "fairness is asked for 1,200 choices, 900 of them of `deliver`: `fair per c` asks 3"
+        "fairness is checked separately for 1,200 choices, "
+        "900 of them of `deliver`: `fair per c` needs only 3"
     )
     assert too_many(model(POST.replace("0..9", "0..8"))) is None  # 3 * 3 * 81 + 3 * 81 = 972
     assert too_many(model(POST.replace("fair action deliver", "fair per c action deliver"))) is None
@@ -65,8 +66,9 @@ def test_a_large_number_is_warned_of_with_what_makes_it_smaller():
 def test_an_action_with_one_argument_needs_another():
     text = POST.replace("fair action deliver", "action deliver").replace("0..9", "0..19")
     assert too_many(model(text)) == (
-        "fairness is asked for 1,200 choices: give the action an argument that says for whom, "
-        "such as a field of `m`, and ask `fair per` that"
+        "fairness is checked separately for 1,200 choices: "
+        "give the action a parameter that identifies the process, "
+        "such as a field of `m`, and use `fair per` with it"
     )
 
 
@@ -90,7 +92,7 @@ def test_it_is_said_with_the_check(tmp_path, engine):
     path.write_text(POST, "utf-8")
     words = ["check", str(path), "--stats", "--engine", engine, "--depth", "1"]
     out = CliRunner().invoke(program, words, standalone_mode=False).output
-    assert "note: fairness is asked for 1,200 choices, 900 of them of `deliver`" in out
+    assert "note: fairness is checked separately for 1,200 choices, 900 of them of `deliver`" in out
     assert "fairness is asked for 1,200 choices: deliver 900, lose_one 300" in out
     out = CliRunner().invoke(program, [*words, "--format", "json"], standalone_mode=False).output
     assert json.loads(out)["files"][0]["checks"][0]["stats"]["fairness_instances"] == 1_200

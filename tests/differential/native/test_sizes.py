@@ -315,7 +315,7 @@ def test_the_code_of_a_loop_does_not_grow_with_its_values(update):
             action go
             """
             + 40 * "  when size({x | x in Big where x mod 2 == 0} union {v.k}) > 2\n            ",
-            "terms whose values take [0-9,]+ bytes at a time",
+            "expressions whose intermediate values take [0-9,]+ bytes at a time",
         ),
     ],
 )

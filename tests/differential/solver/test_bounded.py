@@ -171,9 +171,12 @@ def test_a_bounded_search_never_says_that_something_holds() -> None:
     assert not outcome.complete
     assert outcome.as_expected is False  # of the deadlock
     below = outcome["Below"]
-    assert (below.verdict, reason_text(below.reason)) == (Verdict.UNDECIDED, "bounded 6")
+    assert (below.verdict, reason_text(below.reason)) == (
+        Verdict.UNDECIDED,
+        "not found within 6 steps",
+    )
     assert outcome["Zero"].verdict is Verdict.UNDECIDED
-    assert reason_text(outcome["Zero"].reason) == "a bounded search says nothing of it"
+    assert reason_text(outcome["Zero"].reason) == "a bounded search cannot check it"
 
 
 def test_traces_are_runs_and_end_where_the_property_does() -> None:
@@ -214,7 +217,7 @@ def test_a_history_has_no_formula() -> None:
     file = api.load("registers/quorum_register")
     outcome = bounding.check(file[next(iter(file))], 3)
     assert {each.verdict for each in outcome.results} == {Verdict.UNDECIDED}
-    assert "no formula" in reason_text(outcome.results[0].reason)
+    assert "does not support" in reason_text(outcome.results[0].reason)
 
 
 def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -197,7 +197,7 @@ def test_a_property_in_place_of_a_check_is_told_apart(here: Path) -> None:
         assert ran.code == 2
         assert ran.out + ran.err == (
             "error[unknown-check]: `Small` is a property, not a check\n"
-            "  = help: `modelcheck trace counter.model large Small` shows what becomes of it in a "
+            "  = help: `modelcheck trace counter.model large Small` shows its result in a "
             "check\n"
         )
     assert "`Two` is a property" in run("check", "counter.model", "Two").out
@@ -241,7 +241,7 @@ def test_warnings_about_a_file_come_only_when_all_its_checks_ran(here: Path) -> 
     (here / "idle.model").write_text(text, encoding="utf-8")
     ran = run("check", "idle.model")
     assert ran.code == 0
-    assert "warning[always-disabled]: `idle` is enabled in no reachable state" in ran.out
+    assert "warning[always-disabled]: `idle` is not enabled in any reachable state" in ran.out
     assert "its guard `MAX > 5` is false in `small` and `large`" in ran.out
     assert "warning" not in run("check", "idle.model", "small").out
 

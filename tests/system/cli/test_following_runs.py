@@ -138,7 +138,7 @@ def test_why_not_takes_no_step_from_outside_the_constraint(bound: int, enabled: 
 def test_why_not_counts_no_state_outside_the_constraint_as_enabling() -> None:
     load(f"{CUT}constraint s.n < 2\n")
     output = call("why-not cut c at_two").output
-    assert "can be taken in no reachable state" in output
+    assert "cannot be taken in any reachable state" in output
     assert "in 1 of 3 reachable states: the state violates the constraint" in output
 
 

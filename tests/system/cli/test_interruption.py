@@ -121,7 +121,7 @@ def interrupted(here: Path, name: str, *arguments: str) -> str:
     process.send_signal(signal.Signals[name])
     out, err = process.communicate(timeout=120)
     assert first.startswith("violated "), first + err
-    assert "Hoisted fails after 1 step; the search goes on" in first
+    assert "Hoisted fails after 1 step; the search continues" in first
     code, word = SIGNALS[name]
     assert process.returncode == code
     assert err.strip() == word
@@ -229,7 +229,9 @@ def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
 
 def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
     out = at(here, "SIGINT", "driver.nearest_enabled.Run", "why-not", "long.model", "all", "never")
-    assert "never is taken in no state visited: a limit stopped the search (an interr" in out
+    assert (
+        "never cannot be taken in any visited state: a limit stopped the search (an interr" in out
+    )
 
 
 # --- the time of the whole command --------------------------------------------------------------
@@ -292,7 +294,7 @@ def test_a_violation_is_told_once(
         for seconds in (1.5, 2.0):
             assert not advance(Snapshot(10, 20, 3, 5, 1, 0, seconds, (found,)))
         told = sys.stderr.getvalue()
-    line = "violated    large  Small fails after 3 steps; the search goes on\n"
+    line = "violated    large  Small fails after 3 steps; the search continues\n"
     assert told.count(line) == 1
 
 
@@ -303,7 +305,7 @@ def test_the_progress_line_says_what_is_judged(monkeypatch: pytest.MonkeyPatch) 
         for done in (25, 50):
             time.sleep(0.11)  # it is not written more often
             advance(Snapshot(100, 200, 3, 100, done, 0, 1.0, checking="Answered"))
-    assert "judging=Answered, this pass=50%" in sys.stderr.getvalue()
+    assert "checking=Answered, this pass=50%" in sys.stderr.getvalue()
 
 
 # --- a trace that is asked for ------------------------------------------------------------------

@@ -76,7 +76,7 @@ def test_a_file_is_never_replaced() -> None:
     Path("lock.model").write_text("mine", "utf-8")
     for call in ("new lock", "new lease lock", "new lock ."):
         code, output = run(call)
-        assert code == 2 and "cannot write `lock.model`: it exists" in output
+        assert code == 2 and "cannot write `lock.model`: the file already exists" in output
     assert Path("lock.model").read_text("utf-8") == "mine"
     assert run(re.findall(r"`modelcheck (.*)`", output)[0])[0] == 0
 

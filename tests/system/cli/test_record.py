@@ -116,13 +116,17 @@ def test_what_was_recorded_fits(recorded: Path) -> None:
         ("last: Number = 0", "last: Number = 0\n    used: bool = false", "`store.used` is new"),
         ("w.number >= store.last or", "w.number > 1 or", "fits"),
         ("or not TESTS", "or w.number == 3", "step 4: `take(Write(1))` is not enabled any more"),
-        (":= w.number", ":= 0", "step 3: `take(Write(2))` leads elsewhere: `store.last` is 0"),
+        (
+            ":= w.number",
+            ":= 0",
+            "step 3: `take(Write(2))` leads to a different state: `store.last` is 0",
+        ),
         (
             "  w.number >= store.last\n",
             "  w.number > 0\n",
-            "does not violate `NeverFalls` any more",
+            "no longer violates `NeverFalls`",
         ),
-        ("check untested", "check unguarded", "the file has no such check any more"),
+        ("check untested", "check unguarded", "the file no longer has this check"),
     ],
 )
 def test_a_change_of_the_protocol_is_named(
@@ -144,7 +148,7 @@ def test_a_guard_in_the_way_is_shown_with_its_values(recorded: Path, store: Path
 def test_a_livelock_that_is_none_any_more_is_told(recorded: Path, store: Path) -> None:
     change(store, "\naction send", "\nfair action send")
     output = call("replay", "counterexamples/store/lazy.json").output
-    assert "differs  store lazy: `Full` holds, and livelocks when recorded" in output
+    assert "differs  store lazy: `Full` now holds; the record says `livelocks`" in output
 
 
 def test_what_fails_no_more_is_removed_when_the_file_is_recorded_again(
@@ -171,7 +175,7 @@ def test_files_that_are_no_records_are_left_alone(store: Path) -> None:
     for path in notes:
         path.write_text("[]", encoding="utf-8")
     result = call("record", "store.model", "--into", ".")
-    assert "`README.md` is no index of counterexamples" in result.output
+    assert "`README.md` would be overwritten" in result.output
     assert result.return_value == 2
     notes.pop().unlink()
     assert call("record", "store.model", "untested", "--into", ".").return_value == 0
@@ -210,7 +214,7 @@ def test_a_record_without_its_file_says_where_that_was_looked_for(
     monkeypatch.chdir(alone / "store")
     result = call("replay", "lazy.json")
     assert result.return_value == 1
-    said = "no file `store`, neither above the record nor from here"
+    said = "no file `store` in the record's parent directories or in the current directory"
     assert result.output == f"differs  store lazy: {said}\n"
 
 
@@ -326,5 +330,5 @@ def test_which_check_has_the_witnesses_does_not_depend_on_the_call(witnessed: Pa
 def test_a_witness_that_leads_there_no_more_is_told(witnessed: Path, store: Path, new: str) -> None:
     change(store, "reachable Taken\n  store.last == 1", new)
     result = call("replay", "counterexamples/store/tested.json")
-    assert "its last step does not reach `Taken` any more" in result.output
+    assert "its last step no longer reaches `Taken`" in result.output
     assert result.return_value == 1

@@ -88,7 +88,7 @@ def test_an_instance_that_is_too_small_is_not_proposed(more: str) -> None:
 
 def test_a_property_that_never_came_up_is_named() -> None:
     out = check("--states", "100", more="invariant Late\n  lit == 8 implies lit > 0")
-    assert "with Node = 6" in out and "it says nothing of Late" in out
+    assert "with Node = 6" in out and "it does not test Late" in out
 
 
 def test_an_expected_failure_has_to_come_in_the_smaller_instance() -> None:
@@ -100,7 +100,7 @@ def test_an_expected_failure_has_to_come_in_the_smaller_instance() -> None:
 
 def test_expected_counts_do_not_bar_a_smaller_instance() -> None:
     out = check("--states", "100", expect="holds, distinct 256")
-    assert "with Node = 6" in out and "it will say NOT AS EXPECTED" in out
+    assert "with Node = 6" in out and "that command will fail" in out
 
 
 def test_a_bound_that_must_stay_is_not_lowered() -> None:

@@ -290,7 +290,7 @@ def test_a_lens_shows_verdict_and_picture_until_the_next_edit(editor: Editor, le
     editor.write(leader, text)
     (run,) = lenses(editor, leader, "fenced")
     editor.wait(editor.click(run))
-    assert editor.messages == ["save leader.model first: a check runs what is on disk"]
+    assert editor.messages == ["save leader.model first: a check reads the file from disk"]
     leader.write_text(text, "utf-8")
     editor.wait(editor.click(run))
     verdict, picture = lenses(editor, leader, "fenced")

@@ -106,7 +106,10 @@ def test_an_undecided_check_fails_and_says_so(lamp: pytest.Pytester) -> None:
     run.stdout.fnmatch_lines(
         [
             "unfinished  bright  stopped by depth: 0; *",
-            "not decided: the search ended before it could tell, and that is not a success",
+            (
+                "not decided: the search stopped before it reached a verdict, "
+                "which counts as a failure"
+            ),
             "FAILED lamp.model::bright - not decided: stopped by depth: 0; *",
         ]
     )

@@ -55,7 +55,9 @@ def test_the_command_line_wins_over_the_configuration(lamp: pytest.Pytester) -> 
 )
 def test_a_wrong_option_is_a_wrong_call(lamp: pytest.Pytester, option: str) -> None:
     name, _, value = option.removeprefix("--modelcheck-").partition("=")
-    said = [f"*no engine '{value}'; there is *" if name == "engine" else f"*'{value}' is not a *"]
+    said = [
+        f"*no engine '{value}'; the engines are *" if name == "engine" else f"*'{value}' is not a *"
+    ]
     run = lamp.runpytest(option)
     assert run.ret == pytest.ExitCode.USAGE_ERROR
     run.stderr.fnmatch_lines(said)

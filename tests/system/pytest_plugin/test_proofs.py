@@ -35,7 +35,9 @@ def test_what_is_not_proved_fails_with_the_report(
     run = proving.inline_run()
     run.assertoutcome(failed=1)
     (report,) = [each for each in run.getreports("pytest_runtest_logreport") if each.failed]
-    assert "unproved[invariant]: FenceWasGranted is not kept by write(n1)" in str(report.longrepr)
+    assert "unproved[invariant]: FenceWasGranted is not preserved by write(n1)" in str(
+        report.longrepr
+    )
     assert "= reproduce: modelcheck prove tokens.model Fencing" in str(report.longrepr)
 
 

@@ -82,7 +82,7 @@ def test_an_interrupted_search_goes_on_without_the_cluster(tmp_path: Path) -> No
     out, _ = process.communicate(timeout=60)
     assert process.returncode == 130
     assert json.loads(out)["files"][0]["checks"][0]["verdict"] == "unfinished"
-    assert "going on from the checkpoint" in result(start(call))[1]
+    assert "resuming from the checkpoint" in result(start(call))[1]
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_a_loss_at_a_random_moment_changes_nothing(
         assert said == straight
         if whole_node:
             nodes.add_node()
-        if "all go on from depth" in errors:
+        if "all machines resume from depth" in errors:
             losses -= 1
         else:
             seconds *= 0.8

@@ -149,7 +149,7 @@ def test_processors_in_use_and_other_code_are_refused(
         patch.setattr(ray_exchange, "START_SECONDS", 0.5)
         assert "did not become free" in refusal()
     monkeypatch.setattr(ray_exchange, "code_digest", lambda: "other")
-    with pytest.raises(NoCluster, match="is not the same as here"):
+    with pytest.raises(NoCluster, match="differs from the version on this machine"):
         start(exchange)
 
 
@@ -207,6 +207,6 @@ def test_a_cluster_without_a_token_takes_consent_and_a_lost_head_is_told(
         assert "no node with processors" in refusal()
         nodes.kill_head()
         monkeypatch.setattr(ray_exchange, "START_SECONDS", 60)
-        with pytest.raises(NoCluster, match="the connection to the cluster has ended"):
+        with pytest.raises(NoCluster, match="the connection to the cluster was lost"):
             start(exchange)
     assert capfd.readouterr() == ("", "")

@@ -130,7 +130,7 @@ def test_choices_that_fail_alike_share_an_excerpt(here: Path) -> None:
     _, out = ask("small", "look")
     assert "disabled: look(1, false), look(1, true), look(2, false) and 3 more" in out
     assert out.count("disabled:") == 2  # the other: `where` rules out 0
-    assert "the values are those of look(1, false)" in out
+    assert "the values shown are for look(1, false)" in out
 
 
 def test_the_nearest_state_comes_with_its_trace(here: Path) -> None:
@@ -146,7 +146,7 @@ def test_an_argument_narrows_the_search(here: Path) -> None:
 
 def test_what_is_never_enabled_is_counted(here: Path) -> None:
     _, out = ask("small", "look", "3", "_")
-    assert "look(3, _) can be taken in no reachable state\n" in out
+    assert "look(3, _) cannot be taken in any reachable state\n" in out
     # Levels 0 and 1, seen or not at level 1 or after it, broken or not.
     assert "  in all 6: `lamp.level == k` is false\n" in out
 
@@ -160,13 +160,13 @@ def test_a_state_of_a_trace_is_asked_about(here: Path) -> None:
     code, out = ask("bright", "brighter", "--trace", "Dim")
     assert code == 0
     assert out.startswith("brighter cannot be taken after step 2 of the trace of `Dim`\n")
-    assert "from there on it can never be taken" in out
+    assert "from that state on, it can never be taken" in out
     assert "brighter can be taken at the start:" in out
 
 
 def test_from_there_on_it_may_be_nearer_or_never(here: Path) -> None:
     _, out = ask("bright", "look", "1", "false", "--trace", "Dim", "--at", "2")
-    assert "from there on it can never be taken" in out
+    assert "from that state on, it can never be taken" in out
     assert "look(1, false) can be taken after 1 step from the start:" in out
 
 
@@ -178,8 +178,10 @@ def test_a_step_that_cannot_be_taken_is_told(here: Path) -> None:
 
 def test_a_budget_of_none_and_a_spent_one(here: Path) -> None:
     _, out = ask("safe", "smash")
-    assert "its budget is none" in out
-    assert "smash can be taken in no reachable state\n  in all 3: its budget is none\n" in out
+    assert "its fault budget is 0" in out
+    assert (
+        "smash cannot be taken in any reachable state\n  in all 3: its fault budget is 0\n" in out
+    )
 
 
 def test_what_can_be_taken_is_said(here: Path) -> None:
@@ -197,7 +199,7 @@ def test_a_where_that_rules_everything_out(here: Path) -> None:
 def test_a_limit_leaves_the_question_open(here: Path) -> None:
     code, out = ask("bright", "look", "2", "_", "--depth", "1")
     assert code == 3
-    assert "is taken in no state visited: a limit stopped the search (depth: 1)" in out
+    assert "cannot be taken in any visited state: a limit stopped the search (depth: 1)" in out
 
 
 @pytest.mark.parametrize(
@@ -208,11 +210,11 @@ def test_a_limit_leaves_the_question_open(here: Path) -> None:
         (("smal", "look"), "error[unknown-check]: no check `smal`"),
         (
             ("small", "look", "1"),
-            "error[why-not-arguments]: `look` has 2 arguments, and 1 is given",
+            "error[why-not-arguments]: `look` has 2 arguments, but 1 is given",
         ),
-        (("small", "look", "7", "_"), "error[why-not-arguments]: `7` is no value of `k`"),
+        (("small", "look", "7", "_"), "error[why-not-arguments]: `7` is not a value of `k`"),
         (("small", "look", "--trace", "Dim"), "error[no-trace]: `Dim` has no trace in `small`"),
-        (("dark", "look", "--at", "0"), "error[no-trace]: `dark` violates nothing"),
+        (("dark", "look", "--at", "0"), "error[no-trace]: `dark` has no violation"),
         (("bright", "look", "--trace", "Dom"), "error[unknown-property]: no property `Dom`"),
         (("bright", "look", "--trace", "Dim", "--at", "9"), "error[no-trace]: there is no state"),
     ],

@@ -74,7 +74,7 @@ def test_a_flaw_behind_a_bound_is_found(parts: dict[str, str]) -> None:
     assert result.return_value == 1
     assert "also holds for MAX <= 3\n" in result.output
     assert "FAILS for MAX = 4: Early fails" in result.output
-    assert "not raised" not in result.output
+    assert "not increased" not in result.output
 
 
 COUNTER = """\
@@ -134,9 +134,9 @@ def test_the_parameters_that_were_left_alone_are_named(guard: str, value: int) -
     text, setting = protocol(guard=guard), f"-DMAX={value}"
     result = grow(text, setting)
     assert result.return_value == 0
-    assert "nothing to enlarge" in result.output and "not raised: MAX;" in result.output
+    assert "nothing to grow" in result.output and "not increased: MAX;" in result.output
     (file,) = json.loads(grow(text, setting, "--format", "json").output)["files"]
-    assert file["checks"][0]["larger_instances"]["left_alone"] == ["MAX"]
+    assert file["checks"][0]["larger_instances"]["not_increased"] == ["MAX"]
 
 
 POOL = """\
@@ -185,4 +185,4 @@ def test_a_runtime_error_in_a_larger_instance_is_a_failure(
 def test_an_instance_that_is_rejected_has_no_verdict() -> None:
     result = grow(protocol(guard="node.term < MAX").replace("MAX: int", "MAX: 1..3"))
     assert result.return_value == 0
-    assert "no verdict from MAX = 4 on" in result.output
+    assert "no verdict for MAX = 4 or larger" in result.output

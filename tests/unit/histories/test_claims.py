@@ -136,12 +136,12 @@ def test_who_has_nothing_open_may_be_abandoned_all_the_same(engine: str) -> None
     [
         (
             "action again(c in Client)\n  when c.work == Reading\n  call cell.read() by c\n",
-            "c1 calls while its operation before is open",
+            "c1 calls an operation while its previous one is still pending",
             2,
         ),
         (
             "action nothing(c in Client)\n  when c.work == Idle\n  return by c\n",
-            "c1 returns without an open operation",
+            "c1 returns without a pending operation",
             1,
         ),
     ],

@@ -58,11 +58,11 @@ def test_the_time_line_of_two_servers_stands_between_the_table_and_the_excerpt()
     _, line, excerpt = shown(shipped("single_copy")["two_servers"], "reg")
     assert line.split("\n") == [
         "step      1           3              5",
-        "Client 0  [ write(1) -] [ read(): 0 -]  no place",
+        "Client 0  [ write(1) -] [ read(): 0 -]  no valid order",
         "Client 1    [ write(2) --------------- ...",
     ]
-    assert "Client 0's `read()` returns 0; in every order that is left it answers 1 or 2" in excerpt
-    assert "`reg` then has value = 1 or value = 2" in excerpt
+    assert "Client 0's `read()` returns 0; in every valid order it would return 1 or 2" in excerpt
+    assert "`reg` has value = 1 or value = 2 at that point" in excerpt
 
 
 def test_a_return_of_what_cannot_take_effect_says_so() -> None:
@@ -72,9 +72,9 @@ def test_a_return_of_what_cannot_take_effect_says_so() -> None:
         "step  1               2 3               4 5               6",
         "Ann   [ acquire(Ann) -x",
         "Bea                     [ acquire(Bea) -]",
-        "Cid                                       [ acquire(Cid) -]  no place",
+        "Cid                                       [ acquire(Cid) -]  no valid order",
     ]
-    assert "it has not taken effect in any order that is left" in excerpt
+    assert "it has not taken effect in any valid order" in excerpt
 
 
 def test_a_line_that_is_too_wide_is_a_list() -> None:
@@ -84,7 +84,7 @@ def test_a_line_that_is_too_wide_is_a_list() -> None:
         "   1  Client 1 calls write(2)",
         "   3  Client 0 returns from write(1)",
         "   3  Client 0 calls read()",
-        "   5  Client 0 returns 0 from read(): no place",
+        "   5  Client 0 returns 0 from read(): no valid order",
     ]
 
 

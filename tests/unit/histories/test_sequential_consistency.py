@@ -113,11 +113,11 @@ action from_nowhere(c in Client, d in Client)
     [
         (
             "action again(c in Client)\n  when c.work == Reading\n  call cell.read() by c\n",
-            "c1 calls while its operation before is open",
+            "c1 calls an operation while its previous one is still pending",
         ),
         (
             "action nothing(c in Client)\n  when c.work == Idle\n  return by c\n",
-            "c1 returns without an open operation",
+            "c1 returns without a pending operation",
         ),
     ],
 )
@@ -153,10 +153,10 @@ action again(c in Client)
 def test_the_violation_is_called_by_its_name_and_drawn() -> None:
     outcome = api.check(shipped("replicas")["last_wins"])
     _, line, excerpt = report(outcome, outcome["reg"], width=100).split("\n\n")
-    assert line.count("no place") == 1
+    assert line.count("no valid order") == 1
     assert excerpt.startswith("violated[sequentially-consistent]: reg, after step 10")
-    assert "returns 1; in every order that is left it answers 2" in excerpt
-    assert "`reg` then has value = 2" in excerpt
+    assert "returns 1; in every valid order it would return 2" in excerpt
+    assert "`reg` has value = 2 at that point" in excerpt
 
 
 def test_the_kind_and_the_operations_are_data() -> None:

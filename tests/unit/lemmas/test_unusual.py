@@ -132,7 +132,7 @@ use Lamp(Owner = bool) as desk
 """
     found = line(alarm("desk.smokes", more=part)).lemma_text or ""
     assert "desk.light != Broken" in found
-    assert found.startswith("lemma Found  # needs names of a part or of another file: `Broken`\n")
+    assert found.startswith("lemma Found  # needs names from a module or another file: `Broken`\n")
 
 
 def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:

@@ -33,12 +33,15 @@ def test_a_step_that_is_not_enabled_is_named(trace):
 
 def test_a_step_that_leads_elsewhere_is_named(trace):
     states = (trace.states[0], trace.states[0], *trace.states[2:])
-    assert replay(MODEL, evolve(trace, states=states)) == "step 1, `acquire`, leads elsewhere"
+    assert (
+        replay(MODEL, evolve(trace, states=states))
+        == "step 1, `acquire`, leads to a different state"
+    )
 
 
 def test_a_trace_begins_in_an_initial_state(trace):
     states = (trace.states[1], *trace.states[1:])
-    assert replay(MODEL, evolve(trace, states=states)) == "its first state is not an initial one"
+    assert replay(MODEL, evolve(trace, states=states)) == "it does not start in an initial state"
 
 
 def test_a_loop_returns_to_where_it_began(trace):

@@ -313,13 +313,13 @@ def test_what_violates_the_constraint_is_judged_and_not_counted():
     assert outcome["Five"].verdict is Verdict.FAILS
     assert outcome["ToThree"].steps == 4
     assert [each.headline for each in outcome.warnings] == [
-        "verdicts are for states within the constraint; it cut 1 state"
+        "the verdicts cover only states within the constraint; it excluded 1 state"
     ]
 
 
 def test_a_constraint_that_cuts_nothing_is_pointed_out():
     outcome = run(counter(3, stops_at=3, constraint=lambda x: less(read(x), 9)))
-    assert [each.headline for each in outcome.warnings] == ["the constraint cut nothing"]
+    assert [each.headline for each in outcome.warnings] == ["the constraint excluded no state"]
 
 
 # --- properties --------------------------------------------------------------------

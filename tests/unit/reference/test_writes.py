@@ -147,7 +147,7 @@ def test_a_part_beside_the_whole_must_agree(p):
     assert p.after(p.map, whole, put(place(p.map, FIRST), 2)) == (2, 2)
     assert p.failure(put(place(p.map, FIRST), 1), whole) == (
         "two-writes",
-        "`s.map[n1]` and, in the same step, `s.map` are written",
+        "`s.map[n1]` and `s.map` overlap, and both are written",
     )
 
 
@@ -163,7 +163,7 @@ def test_a_member_is_named_as_a_trace_would(p):
 def test_a_field_of_another_form_cannot_be_written(p):
     assert p.failure(put(place(p.role, FIRST, "load"), 1)) == (
         "undefined",
-        "field `load` of `Idle`",
+        "the variant `Idle` has no field `load`",
     )
 
 

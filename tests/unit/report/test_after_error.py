@@ -35,7 +35,7 @@ check small
 """
 LIVENESS = "liveness Finishes\n  eventually cache.done"
 CAUSE = "`Finishes` may fail only because of the `undefined` error"
-HELP = "help: positions count from 1; write `first(...)`"
+HELP = "help: indexes start at 1; write `first(...)`"
 
 
 def output(

@@ -97,7 +97,7 @@ def test_an_exists_that_fails_goes_through_its_first_choices() -> None:
         "for i = 1: `i > table.n + 9` is false (`table.n + 9` is 9)",
         "for i = 2: `i > table.n + 9` is false (`table.n + 9` is 9)",
         "for i = 3: `i > table.n + 9` is false (`table.n + 9` is 9)",
-        "and so on for the other choices",
+        "likewise for the other choices",
     ]
     assert notes("exists a in Node: exists b in a.seen: a == b and table.n == 1") == [
         "for a = n1: `exists b in a.seen: a == b and table.n == 1` is false",

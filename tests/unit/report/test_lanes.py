@@ -32,7 +32,8 @@ def test_the_fenced_leader_prints_as_the_language_page_says() -> None:
         "  8  accept(Write(n1, 1, 1))            < 1, 1 ==o                 - Write(n1, 1, 1)\n"
         "  9  send(n1)                                      Waiting(1, 0)   + Write(n1, 1, 1)\n"
         " 10  accept(Write(n1, 1, 1))                       Leading(1, 1)   - Write(n1, 1, 1)\n"
-        "     late: Write(n1, 1, 1) of step 3 arrives in step 8; a fault struck n1 in step 4\n"
+        "     Late message: Write(n1, 1, 1), sent in step 3, "
+        "arrived in step 8; n1 had a fault in step 4.\n"
         "     unchanged: n2 (role=Idle)\n"
         "     fields: Leading(token, seen), Waiting(token, seen), Write(by, token, value)"
     )

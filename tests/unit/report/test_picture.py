@@ -71,7 +71,7 @@ def test_the_old_leader_is_a_zombie_and_its_write_is_late():
         ("n2", "store", 7, 9, False),
     ]
     assert picture.zombies == (Zombie("n1", 4, 8),)
-    assert [(r.outdated, r.used) for row in picture.rows for r in row.reads] == [
+    assert [(r.changed, r.used) for row in picture.rows for r in row.reads] == [
         (None, None),
         (8, 9),
     ]
@@ -111,7 +111,7 @@ def test_a_majority_of_a_whole_set_hears_all_of_it():
 def test_of_a_queue_only_the_head_is_received():
     picture = found_in(api.load("eomp/alternating_bit")["overtaking"])
     packets = [(m.sent, m.ended, m.late) for m in picture.messages if m.sender == "sender"]
-    assert packets == [(1, 3, None), (2, 8, "the message of step 5 overtook it"), (5, 7, None)]
+    assert packets == [(1, 3, None), (2, 8, "the message sent in step 5 overtook it"), (5, 7, None)]
 
 
 @pytest.mark.parametrize(

@@ -51,7 +51,7 @@ def told(name: str, time_out: str, more: str = "", after: str = "Idle") -> str:
     return " ".join(report(outcome, outcome[name]).split())
 
 
-ONE = "only the fault `time_out` can still happen there: make it an action if the protocol counts"
+ONE = "only the fault `time_out` can still happen there: make it an action if the protocol relies"
 CRASH = "fault crash\n  when caller.tries < 3\n  caller.tries := caller.tries + 1\n"
 IDLE = "fault blink\n  caller.tries := caller.tries\n"
 

@@ -114,7 +114,7 @@ def test_what_is_undecided_in_a_complete_search_is_told() -> None:
     result = outcome(undecided, as_expected=None)
     assert result.verdict == "unfinished"
     assert summary.result_text(result) == (
-        "Reg is undecided: it has no value in some reachable state; 1,080 states, depth 15"
+        "Reg is undecided: it is undefined in some reachable state; 1,080 states, depth 15"
     )
 
 
@@ -201,7 +201,7 @@ def test_an_action_that_no_check_enables_is_told_with_its_false_guard() -> None:
     ]
     (warning,) = file_warnings(outcomes)
     assert diagnostic(warning).splitlines() == [
-        "warning[always-disabled]: `resume` is enabled in no reachable state of any check",
+        "warning[always-disabled]: `resume` is not enabled in any reachable state of any check",
         " --> fenced_leader.model:4:1",
         "  |",
         "4 | action resume(n in Node)",
@@ -225,7 +225,7 @@ def test_settings_that_rule_an_action_out_do_so_however_early_a_search_ends() ->
     (warning,) = file_warnings(
         [_with_resume(fresh_tokens=True, enabled=0, name="fenced", complete=False)]
     )
-    assert warning.headline == "`resume` is enabled in no reachable state of any check"
+    assert warning.headline == "`resume` is not enabled in any reachable state of any check"
 
 
 def test_a_property_whose_trigger_never_came_up_is_vacuous() -> None:

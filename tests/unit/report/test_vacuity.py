@@ -139,13 +139,13 @@ def test_what_is_told_of_each_reason() -> None:
         "`P` holds only because there is never a `m` to choose"
     ]
     assert only("invariant P\n  box.x == 4 implies false") == [
-        "`P` holds only because what it speaks of never comes up"
+        "`P` holds only because it is never triggered"
     ]
     assert only("invariant P\n  box.x == 3 implies box.x < 4") == [
-        "`P` holds whether or not its condition does"
+        "`P` holds even without its condition"
     ]
     assert only("invariant P\n  box.x < 4\n  box.x == 4 implies false") == [
-        "a line of `P` holds only because what it speaks of never comes up"
+        "a line of `P` holds only because it is never triggered"
     ]
 
 
@@ -153,8 +153,8 @@ def test_a_step_that_is_never_taken_is_told_as_such() -> None:
     (warning,) = (
         each for each in file_warnings([run("step P on never(_)\n  true")]) if each.id == "vacuous"
     )
-    assert warning.headline == "`P` holds only because what it speaks of never comes up"
-    assert warning.notes == ("no step that it judges is taken in any check",)
+    assert warning.headline == "`P` holds only because it is never triggered"
+    assert warning.notes == ("no check takes a step that the property applies to",)
     assert warning.primary is not None and warning.primary.span.text == "P"
 
 
@@ -242,7 +242,7 @@ def test_an_action_is_not_judged_by_a_search_that_ended_before_it(error: bool) -
 def test_with_all_states_visited_only_the_one_that_is_never_enabled_is_told() -> None:
     told = of_file(EARLY.format("never"), error=True, keep_going=True)
     assert [each for each in told if "enabled" in each[1]] == [
-        ("error", "`never` is enabled in no reachable state of any check")
+        ("error", "`never` is not enabled in any reachable state of any check")
     ]
 
 
@@ -251,8 +251,8 @@ def test_what_a_longer_search_could_refute_is_no_error() -> None:
     text = EARLY.format("never") + SAFE
     for error in (False, True):
         assert of_file(text, error=error) == [
-            ("warning", "`never` is enabled in no state from which a check went on"),
-            ("warning", "`Other` holds only because what it speaks of never comes up"),
+            ("warning", "`never` is not enabled in any state that was explored"),
+            ("warning", "`Other` holds only because it is never triggered"),
         ]
     assert {severity for severity, _ in of_file(text, error=True, keep_going=True)} == {"error"}
 

@@ -80,8 +80,7 @@ def test_a_deadlock_says_why_each_action_is_disabled() -> None:
         "violated[deadlock]: no action can be taken after step 1",
         "  = note: `acquire(n1)`: `store.value + 1` is false (`store.value` is 1)",
         "  = note: `accept`: there is no `w` to choose",
-        "  = note: if it may end here, say `stops when ...`, "
-        "or in one check `expect holds, deadlock`",
+        "  = note: if the protocol may stop here, add `stops when ...` or `expect holds, deadlock`",
     ]
 
 
@@ -121,7 +120,10 @@ def test_liveness_says_what_was_owed_since_when_and_how_it_fails() -> None:
         "  |   holds in the initial state",
         "  |",
         "  = note: with n = n2",
-        "  = note: it blocks: no path of actions, faults excluded, leads from there to the goal",
+        (
+            "  = note: it blocks: no sequence of actions (faults "
+            "excluded) reaches the goal from the last state"
+        ),
     ]
 
 

@@ -52,7 +52,7 @@ def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
 
     monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", look)
     before, after = prove("tokens.model")[1].split("LOOKING")
-    assert "is not kept by write(n1)" in before and "lemma" not in before
+    assert "is not preserved by write(n1)" in before and "lemma" not in before
     assert "a lemma seems to be missing" in after and "not inductive" not in after
 
 
@@ -76,7 +76,7 @@ def test_the_document_has_all_of_it() -> None:
 def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
     Path("late.model").write_text(LATE, "utf-8")
     code, shown = prove("late.model")
-    before, after = shown.split("a larger instance has a violation")
+    before, after = shown.split("a larger instance has a real violation")
     assert code == 1 and before.startswith("not inductive") and "lemma" not in before
     assert "violated[invariant]: Quiet, after step 5" in after
 
@@ -86,7 +86,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
     assert code == 130 and shown.startswith("proved         Kept")
-    assert shown.count("is not kept by write(n1)") == 1
+    assert shown.count("is not preserved by write(n1)") == 1
     assert shown.endswith("not finished: it was interrupted\n")
     kept, stopped = json.loads(prove("tokens.model", "--format", "json")[1])["files"][0]["proofs"]
     assert (kept["verdict"], stopped["verdict"]) == ("proved", "not inductive")
@@ -121,7 +121,7 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
 def test_without_time_nothing_is_proved() -> None:
     code, shown = prove("tokens.model", "--seconds", "0")
     assert code == 3
-    assert shown.count("note: not finished: the time was up") == 2
+    assert shown.count("note: not finished: the time limit was reached") == 2
 
 
 def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -140,7 +140,7 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
         (proved,) = file.prove()
         if proved.goal_results[0].status is not ProofStatus.UNKNOWN:
             break
-        assert proved.stopped == "the time was up"
+        assert proved.stopped == "the time limit was reached"
     assert most > 3 and proved.goal_results[0].status is ProofStatus.NOT_INDUCTIVE
 
 

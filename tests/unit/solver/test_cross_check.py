@@ -211,7 +211,7 @@ def test_as_data_it_says_the_same(
 ) -> None:
     monkeypatch.chdir(election.parent)
     if differs:
-        wrong = Disagreement("Few", "holds", "the bounded search comes to it after 2 steps")
+        wrong = Disagreement("Few", "holds", "the bounded search finds it after 2 steps")
         monkeypatch.setattr(api, "cross_check", lambda *_: wrong)
         compared = {**compared, "reason": str(wrong)}
     with pytest.raises(SystemExit) as left:

@@ -60,15 +60,15 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         " 0  assumed    0        0      1",
         " 1  write(n1)           1",
         "",
-        "unproved[invariant]: FenceWasGranted is not kept by write(n1)",
+        "unproved[invariant]: FenceWasGranted is not preserved by write(n1)",
         "  --> tokens.model:28:3",
         "   |",
         "28 |   store.fence <= service.granted",
         "   |   ^^^^^^^^^^^    ^^^^^^^^^^^^^^^",
         "   |   1              0",
         "   |",
-        "   = note: the first state satisfies `FenceWasGranted`",
-        "   = note: the first state cannot be reached in this instance",
+        "   = note: the assumed state satisfies `FenceWasGranted`",
+        "   = note: the assumed state is unreachable in this instance",
         "   = note: the instance is Node = 1, MAX = 1",
         f"   = reproduce: {AGAIN}",
     ]
@@ -78,11 +78,11 @@ def test_what_earlier_arguments_have_proved_is_said_to_be_assumed() -> None:
     proved = not_inductive()
     first, second = proved.goal_results
     swapped = report(evolve(proved, goal_results=(second, first)))
-    assert "the first state satisfies `FenceWasGranted` and `TokenWasGranted`" in swapped
+    assert "the assumed state satisfies `FenceWasGranted` and `TokenWasGranted`" in swapped
 
 
 def test_whether_the_first_state_can_be_reached_is_said() -> None:
-    assert "the first state can be reached" in report(not_inductive(stray_token(Reach.REACHABLE)))
+    assert "the assumed state is reachable" in report(not_inductive(stray_token(Reach.REACHABLE)))
     assert "is not known" in report(not_inductive(stray_token(Reach.UNKNOWN)))
 
 
@@ -123,7 +123,10 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
             GoalResult(second, ProofStatus.NOT_INDUCTIVE, (), met),
         ),
     )
-    assert "a lemma that is false somewhere proves nothing: `TokenWasGranted`" in report(proved)
+    assert (
+        "the lemma `TokenWasGranted` is false in a reachable state, so the proof cannot use it"
+        in report(proved)
+    )
 
 
 def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
@@ -137,7 +140,7 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
         GoalResult(second, ProofStatus.NOT_INDUCTIVE, (), met),
     )
     shown = report(evolve(everything_proved(), goal_results=concluded))
-    assert "unproved[step]: FenceNeverFalls does not hold of write(n1)" in shown
+    assert "unproved[step]: FenceNeverFalls is violated by write(n1)" in shown
 
 
 def test_without_an_answer_it_is_said_which_query_had_none() -> None:
@@ -146,7 +149,7 @@ def test_without_an_answer_it_is_said_which_query_had_none() -> None:
     assert shown.endswith(
         "unknown: FenceWasGranted by induction\n"
         "  = note: one query has no answer\n"
-        "  = note: `FenceWasGranted`, line 2, after write was not answered: timeout\n"
+        "  = note: the solver could not decide line 2 of `FenceWasGranted` (after write): timeout\n"
         f"  = reproduce: {AGAIN}"
     )
 
@@ -167,6 +170,6 @@ def test_the_record_has_the_same_content() -> None:
     assert (met["name"], met["line"], met["place"]["line"]) == ("FenceWasGranted", 2, 28)
     assert met["instance"] == {"Node": "1", "MAX": "1"}
     assert [each["action"] for each in met["trace"]] == [None, "write"]
-    assert (met["reach"], met["run"]) == ("not in this scope", None)
+    assert (met["reach"], met["run"]) == ("unreachable in this instance", None)
     assert record(run_to_violation())["arguments"][0]["counterexample"]["run"] is not None
     assert second["counterexample"] is None

@@ -196,7 +196,7 @@ def checks(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
     result = prove("--bounded", "1", "tokens.model", "fine")
     assert result.return_value == 3
-    assert result.output.startswith("bounded 1  fine  nothing violated")
+    assert result.output.startswith("bounded 1  fine  no violation found")
 
 
 @pytest.mark.always_in("ci")
@@ -204,7 +204,7 @@ def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
 def test_a_bounded_search_claims_no_depth_that_it_did_not_reach() -> None:
     result = prove("--bounded", "2", "tokens.model", "fine", "--seconds", "0")
     assert (result.return_value, result.output.split()[0]) == (3, "unfinished")
-    assert "the time was up" in result.output and "2 steps" not in result.output
+    assert "the time limit was reached" in result.output and "2 steps" not in result.output
 
 
 @pytest.mark.usefixtures("checks")

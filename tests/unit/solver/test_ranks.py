@@ -423,7 +423,7 @@ def test_json_and_reports_for_ci_say_what_fails() -> None:
     }
     assert result.proof.span is not None
     (problem,) = cases.of_proof("box.model", result.proof.span, result, "failed", "").problems
-    assert problem.title == "down raises the rank of Live"
+    assert problem.title == "down increases the rank of Live"
 
 
 def test_a_cross_check_holds_a_proved_liveness_against_the_search() -> None:

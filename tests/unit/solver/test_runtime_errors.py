@@ -220,7 +220,7 @@ def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> 
     assert "unproved[range]: `v.y` would become 2, outside 0..1, in up" in proof.report(result)
     assert result.proof.span is not None
     (problem,) = cases.of_proof("errors.model", result.proof.span, result, "failed", "").problems
-    assert problem.title.startswith("no lemma excludes a runtime error")
+    assert problem.title.startswith("no lemma rules out a runtime error")
     met = result.runtime_errors.counterexample
     assert met is not None and met.suggestion is not None and met.suggestion.proves
     repaired = f"{FOLLOWER}  Suggested by induction\n{met.suggestion.text}\n"

@@ -91,7 +91,7 @@ def test_initial_states_that_vanish_are_noticed(monkeypatch: pytest.MonkeyPatch)
         return begins(variable, *rest) if isinstance(high, int) else at_most(value_of(high), -1)
 
     monkeypatch.setattr(system, "_begins", never_in_an_open_model)
-    assert_only_the_self_check_notices(text, "denies the initial states")
+    assert_only_the_self_check_notices(text, "rejects the initial states")
 
 
 def test_the_command_exits_with_70_and_saves_a_reproducer(

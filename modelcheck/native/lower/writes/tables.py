@@ -145,7 +145,7 @@ def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
         written[operator] = storage
         words += storage.words
     if rows * words > _MOST_WORDS:
-        raise Unsupported(f"a loop that may write {rows} places of a variable again")
+        raise Unsupported(f"a loop that may write {rows} elements of a variable more than once")
     order, who = f.alloca(rows, "order"), f.alloca(rows, "who")
     zero_words(c, order, rows)
     numbers = {chain: number for number, chain in enumerate(chains)}

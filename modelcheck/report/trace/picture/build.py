@@ -61,7 +61,7 @@ def picture_of(
     }
     for text, term in model.shown:
         name = visible(text if text not in initial else f"({text})")
-        columns.append(Column(name, "term"))
+        columns.append(Column(name, "expression"))
         _add_term(rows, model, trace, name, term, full)
         initial[name] = rows[0].named[name]
     picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, _fields(model, rows))
@@ -96,7 +96,7 @@ def _add_term(
     read = {each.variable for each in walk(term) if isinstance(each, Read)}
     is_known = read.issubset(model.visible_variables)
     for row in (each for each in rows if each.taken):
-        value = "(no value)"
+        value = "(undefined)"
         if is_known:
             with suppress(Failed):
                 value = visible(show(term.type, evaluator(Frame(trace.states[row.number], {}))))

@@ -25,7 +25,7 @@ class Column:
     """
 
     name: str
-    kind: Literal["owner", "channel", "abstract", "term"]
+    kind: Literal["owner", "channel", "abstract", "expression"]
     variables: tuple[str, ...] = ()
 
 
@@ -33,13 +33,13 @@ class Column:
 class Reading:
     """A read of another lane's variables by the updates of a step, as shown in a picture.
 
-    outdated  for a stale read, the step that changes the value before the reader acts on it
-    used      for a stale read, the step in which the reader acts on it
+    changed  for a stale read, the step that changes the value before the reader acts on it
+    used     for a stale read, the step in which the reader acts on it
     """
 
     lane: str
     text: str
-    outdated: int | None = None
+    changed: int | None = None
     used: int | None = None
 
 
@@ -193,7 +193,7 @@ class Picture:
             lane
             for lane in self.lanes
             if lane.name in acting
-            or lane.kind in ("term", "abstract")
+            or lane.kind in ("expression", "abstract")
             or (lane.name in touched and (lane.kind == "owner" or not self.messages))
         ] or list(self.lanes)
 
@@ -210,20 +210,24 @@ class Picture:
         remarks: list[tuple[tuple[int, ...], str]] = [
             (
                 (m.sent, m.ended),
-                f"late: {m.text} of step {m.sent} arrives in step {m.ended}; {m.late}",
+                f"Late message: {m.text}, sent in step {m.sent}, arrived in step {m.ended}; "
+                f"{m.late}.",
             )
             for m in self.messages
             if m.late and m.ended
         ]
         for row in self.rows:
             for read in row.reads:
-                if read.outdated and read.used:
-                    what = f"what {row.actor} reads of {read.lane} in step {row.number}"
-                    when = (
-                        f"changes in step {read.outdated}, before it acts there in step {read.used}"
+                if read.changed and read.used:
+                    text = (
+                        f"Stale read: {row.actor} read `{read.lane}` in step {row.number}, "
+                        f"and it changed in step {read.changed}."
                     )
-                    remarks.append(((row.number, read.used), f"outdated: {what} {when}"))
+                    remarks.append(((row.number, read.used), text))
         for z in self.zombies:
-            text = f"zombie: {z.lane}, since step {z.since}, still has an effect in step {z.until}"
+            text = (
+                f"Zombie: {z.lane} has been out of date since step {z.since}, "
+                f"but still had an effect in step {z.until}."
+            )
             remarks.append(((z.since, z.until), text))
         return remarks

@@ -32,17 +32,17 @@ def _why_late(run: Run, message: Message, epoch: int, arriving: Sequence[Message
     if message.sender not in run.lanes or message.receiver not in run.lanes:
         # The channel's lane stands for many, each in an epoch of its own: only the receiver counts.
         if 0 < epoch < (own := epochs.get(message.receiver or "", 0)):
-            yield f"its {run.epoch} is {epoch}, that of {message.receiver} is {own}"
+            yield f"its {run.epoch} is {epoch}, but {message.receiver} is already at {own}"
         return
     newest = max(epochs.values(), default=0)
     if 0 < epoch < newest:
-        yield f"its {run.epoch} is {epoch}, the newest is {newest}"
+        yield f"its {run.epoch} is {epoch}, but the newest is {newest}"
     if struck := _struck(run, message.sender, message.sent, message.ended):
-        yield f"a fault struck {message.sender} in step {struck}"
+        yield f"{message.sender} had a fault in step {struck}"
     for other in arriving:
         same = (other.sender, other.receiver) == (message.sender, message.receiver)
         if same and message.sent < other.sent and (other.ended or 0) < message.ended:
-            yield f"the message of step {other.sent} overtook it"
+            yield f"the message sent in step {other.sent} overtook it"
     for number in range(message.sent + 1, message.ended):
         if (
             run.acts[number].actor == message.sender
@@ -112,14 +112,14 @@ def readings_of(run: Run, number: int, messages: Sequence[Message]) -> tuple[Rea
         Reading(
             lane,
             ", ".join(slot.named(state) for slot in slots),
-            *_outdated(run, number, lane, slots, messages),
+            *_staleness(run, number, lane, slots, messages),
         )
         for lane, slots in act.used.items()
         if lane != act.actor and lane not in act.changed
     )
 
 
-def _outdated(
+def _staleness(
     run: Run, number: int, lane: str, slots: Sequence[Slot], messages: Sequence[Message]
 ) -> tuple[int, int] | tuple[()]:
     """For a stale read, return the steps in which the value changes and is acted on; else ()."""

@@ -111,7 +111,7 @@ class Layout:
             elif lane.kind != "channel" or not travels:
                 yield lane.name, text, ""
         for read in row.reads:
-            yield read.lane, read.text, "bad" if read.outdated else "soft"
+            yield read.lane, read.text, "bad" if read.changed else "soft"
         yield from ((z.lane, "zombie", "head bad") for z in picture.zombies if z.since == number)
         late = {m.text for m in sent if m.late}
         by_sender: dict[tuple[str | None, str], dict[str, None]] = {}
@@ -138,7 +138,7 @@ def _quiet(picture: Picture) -> set[int]:
     events = {_CONTEXT, picture.last - 2 * _CONTEXT, picture.last, picture.loop or 0}
     events |= {row.number for row in picture.rows if row.fault}
     events |= {number for steps, _ in picture.remarks() for number in steps}
-    events |= {read.outdated or 0 for row in picture.rows for read in row.reads}
+    events |= {read.changed or 0 for row in picture.rows for read in row.reads}
     events |= {number or 0 for each in picture.operations for number in (each.called, each.ended)}
     kept = {event + near for event in events for near in range(-_CONTEXT, _CONTEXT + 1)}
     stretches = groupby((row.number for row in picture.rows), kept.__contains__)

@@ -38,7 +38,7 @@ def _lines(picture: Picture, kept: int) -> Iterator[str]:
     finding = picture.finding
     for row in rows:
         if picture.loops and before <= (picture.loop or 0) < row.number:
-            yield f"  loop from step {(picture.loop or 0) + 1}, for ever"
+            yield f"  loop from step {(picture.loop or 0) + 1}, forever"
         if row.number > before + 1:
             yield f"  Note over {everybody}: {plural(row.number - before - 1, 'step')} left out"
         lines = list(_step(picture, row, lanes, everybody))

@@ -174,7 +174,9 @@ class _Drawing:
         """Draw the body of the picture: lanes, messages, rows, folds and the loop arrow."""
         at = self.at
         picture = self.picture
-        derived = [at.x[lane.name] - 14 for lane in at.lanes if lane.kind in ("abstract", "term")]
+        derived = [
+            at.x[lane.name] - 14 for lane in at.lanes if lane.kind in ("abstract", "expression")
+        ]
         if derived:
             self._add(
                 "rect", "level", x=derived[0], width=at.right + 8 - derived[0], height=at.bottom
@@ -199,7 +201,7 @@ class _Drawing:
             self._path("line bad loop", (x - 14, end), (x, end), (x, top))
             self._arrow((x, top), (x - 16, top), "bad")
             turned = f"translate({x + 15:.0f} {(top + end) / 2 + 29:.0f}) rotate(-90)"
-            self._add("text", "bad", "for ever", transform=turned)
+            self._add("text", "bad", "forever", transform=turned)
 
     def _lane(self, name: str) -> None:
         at = self.at
@@ -288,7 +290,7 @@ class _Drawing:
             elif row.epochs.get(name) not in (None, before.get(name)):
                 self._epoch(x, y, row.epochs[name])
             elif name in reads:
-                self._add("circle", "ring bad" if reads[name].outdated else "ring", cx=x, cy=y, r=4)
+                self._add("circle", "ring bad" if reads[name].changed else "ring", cx=x, cy=y, r=4)
             elif x in touched:
                 self._add("circle", "dot", cx=x, cy=y, r=5 if name == row.actor else "3.5")
             for i, (line, classes) in enumerate(at.cells[number][name]):
@@ -315,7 +317,7 @@ class _Drawing:
         """Draw the violated source lines with their values, and the notes; return the bottom y."""
         y = self.at.bottom + 8
         if self.picture.loop == self.picture.last:
-            y = self._paragraph(y, "and so it stays", "bad") + 4
+            y = self._paragraph(y, "The run stays in this state forever.", "bad") + 4
         y = self._paragraph(y, finding.doc, "soft") + 4
         if finding.lines:
             self._cross(LABELS - 14, y + 12, "bad")
@@ -324,7 +326,7 @@ class _Drawing:
         for note in (*finding.notes, *finding.fairness):
             y = self._paragraph(y, note.replace("`", ""), "")
         for _, remark in self.picture.remarks()[:6]:
-            y = self._paragraph(y, remark, "bad")
+            y = self._paragraph(y, remark.replace("`", ""), "bad")
         return y + 4
 
     def _source(self, y: float, line: SourceLine) -> float:
@@ -354,7 +356,7 @@ class _Drawing:
         """Draw the legend of the symbols that occur in the picture; return the bottom y."""
         picture = self.picture
         x = self.width
-        reads = {bool(read.outdated) for row in picture.rows for read in row.reads}
+        reads = {bool(read.changed) for row in picture.rows for read in row.reads}
         fates = {m.fate for m in picture.messages if m.arrives or m.sent}
 
         def arrow(colour: str, bar: bool = False) -> None:
@@ -371,7 +373,7 @@ class _Drawing:
             (False in reads, "read", lambda: self._add("circle", "ring", cx=x, cy=y, r=4)),
             (
                 True in reads,
-                "outdated read",
+                "stale read",
                 lambda: self._add("circle", "ring bad", cx=x, cy=y, r=4),
             ),
             (fates, "»message", lambda: arrow("")),

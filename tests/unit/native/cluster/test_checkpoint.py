@@ -159,7 +159,7 @@ def test_no_memory_for_packets_is_a_warning_too(
 ) -> None:
     monkeypatch.setattr(packets, "PACKET_WORDS", 1 << 55)
     assert api.check(check_of("one word"), checkpoint=tmp_path).as_expected
-    assert "out of memory; the search goes on" in caplog.text
+    assert "out of memory; the search continues" in caplog.text
 
 
 def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: list[int]) -> None:
@@ -263,7 +263,7 @@ def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
     cut = run("--depth", "4")
     assert cut.return_value == 3 and "the checkpoint has 5 levels" in cut.stderr
     resumed = run()
-    assert resumed.return_value == 0 and "going on from the checkpoint" in resumed.stderr
+    assert resumed.return_value == 0 and "resuming from the checkpoint" in resumed.stderr
     refused = run(folder=files(tmp_path)[0] / "below a file")
     assert refused.return_value == 2 and "error[no-checkpoint]" in refused.stdout
     assert "requires the native engine" in str(run("--engine", "reference").exception)

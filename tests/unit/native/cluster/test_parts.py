@@ -302,7 +302,7 @@ def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path)
 def test_losses_without_end_leave_the_check_unfinished() -> None:
     outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
     assert outcome.as_expected is None and stop_texts(outcome.limits) == (
-        "10 losses of a machine in a row",
+        "10 machine failures in a row",
     )
 
 
@@ -411,7 +411,7 @@ def test_a_part_that_cannot_write_is_a_warning(
 
     monkeypatch.setattr(part.Part, "_save", full)
     assert api.check(check, cluster=Losing(40), hand_over=3, checkpoint=tmp_path).as_expected
-    assert "no space; the search goes on, and the checkpoint stays at 6 levels" in caplog.text
+    assert "no space; the search continues, and the checkpoint stays at 6 levels" in caplog.text
     assert api.check(check, checkpoint=tmp_path).as_expected
 
 
@@ -421,7 +421,7 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
             (tmp_path / "saved").rename(tmp_path / "other")
             return super().start(make, answer, tick)
 
-    with pytest.raises(SpecError, match="not every machine has the folder"):
+    with pytest.raises(SpecError, match="not every machine has the directory"):
         api.check(two_phase("n3"), cluster=Elsewhere(2), hand_over=1, checkpoint=tmp_path / "saved")
 
 

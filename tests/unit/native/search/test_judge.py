@@ -365,7 +365,7 @@ def test_a_limit_of_time_leaves_it_open(
 
 def test_a_limit_of_memory_leaves_it_open(monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_: object) -> None:
-        raise OutOfMemory("the budget is spent")
+        raise OutOfMemory("the memory limit was reached")
 
     monkeypatch.setattr(predicates, "Bitmap", refuse)
     check = load({"main.model": ROOMS}).check("unclear")

@@ -37,7 +37,7 @@ def test_an_expected_violation_is_a_success(counter: Path) -> None:
     code, out, _ = run(str(counter))
     assert code == 0
     assert out.startswith("violated  small  Low fails after 4 steps, as expected; ")
-    assert "perhaps not to the shortest" in out
+    assert "may not be the shortest" in out
 
 
 def test_a_surprise_is_none(counter: Path) -> None:
@@ -52,7 +52,7 @@ def test_nothing_met_is_not_decided(counter: Path) -> None:
     counter.write_text(texts.COUNTER.replace("Low fails", "holds"), "utf-8")
     code, out, _ = run(str(counter), "-D", "MAX=3", "--runs", "20")
     assert code == 3
-    assert re.match(r"sampled 20  small  nothing violated; 20 runs, [\d,]+ steps", out)
+    assert re.match(r"sampled 20  small  no violation found; 20 runs, [\d,]+ steps", out)
     assert "1 not decided" in out
 
 
@@ -89,9 +89,9 @@ check only
         ("TypeOk holds", ["Small fails after 2 steps", "TypeOk held so far"]),
         ("TypeOk fails", ["Small fails after 2 steps", "TypeOk held so far"]),
         ("TypeOk holds, Small holds", ["got Small fails in 2 steps", "TypeOk held so far"]),
-        ("Small fails, Returns holds", ["Small fails after 2 steps", "Returns is not judged"]),
+        ("Small fails, Returns holds", ["Small fails after 2 steps", "Returns is not checked"]),
         ("Small fails, Four holds", ["Small fails after 2 steps", "Four was not reached"]),
-        ("Small fails, deadlock", ["Small fails after 2 steps", "deadlock was not met"]),
+        ("Small fails, deadlock", ["Small fails after 2 steps", "deadlock did not occur"]),
     ],
 )
 def test_what_held_so_far_is_told_and_what_broke(
@@ -102,7 +102,7 @@ def test_what_held_so_far_is_told_and_what_broke(
     _, out, _ = run(str(path), "--runs", "20")
     first = out.splitlines()[0]
     assert all(each in first for each in said), first
-    assert "nothing violated" not in first
+    assert "no violation found" not in first
 
 
 def test_the_command_shown_meets_the_same_again(counter: Path) -> None:
@@ -137,10 +137,10 @@ def test_json_says_what_was_walked() -> None:
     assert (sample["seed"], sample["wanted"], sample["most_steps"]) == (3, 1000, 1000)
     found = {each["name"]: each for each in check["properties"]}
     lost = found["NoLostUpdate"]
-    assert lost["met"]["run"] == sample["runs"]
-    assert lost["steps"] == len(lost["trace"]) - 1 <= lost["met"]["steps"]
+    assert lost["found_in"]["run"] == sample["runs"]
+    assert lost["steps"] == len(lost["trace"]) - 1 <= lost["found_in"]["steps"]
     assert found["FenceNeverFalls"]["verdict"] == "undecided"
-    assert found["FenceNeverFalls"]["met"] is None
+    assert found["FenceNeverFalls"]["found_in"] is None
 
 
 def test_json_of_a_sample() -> None:

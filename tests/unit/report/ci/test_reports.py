@@ -295,7 +295,7 @@ def test_no_text_breaks_out_of_its_place(project):
 def test_a_summary_fits_and_counts_what_it_leaves_out(most):
     text = github.markdown([evolve(case_at("a", "x", "x"), text="é" * 9000)] * 99, most)
     assert most - 20_000 < len(text.encode()) <= most and "99 failed" in text
-    assert f"No room for {99 - text.count('###')} more" in text
+    assert f"{99 - text.count('###')} more did not fit" in text
 
 
 def test_the_summary_is_added_to_that_of_the_step(monkeypatch):
