@@ -3,7 +3,7 @@
 A ```console block holds commands (`$ ...`), each with its output below it. A line `...` in the
 output stands for any number of lines; durations may differ; `$ echo $?` shows the exit code of the
 command before it, which otherwise must be 0. The ```pycon blocks of a document are one Python
-session.
+session. `pytest -n0 --accept` rewrites the outputs that differ.
 """
 
 from __future__ import annotations
@@ -21,6 +21,8 @@ import pytest
 from attrs import frozen
 
 from tests.command import run_interleaved
+
+from .elision import updated
 
 ROOT = Path(__file__).resolve().parents[3]
 DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
@@ -147,7 +149,7 @@ SESSIONS = sessions()
 
 @pytest.mark.slow
 @pytest.mark.parametrize("session", SESSIONS.values(), ids=SESSIONS)
-def test_a_command_prints_what_the_document_shows(session: list[Command]) -> None:
+def test_a_command_prints_what_the_document_shows(session: list[Command], accept: bool) -> None:
     # What an earlier run has left there, such as a checkpoint, would change the output.
     for command in session:
         for path in (ROOT / word for word in command.words if word.startswith("build/")):
@@ -157,8 +159,26 @@ def test_a_command_prints_what_the_document_shows(session: list[Command]) -> Non
         output, code = run(command)
         place = f"{command.document}:{command.line}"
         assert code == command.code, f"{place}\n{output}"
-        if not same(command.output, output):
+        if same(command.output, output):
+            continue
+        if accept:
+            rewrite(command, updated(command.output, output))
+        else:
             assert output == command.output, place
+
+
+def rewrite(command: Command, output: str) -> None:
+    """Replace the output that a document shows for a command."""
+    path = ROOT / command.document
+    prompt = f"$ {command.text}\n"
+    text = path.read_text("utf-8")
+    path.write_text(text.replace(prompt + command.output, prompt + output, 1), "utf-8")
+
+
+def test_accepting_an_output_keeps_what_is_left_out() -> None:
+    shown = "holds  a\n...\nstep 2 of 2\n  old note\n...\n1 of 1 check\n"
+    real = "PASS  a\nstep 1\nstep 2 of 2\n  new note\n  help\n\n1 check passed\n"
+    assert updated(shown, real) == "PASS  a\n...\nstep 2 of 2\n  new note\n...\n1 check passed\n"
 
 
 @pytest.mark.parametrize(

@@ -17,6 +17,7 @@ from click.testing import CliRunner
 
 from modelcheck.cli import program
 
+from .elision import updated
 from .test_readme import BLOCK, ROOT, same
 
 pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
@@ -45,7 +46,9 @@ def run(command: re.Match[str]) -> str:
     """The command as the page should show it."""
     words = shlex.split(command["words"])
     done = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
-    output = command["output"] if same(command["output"], done.output) else done.output
+    output = command["output"]
+    if not same(output, done.output):
+        output = updated(output, done.output)
     code = f"$ echo $?\n{done.return_value}\n" if done.return_value else ""
     return f"{command['call']}{output}{code}"
 
