@@ -26,7 +26,7 @@ def _table(heading: str) -> dict[str, frozenset[str]]:
     return {name: frozenset(re.findall(r"`([\w.]+)`", text)) for name, text in rows}
 
 
-ALLOWED = _table("| part | may import |")
+ALLOWED = _table("| package | may import |")
 THIRD_PARTY = _table("| library | is imported by |") | {"attrs": frozenset(ALLOWED)}
 
 
