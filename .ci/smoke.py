@@ -43,16 +43,16 @@ LEADER = ["fencing/fenced_leader", "reused_token"]
 
 # The arguments, the exit code, and a piece of the output.
 COMMANDS = [
-    (["check", "fencing/fenced_leader"], 0, "1,080 states (552 up to renaming)"),
+    (["check", "fencing/fenced_leader"], 0, "holds: 1,080 states"),
     (["check", MINE, "-D", "Node=6", "--symmetry", "off", "-j", "2"], 0, "1,000,000 states"),
-    (["check", MINE, "-D", "Node=9", "--states", "100"], 3, "unfinished"),
+    (["check", MINE, "-D", "Node=9", "--states", "100"], 3, "UNDECIDED"),
     (["check", "commit/two_phase", "never_recovers"], 0, "Decide blocks"),
     (["check", "registers/linear_reads", "deposed_leader"], 0, "as expected"),
-    (["check", MINE, "fencing/fenced_leader", "-j", "2"], 0, "3 of 3 checks as expected"),
+    (["check", MINE, "fencing/fenced_leader", "-j", "2"], 0, "3 passed"),
     (["check", "missing"], 2, "no-such-file"),
     (["trace", *LEADER, "--html", "run.html"], 0, "wrote run.html"),
     (["record", *LEADER], 0, "1 counterexample"),
-    (["replay", "counterexamples"], 0, "fits"),
+    (["replay", "counterexamples"], 0, "as recorded"),
     (["simulate", *LEADER, "--runs", "100000", "--steps", "60", "--seed", "1"], 0, "8,533 runs"),
     (["prove", "commit/two_phase"], 0, "proved"),
     (["format", MINE], 0, "formatted"),

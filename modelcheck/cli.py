@@ -320,7 +320,6 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     replaying = Replay(options, out)
     for each in traces:
         replaying.replay(each)
-    replaying.close()
 
 
 # --- matrix ----------------------------------------------------------------------------

@@ -369,10 +369,10 @@ def _failure(
         case NotAsExpected(outcome=outcome):
             assert isinstance(node, CheckItem)
             text = describe(outcome, command=node.command, width=width)
-            message = result_text(outcome, flagged=False)
+            message = result_text(outcome)
             if outcome.as_expected is None:
                 text += "\n\n" + UNDECIDED
-                message = f"not decided: {message}"
+                message = f"undecided: {message}"
         case NotProved(proof_result=proof_result):
             assert isinstance(node, ProofItem)
             text = describe(proof_result, command=node.command, width=width)
@@ -388,7 +388,7 @@ def _failure(
             text = str(warning)
             message = text.partition("\n")[0]
         case MemoryError():
-            text = message = f"not decided: out of memory in {node.nodeid}"
+            text = message = f"undecided: out of memory in {node.nodeid}"
         case Exception():
             text = f"{BUG}\n\n{excinfo.getrepr(style='short')}"
             message = f"a bug in modelcheck: {excinfo.exconly()}".partition("\n")[0]
@@ -397,7 +397,7 @@ def _failure(
     return Report(text, Place(path, line, visible(message)))
 
 
-UNDECIDED = "not decided: the search stopped before it reached a verdict, which counts as a failure"
+UNDECIDED = "the search ended without a verdict; an undecided check counts as a failed test"
 
 BUG = """\
 this is a bug in modelcheck, not in the specification

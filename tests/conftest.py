@@ -52,6 +52,14 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
     option.loadscopereorder = False
 
 
+@pytest.fixture(autouse=True, scope="session")
+def _runs_take_no_time() -> Iterator[None]:
+    """Stop the clock of the summary line, so that a command in this process prints `in 0.0 s`."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("modelcheck.commands.console.monotonic", lambda: 0.0)
+        yield
+
+
 @pytest.fixture(autouse=True, scope="module")
 def _old_objects_aside() -> None:
     """A search that has taken much memory looks for cycles: not among what earlier tests keep."""

@@ -40,7 +40,7 @@ from modelcheck.model.types import (
 from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.report import proof
 from modelcheck.report.snippet import diagnostic
-from modelcheck.report.summary import Columns, line, remarks
+from modelcheck.report.summary import line, remarks
 from modelcheck.report.trace.cells import member_name, step_name
 from modelcheck.report.violation import by_trace, report
 from modelcheck.report.words import unexpected_violations
@@ -254,7 +254,7 @@ def describe(
 
 
 def _outcome(outcome: Outcome, command: str, width: int) -> str:
-    parts = ["\n".join([line(outcome, Columns.of([]), width), *remarks(outcome)])]
+    parts = ["\n".join([line(outcome, width=width), *remarks(outcome)])]
     for group in by_trace(unexpected_violations(outcome)):
         for number, result in enumerate(group):
             again = f"{command} {result.name}" if command else ""

@@ -158,7 +158,7 @@ def matrix_document(file: api.File, matrix: Matrix) -> Document:
     called = shipped.called(file.path)
     return {
         "kind": "matrix",
-        "title": tables.closing(called, matrix),
+        "title": f"{called}: {tables.cells_that_hold(matrix)}",
         "file": called,
         "about": prose(file.about),
         "settings": words.settings(matrix.common),

@@ -140,7 +140,7 @@ class Site:
             first = words.most_relevant(outcome) if outcome.verdict == "violated" else []
             result = next((each for each in (*wanted, *first) if each.trace), None)
             title = words.finding(first[0]) if first else f"{check.name}: {outcome.verdict}"
-            live["verdict"] = summary.line(outcome, summary.Columns.of([]), None)
+            live["verdict"] = summary.line(outcome)
             live["traces"] = [(each.name, words.finding(each)) for each in traced]
             # The trace belongs to the model that was searched.
             check = evolve(check, model=evolve(outcome.check.model, shown=check.model.shown))

@@ -27,7 +27,6 @@ from modelcheck.commands.terminal import (
     line_width,
     progress,
     report_bug,
-    timed,
     worst,
 )
 from modelcheck.diagnose import vacuity
@@ -41,13 +40,14 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
 from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.larger_instances import larger_instances_lines
+from modelcheck.report.status import INDENT, Columns, Status, result_line
 from modelcheck.report.unfinished import estimate_lines, smaller_instances_lines
 from modelcheck.report.words import unexpected_violations
 from modelcheck.results import expectations
 from modelcheck.results.agreement import Agreement
 from modelcheck.results.outcome import Outcome, Proposal
 from modelcheck.results.progress import ANY_VIOLATION
-from modelcheck.text import command_line, visible
+from modelcheck.text import command_line, plural, visible
 
 if TYPE_CHECKING:
     from modelcheck.results.proof import ProofResult
@@ -71,29 +71,29 @@ class Checking:
         """Run the file's checks, or those of the given names, and show a line for each."""
         chosen = [each for each in file.checks if not names or each.name in names]
         self.out.outcomes.setdefault(file.path, [])
+        self.out.heading(shipped.called(file.path))
         if not file.checks:
             self.out.report(file.warnings)
             self.report_if_no_checks(file)
             return
-        columns = summary.Columns.of(
+        columns = summary.columns_for(
             ((each.name, each.expectations) for each in chosen), file.reachable
         )
         try:
-            with timed(shipped.called(file.path)):
-                for each in chosen:
-                    interruption.leave()
-                    self._check_one(file, each.name, columns)
+            for each in chosen:
+                interruption.leave()
+                self._check_one(file, each.name, columns)
         except KeyboardInterrupt:
-            self._sum_up(file, len(chosen), interrupted=True)
+            self._finish_file(file)
             raise
-        self._sum_up(file, len(chosen))
+        self._finish_file(file)
 
     def report_if_no_checks(self, file: api.File) -> None:
         """Report an error if the file has no checks."""
         with self.out.guarded(f"checks of {file.path}"):
             file.require_checks()
 
-    def _check_one(self, file: api.File, name: str, columns: summary.Columns) -> None:
+    def _check_one(self, file: api.File, name: str, columns: Columns) -> None:
         """Run a check and show its line."""
         outcomes, counted = self.out.outcomes[file.path], len(self.out.codes)
         # JSON and the cross-check need all traces; the text shows only the unexpected ones.
@@ -152,29 +152,27 @@ class Checking:
         grown = grow(first, seconds, larger)
         self.out.say("\n".join(larger_instances_lines(grown)))
         if grown.failed is not None:
-            self.out.count(outcome := grown.failed[1])
+            outcome = grown.failed[1]
+            self.out.tally(Status.of(outcome.as_expected), selected=False)
+            self.out.say(summary.line(outcome, width=line_width()))
             command = partial(options.command, shipped.called(file.path), name)
             self.out.show_findings(outcome, unexpected_violations(outcome), command)
         return evolve(first, larger_instances=grown)
 
-    def _sum_up(self, file: api.File, total: int, *, interrupted: bool = False) -> None:
-        """Print the warnings and the closing line for a file with `total` selected checks."""
-        outcomes = self.out.outcomes[file.path]
+    def _finish_file(self, file: api.File) -> None:
+        """Print the warnings and statistics that concern a file as a whole."""
+        outcomes, called = self.out.outcomes[file.path], shipped.called(file.path)
         self.out.report(file.warnings)
-        vacuous = 0
         with self.out.guarded(f"warnings of {file.path}"):
-            vacuous = self._report_vacuity(file, outcomes)
-        results = [outcome.as_expected for outcome in outcomes]
+            # Vacuity is a property of all checks together, so it has a result line of its own.
+            if errors := self._report_vacuity(file, outcomes):
+                self.out.tally(Status.FAIL, selected=False)
+                text = f"{plural(errors, 'vacuity error')} (`--vacuity error`)"
+                self.out.say(result_line(Status.FAIL, called, text, width=line_width()))
         if self.options.stats:
-            self.out.say(f"{visible(shipped.called(file.path))}: {summary.spent(outcomes)}")
-        closing = summary.closing(shipped.called(file.path), total, results, vacuous, interrupted)
-        if cached := sum(outcome.stats.cached for outcome in outcomes):
-            closing += f"; {cached} from the cache"
-        if any(each.larger_instances and each.larger_instances.failed for each in outcomes):
-            closing += "; a larger instance fails"
-        elif self.options.grow is None and sys.stdout.isatty() and any(map(_may_grow, outcomes)):
-            closing += "; `--grow 30s` tries larger instances"
-        self.out.say(closing, blank_after=True)
+            self.out.say(f"{visible(called)}: {summary.spent(outcomes)}")
+        if self.options.grow is None and sys.stdout.isatty() and any(map(_may_grow, outcomes)):
+            self.out.remark("`--grow 30s` tries larger instances")
 
     def _report_vacuity(self, file: api.File, outcomes: Sequence[Outcome]) -> int:
         """Report vacuous properties and unused actions; return how many count as errors."""
@@ -232,7 +230,8 @@ class Checking:
                 return outcome
             raise
 
-    def _show_line(self, file: api.File, outcome: Outcome, columns: summary.Columns) -> None:
+    def _show_line(self, file: api.File, outcome: Outcome, columns: Columns) -> None:
+        self.out.tally(Status.of(outcome.as_expected), cached=outcome.stats.cached)
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
             line = summary.line(outcome, columns, line_width())
             self.out.say("\n".join([line, *remarks(outcome), *estimate_lines(outcome)]))
@@ -252,7 +251,7 @@ class Checking:
             compared = api.cross_check(outcome, self._proofs(file))
             outcome = evolve(outcome, compared=compared)
             if isinstance(compared, Agreement):
-                self.out.say(f"  {cross_check.remark(compared)}")
+                self.out.say(INDENT + cross_check.remark(compared))
                 return outcome
             command = ["modelcheck", "check", "{}", name, "--cross-check"]
             command += map(shlex.quote, self.options.words)

@@ -6,10 +6,12 @@ import json
 import math
 import os
 import re
+import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
+from time import monotonic
 from typing import TYPE_CHECKING, Any
 
 from attrs import Factory
@@ -17,6 +19,7 @@ from attrs import Factory
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
+    BUG,
     INVALID_INPUT,
     NOT_AS_EXPECTED,
     NOT_DECIDED,
@@ -32,11 +35,18 @@ from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
+from modelcheck.report.status import Status, summary_line
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
 
 if TYPE_CHECKING:
     from modelcheck.report.ci.cases import Case
+
+EXIT_CODES = {Status.PASS: AS_EXPECTED, Status.FAIL: NOT_AS_EXPECTED, Status.UNDECIDED: NOT_DECIDED}
+
+
+def _now() -> float:
+    return monotonic()
 
 
 @define
@@ -49,6 +59,7 @@ class Console:
     outcomes  the outcomes for the JSON document, by path
     files     ready-made JSON entries, by path, for results that are not in `outcomes`
     answer    JSON entries that replace the document's list of files
+    selected  the number of checks or proofs that the command is to run, by path
     """
 
     printer: Printer
@@ -59,6 +70,14 @@ class Console:
     files: dict[str, dict[str, Any]] = Factory(dict)
     answer: dict[str, Any] = Factory(dict)
     seconds: float | None = None
+    selected: dict[str, int] = Factory(dict)
+    _started: float = Factory(_now)
+    _statuses: list[Status] = Factory(list)
+    _finished: int = 0
+    _cached: int = 0
+    _errors: int = 0
+    _remarks: list[str] = Factory(list)
+    _needs_summary: bool = False
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
     _cases: dict[object, Case] = Factory(dict)
     _begun: bool = False
@@ -82,8 +101,54 @@ class Console:
 
     def count(self, outcome: Outcome) -> None:
         """Record the exit code of an outcome: as expected, not as expected, or undecided."""
-        codes = {True: AS_EXPECTED, False: NOT_AS_EXPECTED, None: NOT_DECIDED}
-        self.codes.append(codes[outcome.as_expected])
+        self.codes.append(EXIT_CODES[Status.of(outcome.as_expected)])
+
+    def heading(self, name: str) -> None:
+        """Begin the results of a file. Its name is printed if the command has several files."""
+        self._needs_summary = True
+        if len(self.selected) > 1:
+            self._apart = self._has_printed
+            self.say(f"{visible(name)}:")
+
+    def tally(self, status: Status, *, cached: bool = False, selected: bool = True) -> None:
+        """Count a result line for the summary line, and record its exit code.
+
+        cached    true if the result came from the verdict cache
+        selected  false for an additional result, such as that of a larger instance
+        """
+        self.codes.append(EXIT_CODES[status])
+        self._needs_summary = True
+        self._statuses.append(status)
+        self._finished += selected
+        self._cached += cached
+
+    def remark(self, text: str) -> None:
+        """Append a phrase to the summary line, unless it is there already."""
+        self._needs_summary = True
+        if text not in self._remarks:
+            self._remarks.append(text)
+
+    def summarize(self) -> None:
+        """Print the summary line. `close` does so if there are results and it was not done yet."""
+        self._needs_summary = False
+        errors = self._errors + self.codes.count(BUG)
+        if INVALID_INPUT in self.codes:  # not every such error is a diagnostic
+            errors = max(errors, 1)
+        not_run = max(0, sum(self.selected.values()) - self._finished)
+        # An interruption or a limit can also strike between results. The line must not then
+        # read like a success.
+        stopped = sys.exception() is not None or interruption.came or NOT_DECIDED in self.codes
+        cached = [f"{self._cached:,} from the cache"] if self._cached else []
+        line = summary_line(
+            self._statuses,
+            _now() - self._started,
+            errors=errors,
+            not_run=not_run,
+            incomplete=stopped and not not_run and Status.UNDECIDED not in self._statuses,
+            remarks=[*cached, *self._remarks],
+        )
+        self._apart = self._apart or len(self.selected) > 1
+        self.say(line, blank_after=True)
 
     def record(self, case: Case) -> None:
         """Add a test case to the CI reports, replacing an earlier case for the same check."""
@@ -112,6 +177,16 @@ class Console:
             self.printer.show(text)
 
     def close(self) -> None:
+        """Print the summary line, and write the CI reports and the JSON document."""
+        can_print = not isinstance(sys.exception(), OutputClosed | OutputLost)
+        try:
+            if self._needs_summary and can_print:
+                with interruption.held():
+                    self.summarize()
+        finally:
+            self._write_documents()
+
+    def _write_documents(self) -> None:
         """Write the CI reports and the JSON document, holding back interrupts meanwhile."""
         if self.wants_cases:
             with interruption.held():
@@ -149,6 +224,7 @@ class Console:
             text = snippet.diagnostic(diagnostic, terminal_width())
             if text not in self._diagnostics:  # a wrong call is wrong for every check
                 self._diagnostics[text] = diagnostic
+                self._errors += diagnostic.severity is Severity.ERROR and code == INVALID_INPUT
                 self.say_apart(text)
                 if self.wants_cases:
                     from modelcheck.commands.reports import of_diagnostic

@@ -78,6 +78,7 @@ class Loader:
             )
         selected = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
         selected = [(file, names) for file, names in selected if names or not words]
+        self.out.selected = {file.path: len(names or self._names(file)) for file, names in selected}
         if self.out.wants_cases:
             from modelcheck.commands.reports import not_run
 

@@ -19,6 +19,7 @@ from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.lazy_attrs import define
 from modelcheck.report import markup, summary, violation
 from modelcheck.report import matrix as tables
+from modelcheck.report.status import Columns, Status
 from modelcheck.report.words import settings
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult
@@ -97,17 +98,26 @@ class MatrixSearch:
                 result = tables.nearest(outcome)
                 if result is not None:
                     self._show_cell(called, name, matrix, cell, outcome, result)
-        self._show_others(matrix)
-        closing = tables.closing(called, matrix)
-        self.out.say_apart(markup.plain(closing) if markdown else closing)
+        self._show_results(matrix)
+        self.out.remark(tables.cells_that_hold(matrix))
 
-    def _show_others(self, matrix: Matrix) -> None:
-        """A line for each check outside the table that is not as expected, or undecided."""
-        columns = summary.Columns.of([])
-        lines = [summary.line(e, columns, line_width()) for e in matrix.others if not e.as_expected]
-        if lines:
-            text = "\n".join(lines)
-            self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
+    def _show_results(self, matrix: Matrix) -> None:
+        """Print a result line for each check of the file, and for each undecided cell.
+
+        A decided cell without a check has no expectation, so it can neither pass nor fail.
+        """
+        outcomes = matrix.checked + [
+            evolve(outcome, check=evolve(outcome.check, name="(cell)"))
+            for cell, outcome in matrix.cells
+            if not cell.named and outcome.as_expected is None
+        ]
+        if not outcomes:
+            return
+        columns = Columns(max(len(each.check.name) for each in outcomes))
+        for each in outcomes:
+            self.out.tally(Status.of(each.as_expected))
+        text = "\n".join(summary.line(each, columns, line_width()) for each in outcomes)
+        self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 
     def _show_cell(
         self,

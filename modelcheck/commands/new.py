@@ -52,6 +52,7 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
         out.say(f"wrote {visible(name)}", blank_after=True)
         loaded = api.load_file(path)
         Checking(options, out).check_file(loaded)
+        out.summarize()
         out.say(_next_steps(name, loaded.checks[-1].name, STARTERS[starter]))
 
 

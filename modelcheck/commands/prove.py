@@ -10,16 +10,13 @@ from attrs import evolve
 
 from modelcheck import api, shipped
 from modelcheck.commands import bug_report
-from modelcheck.commands.console import Console
+from modelcheck.commands.console import EXIT_CODES, Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection, instance
 from modelcheck.commands.reports import STATUS
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
-    AS_EXPECTED,
     INVALID_INPUT,
-    NOT_AS_EXPECTED,
-    NOT_DECIDED,
     asking,
     complain,
     line_width,
@@ -31,19 +28,13 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
+from modelcheck.report.status import Status
 from modelcheck.report.usage_errors import no_checks, no_proofs
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.proof import Interrupted, ProofResult, ProofStatus
 from modelcheck.solver.queries import Settings
 from modelcheck.text import command_line
-
-_CODES = {
-    ProofStatus.PROVED: AS_EXPECTED,
-    ProofStatus.VIOLATED: NOT_AS_EXPECTED,
-    ProofStatus.NOT_INDUCTIVE: NOT_AS_EXPECTED,
-    ProofStatus.UNKNOWN: NOT_DECIDED,
-}
 
 
 @frozen
@@ -71,6 +62,8 @@ class Proving:
         loader = Loader(self.out, proofs=True)
         for file, names in loader.load(selection):
             self.out.files.setdefault(file.path, {"proofs": []})
+            if file.proofs:
+                self.out.heading(shipped.called(file.path))
             passed_over = file in loader.inside and any(each.proofs for each in loader.files)
             if not file.proofs and not passed_over:
                 self.out.report([no_proofs(file.path)])
@@ -120,10 +113,10 @@ class Proving:
 
     def _show(self, file: api.File, proof_result: ProofResult, early: ProofResult | None) -> None:
         """Report a proof, of which an early result may have been shown."""
-        name, code = proof_result.proof.name, _CODES[proof_result.status]
+        name, status = proof_result.proof.name, proof.status_of(proof_result)
         command, width = self._command(file, name), terminal_width()
         with interruption.held(), self.out.guarded(f"report of {name} of {file.path}"):
-            self.out.codes.append(code)
+            self.out.tally(status)
             self.out.files[file.path]["proofs"].append(proof_json.record(proof_result))
             if early is None:
                 say = (
@@ -136,12 +129,14 @@ class Proving:
                 self.out.say_apart(text)
             if self.out.wants_cases:
                 at = next(each.span for each in file.proofs if each.name == name)
-                self.out.record(cases.of_proof(file.path, at, proof_result, STATUS[code], command))
+                ci_status = STATUS[EXIT_CODES[status]]
+                self.out.record(cases.of_proof(file.path, at, proof_result, ci_status, command))
 
     def search(self, selection: Selection, bound: int) -> None:
         """Run bounded model checking to depth `bound` on the selected checks."""
         for file, names in Loader(self.out).to_check(selection):
             self.out.files[file.path] = {"checks": []}
+            self.out.heading(shipped.called(file.path))
             if not file.checks:
                 self.out.report([no_checks(file.path, library=file.protocol is None)])
             for name in names or file:
@@ -155,7 +150,7 @@ class Proving:
             outcome = api.bounded(
                 check, bound, self._settings(), lambda done, _: advance(f"{done} of {bound} steps")
             )
-        self.out.count(outcome)
+        self.out.tally(Status.of(outcome.as_expected))
         self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))
         with self.out.guarded(f"report of {check.name} of {file.path}"):
             self.out.say(bounded.line(outcome, bound, line_width()))

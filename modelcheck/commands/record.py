@@ -16,10 +16,11 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ExpectHolds
 from modelcheck.report import markdown, recorded, summary
+from modelcheck.report.status import Status
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded
-from modelcheck.text import plural, visible
+from modelcheck.text import plural
 
 INDEX = "README.md"
 
@@ -51,6 +52,7 @@ class Recording:
         If all were asked for, the record of a check that shows nothing any more is removed; what
         is not decided, or comes out otherwise than the file expects, stays as it was recorded.
         """
+        self.out.heading(shipped.called(file.path))
         if not file.checks:
             Checking(self.options, self.out).report_if_no_checks(file)
             return
@@ -60,17 +62,18 @@ class Recording:
         left = set(file)
         written: list[PropertyResult] = []
         others: list[str] = []
-        for name in [each for each in file if not names or each in names]:
+        chosen = [each for each in file.checks if not names or each.name in names]
+        columns = summary.columns_for(((e.name, e.expectations) for e in chosen), file.reachable)
+        for name in (each.name for each in chosen):
             if interruption.came:
                 break
             outcome = Checking(self.options, self.out).run(file, name)
             if outcome is None:
                 continue
+            self.out.tally(Status.of(outcome.as_expected))
+            self.out.say(summary.line(outcome, columns, line_width()))
             if not outcome.as_expected or outcome.limits:  # a limit may have cost it a trace
-                if interruption.came:
-                    self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
-                why = "not as expected" if outcome.as_expected is False else "not decided"
-                others.append(f"{name} ({why})")
+                others.append(name)
                 continue
             shown = worth_keeping(file, outcome)
             if not shown:
@@ -88,10 +91,10 @@ class Recording:
             for path, each in known(directory):
                 if each.file == called and each.check not in left:
                     _remove(path.parent, path.stem)
-        phrases = [_counted(written)] if written or not others else []
+        phrases = [f"recorded {_counted(written)}"] if written or not others else []
         if others:
             phrases.append(f"not recorded: {', '.join(others)}")
-        self.out.say(f"{visible(called)}: {'; '.join(phrases)}")
+        self.out.say("; ".join(phrases))
         interruption.leave()
 
     def index(self) -> None:

@@ -16,7 +16,7 @@ from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import AS_EXPECTED, NOT_AS_EXPECTED, terminal_width
+from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.replay import (
     Departure,
     follow,
@@ -25,20 +25,18 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report.recorded import Unreadable, read
+from modelcheck.report.status import Status, result_line
 from modelcheck.report.why_not import reasons
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.recorded import Recorded
-from modelcheck.text import plural, visible
 
 
 @define
 class Replay:
-    """The `replay` command: replays recorded traces, and counts those that still fit."""
+    """The `replay` command: replays recorded traces, and prints a result line for each file."""
 
     options: Options
     out: Console
-    fitting: int = field(default=0, init=False)
-    gone: int = field(default=0, init=False)
     _files: dict[str, api.File] = field(factory=dict, init=False)
 
     def replay(self, argument: str) -> None:
@@ -48,12 +46,6 @@ class Replay:
                 interruption.leave()
                 with self.out.guarded(f"replay of {path.as_posix()}"):
                     self._replay_one(path)
-
-    def close(self) -> None:
-        """Print how many records replayed successfully, if there was more than one."""
-        total = self.fitting + self.gone
-        if total > 1:
-            self.out.say_apart(f"{self.fitting} of {plural(total, 'check')} as recorded")
 
     def _replay_one(self, path: Path) -> None:
         try:
@@ -69,20 +61,20 @@ class Replay:
             for run in recorded.runs:
                 follow(check, run, self._search)
         except Departure as departure:
-            self.gone += 1
-            self.out.codes.append(NOT_AS_EXPECTED)
             where = f"step {departure.step}: " if departure.step else ""
-            self.out.say(visible(f"differs  {name}: {where}{departure.reason}"))
+            self._show(Status.FAIL, name, f"{where}{departure.reason}")
             if (disabled := departure.disabled) is not None:
                 width = terminal_width()
                 self.out.say_apart(
                     reasons(disabled.action, disabled.state, disabled.attempts, width)
                 )
             return
-        self.fitting += 1
-        self.out.codes.append(AS_EXPECTED)
-        steps = ", ".join(run.text for run in recorded.runs)
-        self.out.say(visible(f"fits     {name}: {steps}"))
+        verdicts = ", ".join(run.text for run in recorded.runs)
+        self._show(Status.PASS, name, f"{verdicts}, as recorded")
+
+    def _show(self, status: Status, name: str, text: str) -> None:
+        self.out.tally(status)
+        self.out.say(result_line(status, name, text, width=line_width()))
 
     def _check(self, recorded: Recorded, path: Path) -> Check:
         """Load the current version of a record's check; `path` is the record's file."""

@@ -62,8 +62,8 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     # If the check is as expected, whatever else is violated does not count.
     result_text = summary.result_text(outcome, with_others=not outcome.as_expected)
     grown = outcome.larger_instances
-    if outcome.verdict != "violated" and not outcome.unmet_expectations:
-        result_text = f"{outcome.verdict}: {result_text}"
+    if outcome.as_expected is None:
+        result_text = f"undecided: {result_text}"
     messages = [_BUG, result_text] if code == BUG else [result_text]
     if grown is not None:
         messages += map(str.strip, larger_instances_lines(grown))

@@ -18,7 +18,8 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
 from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
-from modelcheck.report import simulation, summary
+from modelcheck.report import simulation
+from modelcheck.report.status import Status
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.sample import SimulationResult
@@ -40,14 +41,13 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
         outcome, path = result.outcome, shipped.called(file.path)
         if result.empty and (nothing := no_initial_state(evolve(outcome, complete=True))):
             raise SpecError([nothing])
-        out.count(outcome)
+        out.tally(Status.of(outcome.as_expected))
         out.files[file.path] = {"checks": [simulation.record(result)]}
         with out.guarded(f"report of {name} of {file.path}"):
             out.say(simulation.line(result, line_width()))
             violated = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = partial(_command, options, path, result)
             out.show_findings(outcome, violated, command, partial(simulation.origin, result))
-            out.say(summary.closing(path, 1, [outcome.as_expected]))
         if result.interrupted:
             raise KeyboardInterrupt
 

@@ -7,7 +7,6 @@ import errno
 import os
 import re
 import sys
-import time
 import traceback
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
@@ -189,7 +188,7 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
     for result in so_far.violated:
         if result.name not in reported:
             reported.add(result.name)
-            yield f"violated    {label}  {finding(result)}; the search continues"
+            yield f"note: {label}: {finding(result)}; the search continues"
 
 
 def _counts(so_far: Snapshot) -> dict[str, str]:
@@ -278,17 +277,6 @@ def size_text(size: int) -> str:
         if size >= 1 << exponent:
             return f"{size / (1 << exponent):.1f} {unit}"
     return f"{size} B"
-
-
-@contextmanager
-def timed(what: str) -> Iterator[None]:
-    """Print the duration of the `with` block on standard error, if that is a terminal."""
-    from modelcheck.text import visible
-
-    started = time.monotonic()
-    yield
-    if sys.stderr.isatty():
-        complain(f"{visible(what)} took {time.monotonic() - started:.1f} s")
 
 
 def complain(text: str) -> None:

@@ -50,7 +50,7 @@ class Tracing:
         if outcome is None:
             return
         self.out.outcomes.setdefault(file.path, []).append(outcome)
-        line = summary.line(outcome, summary.Columns.of([]), line_width())
+        line = summary.line(outcome, width=line_width())
         self.out.say("\n".join([line, *remarks(outcome)]))
         with self.out.guarded(f"report of {name} of {file.path}"):
             chosen = self._findings(outcome, wanted) if wanted else words.most_relevant(outcome)

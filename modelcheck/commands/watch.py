@@ -21,11 +21,6 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
-    AS_EXPECTED,
-    BUG,
-    INVALID_INPUT,
-    NOT_AS_EXPECTED,
-    NOT_DECIDED,
     write,
 )
 from modelcheck.diagnostics import SpecError
@@ -35,13 +30,6 @@ from modelcheck.text import visible
 
 _POLL_SECONDS, _LONGEST_SAVE_SECONDS = 0.01, 0.5
 _CLEAR = "\x1b[H\x1b[2J"
-_BY_CODE = {
-    AS_EXPECTED: "all as expected",
-    NOT_AS_EXPECTED: "NOT AS EXPECTED",
-    NOT_DECIDED: "not decided",
-    INVALID_INPUT: "refused",
-    BUG: "a bug in modelcheck",
-}
 
 _Results: TypeAlias = dict[tuple[str, str], str]
 """The result text of each check, by file path and check name."""
@@ -67,7 +55,6 @@ def watch_files(options: Options, out: Console, selection: Selection) -> None:
 
 def _round(options: Options, out: Console, selection: Selection, known: _Results) -> _Results:
     """Check once. Raises KeyboardInterrupt if the result is out of date before it is whole."""
-    began = time.monotonic()
     if sys.stdout.isatty():
         write(_CLEAR)
     for file, names in Loader(out).to_check(selection):
@@ -82,10 +69,11 @@ def _round(options: Options, out: Console, selection: Selection, known: _Results
     for (path, name), new in results.items():
         if (old := known.get((path, name), new)) != new:
             where = f"{shipped.called(path)} " if len(out.outcomes) > 1 else ""
-            lines.append(visible(f"changed     {where}{name}: {old} -> {new}"))
-    took = f"{time.strftime('%H:%M:%S')}, {time.monotonic() - began:.1f} s"
-    lines.append(f"{_BY_CODE[out.code]} ({took}). Save to check again; Ctrl-C quits.\n")
-    out.say_apart("\n".join(lines))
+            lines.append(visible(f"changed  {where}{name}: {old} -> {new}"))
+    if lines:
+        out.say_apart("\n".join(lines))
+    out.summarize()
+    out.say(f"Checked at {time.strftime('%H:%M:%S')}. Save to check again; Ctrl-C quits.\n")
     return results
 
 

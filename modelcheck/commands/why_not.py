@@ -87,7 +87,7 @@ class WhyNot:
                 whole = search(self.options, check, name, keep_going=True, unexpected_only=True)
                 if not whole.complete:
                     self.out.codes.append(NOT_DECIDED)
-                    self.out.say(summary.line(whole, summary.Columns.of([]), line_width()))
+                    self.out.say(summary.stopped_line(whole, line_width()))
                     self.out.say(
                         "not decided: the bounds could not be inferred; declare them in the types"
                     )
@@ -114,11 +114,11 @@ class WhyNot:
         # Not `run`: whether the check comes out as expected is not what is asked.
         outcome = search(self.options, check, check.name)
         if interruption.came:
-            self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
+            self.out.say(summary.stopped_line(outcome, line_width()))
             interruption.leave()
         if outcome.limits and not has_trace(outcome, query.trace):
             self.out.codes.append(NOT_DECIDED)
-            self.out.say(summary.line(outcome, summary.Columns.of([]), line_width()))
+            self.out.say(summary.stopped_line(outcome, line_width()))
             self.out.say("not decided: a limit stopped the search before it found the trace")
             return None
         result = traced_result(outcome, query.trace)

@@ -32,6 +32,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import StopReason
 from modelcheck.native.memory import available_memory
 from modelcheck.report import json_output
+from modelcheck.report.status import Status
 from modelcheck.results.outcome import Outcome
 
 if TYPE_CHECKING:
@@ -114,6 +115,18 @@ class _Recorder(Console):
     def record(self, case: Case) -> None:
         """Save a CI test case for the main process."""
         self.calls.append(("record", case, {}))
+
+    def heading(self, name: str) -> None:
+        """Save the heading of a file for the main process, which decides whether to print it."""
+        self.calls.append(("heading", name, {}))
+
+    def tally(self, status: Status, *, cached: bool = False, selected: bool = True) -> None:
+        """Save a result for the summary line of the main process."""
+        self.calls.append(("tally", status, {"cached": cached, "selected": selected}))
+
+    def remark(self, text: str) -> None:
+        """Save a phrase for the summary line of the main process."""
+        self.calls.append(("remark", text, {}))
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
         """Save a text for the main process to print."""

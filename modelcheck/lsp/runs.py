@@ -27,8 +27,6 @@ from modelcheck.source import Span
 ALL: Final = ""
 """Used in place of a check's name to select all checks of the file."""
 
-_MARKS: Final = {True: "✓", False: "✗", None: "?"}
-
 
 @define(eq=False)
 class Runs:
@@ -80,11 +78,11 @@ class Runs:
         if page.exists():
             self.pages[name] = page
         self.diagnostics[name] = list(map(self._diagnostic, document["diagnostics"]))
-        lines = list(self._note(document, code))
+        lines = list(self._note(document))
         if name == ALL:
             checks = self.analysis.file.checks if self.analysis.file else ()
-            good = sum(line.startswith(_MARKS[True]) for line in lines)
-            lines = [f"{good} of {len(checks)} checks as expected"]
+            good = sum(line.startswith("PASS") for line in lines)
+            lines = [f"{good} of {len(checks)} checks passed"]
         errors = [e.headline for e in self.diagnostics[name] if e.severity is Severity.ERROR]
         summary = "; ".join(lines or errors[:1] or [complaint.strip() or "no verdict"])
         return code == 0, f"{name or Path(path).name}: {summary}"
@@ -118,16 +116,15 @@ class Runs:
                 with suppress(ProcessLookupError):
                     process.terminate()
 
-    def _note(self, document: dict[str, Any], code: int | None) -> Iterator[str]:
+    def _note(self, document: dict[str, Any]) -> Iterator[str]:
         """Store the verdicts of a JSON report, and yield a line for each."""
         for file in document["files"]:
             for proof in file.get("proofs", ()):
-                mark = _MARKS[{0: True, 1: False}.get(-1 if code is None else code)]
-                self.verdicts[proof["name"]] = f"{mark} {proof['verdict']}"
+                self.verdicts[proof["name"]] = f"{proof['status'].upper()} {proof['verdict']}"
                 yield self.verdicts[proof["name"]]
             for check in file.get("checks", ()):
-                name, mark = check["name"], _MARKS[check["as_expected"]]
-                self.verdicts[name] = f"{mark} {check['verdict']}: {check['summary']}"
+                name = check["name"]
+                self.verdicts[name] = f"{check['status'].upper()} {check['summary']}"
                 if any(each["trace"] for each in check["properties"]):
                     self.traced.add(name)
                 self.violations[name] = [

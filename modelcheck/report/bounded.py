@@ -1,7 +1,7 @@
-"""Formats the result of a bounded search as a summary line and as JSON.
+"""Formats the result of a bounded search as a result line and as JSON.
 
-bounded 6      fenced             nothing violated in 6 steps   Node = 2, MAX = 2
-violated       read_before_fence  NoLostUpdate fails after 9 steps, as expected   Node = 2, ...
+UNDECIDED  fenced  no violation found; no further than 6 steps  Node = 2, MAX = 2
+PASS  read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
 """
 
 from __future__ import annotations
@@ -11,13 +11,12 @@ from typing import Any
 from modelcheck.report import json_output
 from modelcheck.report.reasons import reason_text, stopped_by
 from modelcheck.report.simulation import left_open, met
-from modelcheck.report.summary import also, few, remarks, unexpected
-from modelcheck.report.words import settings
+from modelcheck.report.status import Status, result_line
+from modelcheck.report.summary import also, remarks
+from modelcheck.report.words import few, settings, unmet
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import NotWithinSteps, Reason, Undecided
-from modelcheck.text import plural, visible, wrap
-
-_HANG = " " * 4
+from modelcheck.text import plural
 
 
 def verdict(outcome: Outcome, bound: int) -> str:
@@ -40,20 +39,20 @@ def _short_of(outcome: Outcome, bound: int) -> Reason | None:
 
 
 def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
-    """Format the summary line of a bounded search, with its warnings; no trailing newline.
+    """Format the result line of a bounded search, with its warnings; no trailing newline.
 
     width  the column at which to wrap; None for no wrapping
     """
-    head = f"{verdict(outcome, bound)}  {outcome.check.name}  {result_text(outcome, bound)}"
-    whole = f"{visible(head)}  {visible(settings(outcome.check.model.settings))}".rstrip()
-    lines = [whole] if width is None else wrap(whole, width, _HANG)
-    return "\n".join([*lines, *remarks(outcome)])
+    status, instance = Status.of(outcome.as_expected), settings(outcome.check.model.settings)
+    verdict = result_text(outcome, bound)
+    text = result_line(status, outcome.check.name, verdict, instance, width=width)
+    return "\n".join([text, *remarks(outcome)])
 
 
 def result_text(outcome: Outcome, bound: int) -> str:
     """Describe the violations, undecided expectations and depth of a bounded search."""
-    mismatches = unexpected(outcome)
-    parts = [f"NOT AS EXPECTED: {mismatches}"] if mismatches else [*met(outcome)]
+    mismatches = unmet(outcome)
+    parts = [mismatches] if mismatches else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))

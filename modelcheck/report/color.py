@@ -30,21 +30,24 @@ _STYLES = {
 _PATTERNS = (
     r"(?m)^(?P<error>(error|violated|unproved)\[[a-z-]+\]):",
     r"(?m)^(?P<warning>warning\[[a-z-]+\]):",
-    # An expected violation is a success, so it is green.
-    r"(?m)^(?P<bad>holds|violated|unfinished)  (?=.*NOT AS EXPECTED)",
-    r"(?m)^(?P<good>holds|violated)  (?!.*NOT AS EXPECTED)",
-    r"(?m)^(?P<open>unfinished|bounded \d+)  (?!.*NOT AS EXPECTED)",
-    r"(?m)^(?P<good>proved)  ",
-    r"(?m)^(?P<bad>violated|not inductive)  (?=.* for any |.* with )",
-    r"(?m)^(?P<open>unknown)  ",
-    r"(?P<bad>NOT AS EXPECTED):",
-    r"(?m)^((?P<good>all as expected)|(?P<bad>NOT AS EXPECTED|refused)|(?P<open>not decided)) \(",
+    r"(?m)^((?P<good>PASS)|(?P<bad>FAIL)|(?P<open>UNDECIDED))  ",
+    r"  (?P<bad>FAIL): ",  # a cell of a matrix
+    r"(?m)^(?P<kind>\S+):$",  # the heading of a file
     r"(?m)^(?P<kind>changed)  ",
     r"(?m)^(?P<fault> *\d+! .*)$",
     r"(?m)^(?P<frame> *(-->|:::)) ",
     r"(?m)^(?P<frame> *\d* \|)",
     r"(?m)^ +(?P<kind>= (note|help|reproduce):)",
 )
+
+_SUMMARY = re.compile(
+    r"(?m)^[\d,]+ (passed|failed|undecided|not run|errors?)(, [\w, ]+)? in [\d.]+ s"
+)
+_COUNTS = {
+    "good": r"\d[\d,]* passed",
+    "bad": r"\d[\d,]* (failed|errors?)",
+    "open": r"\d[\d,]* (undecided|not run)|stopped early",
+}
 
 _MARKS = re.compile(r"(?m)^ +\| ([ ^-]*[-^](?=[ ^-]|$)[ ^-]*)")
 
@@ -73,6 +76,10 @@ def paint(text: str) -> str:
     styled = Text(text, end="")
     for pattern in _PATTERNS:
         styled.highlight_regex(pattern, style_prefix="modelcheck.")
+    for line in _SUMMARY.finditer(text):
+        for name, pattern in _COUNTS.items():
+            for count in re.compile(pattern).finditer(text, *line.span()):
+                styled.stylize(f"modelcheck.{name}", *count.span())
     for row in _MARKS.finditer(text):
         for run in re.finditer(r"\^+|-+", row[1]):
             style = "modelcheck.mark" if run[0].startswith("^") else "modelcheck.dashes"

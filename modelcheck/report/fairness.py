@@ -3,20 +3,19 @@
 from __future__ import annotations
 
 from modelcheck.report.reasons import reason_text
+from modelcheck.report.status import INDENT
 from modelcheck.results.outcome import FairnessNeeded, Mark, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible
-
-_MARGIN = " " * 12
 
 
 def needs(outcome: Outcome) -> list[str]:
     """Return the lines that list the fairness each liveness property needs; [] if not computed."""
     lines = []
     for each in outcome.fairness_needed or ():
-        lines.append(f"{_MARGIN}{visible(each.name)} {_sum(each)}")
+        lines.append(f"{INDENT}{visible(each.name)} {_sum(each)}")
         width = max((len(mark.action) for mark in each.marks), default=0)
         lines += [
-            f"{_MARGIN}  {mark.action.ljust(width)}  {_mark_text(mark)}" for mark in each.marks
+            f"{INDENT}  {mark.action.ljust(width)}  {_mark_text(mark)}" for mark in each.marks
         ]
     return lines
 

@@ -22,6 +22,7 @@ from modelcheck.report import summary
 from modelcheck.report.cross_check import why_no_further
 from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.reasons import reason_text, stop_texts
+from modelcheck.report.status import Status
 from modelcheck.report.trace import timeline
 from modelcheck.report.trace.cells import member_name
 from modelcheck.report.unfinished import estimate_of
@@ -96,6 +97,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
     stats = outcome.stats
     return {
         "name": outcome.check.name,
+        "status": Status.of(outcome.as_expected).value,
         "verdict": outcome.verdict,
         "as_expected": outcome.as_expected,
         "summary": summary.result_text(outcome),

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from modelcheck.report import summary
 from modelcheck.report.reasons import reason_text
-from modelcheck.report.words import finding, unexpected_violations
+from modelcheck.report.status import INDENT
+from modelcheck.report.words import few, finding, unexpected_violations
 from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
 
 _MOST_SHOWN = 3
@@ -26,7 +26,7 @@ def larger_instances_lines(grown: LargerInstances) -> list[str]:
     )
     if grown.failed is not None:
         sizes, outcome = grown.failed
-        broken = summary.few([finding(each) for each in unexpected_violations(outcome)])
+        broken = few([finding(each) for each in unexpected_violations(outcome)])
         lines.append(f"FAILS for {shown(sizes, '=')}: {', '.join(broken)}")
     if not grown.names:
         lines.append("nothing to grow: the check has no sort, fault budget or size parameter")
@@ -34,7 +34,7 @@ def larger_instances_lines(grown: LargerInstances) -> list[str]:
         lines.append("no search of a larger instance finished")
     if grown.left_alone:
         lines.append(f"not increased: {', '.join(grown.left_alone)}; try other values with -D")
-    return [" " * 12 + each for each in lines]
+    return [INDENT + each for each in lines]
 
 
 def _why_skipped(why: str | Outcome) -> str:

@@ -42,26 +42,18 @@ def markdown(matrix: Matrix) -> str:
 def result_text(cell: Cell, outcome: Outcome) -> str:
     """Return the text of a matrix cell: `holds`, `OneEffect fails, 5`, or `unfinished`.
 
-    `(NOT AS EXPECTED)` is appended if the file expects another result.
+    It begins with `FAIL:` if the file expects another result.
     """
     result = nearest(outcome)
     text = outcome.verdict if result is None else _violation_text(result)
     is_unexpected = cell.named and outcome.as_expected is False
-    return f"{text} (NOT AS EXPECTED)" if is_unexpected else text
+    return f"FAIL: {text}" if is_unexpected else text
 
 
-def closing(path: str, matrix: Matrix) -> str:
-    """Format the last line of a matrix report: how many cells hold and checks are as expected.
-
-    Example: `streams/exactly_once_matrix: 13 of 30 cells hold`
-    """
-    total = len(matrix.cells)
+def cells_that_hold(matrix: Matrix) -> str:
+    """Count the cells that hold, for the summary line: `13 of 30 cells hold`."""
     hold = sum(outcome.verdict == "holds" for _, outcome in matrix.cells)
-    named = [outcome.as_expected for outcome in matrix.checked]
-    parts = [f"{hold} of {plural(total, 'cell')} {'holds' if hold == 1 else 'hold'}"]
-    if named:
-        parts.append(f"{named.count(True)} of {plural(len(named), 'check')} as expected")
-    return f"{visible(path)}: {', '.join(parts)}"
+    return f"{hold} of {plural(len(matrix.cells), 'cell')} {'holds' if hold == 1 else 'hold'}"
 
 
 def record(matrix: Matrix) -> dict[str, Any]:

@@ -1,8 +1,8 @@
 """Formats the result of a proof as text: a summary, counterexamples, and advice on lemmas.
 
-    not inductive  Fencing for any Node, MAX  (0.4 s)
-                   FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
-                   NoLostUpdate by induction: not inductive, 4 queries
+    FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.4 s)
+          FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
+          NoLostUpdate by induction: not inductive, 4 queries
 
 The state in which a counterexample to induction starts need not be reachable. It is shown in
 full and labelled `assumed`, and a note says whether it can be reached.
@@ -23,6 +23,7 @@ from modelcheck.model.values import State, show
 from modelcheck.model.visit import walk
 from modelcheck.report import rank
 from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.status import INDENT, Status, result_line
 from modelcheck.report.trace.cells import lanes, step_name
 from modelcheck.report.trace.table import table
 from modelcheck.report.violation import violation
@@ -40,8 +41,12 @@ from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.results.trace import Trace
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
-_STATUS_WIDTH = len(ProofStatus.NOT_INDUCTIVE.value)
-_HANG = " " * (_STATUS_WIDTH + 2)
+_STATUS = {
+    ProofStatus.PROVED: Status.PASS,
+    ProofStatus.VIOLATED: Status.FAIL,
+    ProofStatus.NOT_INDUCTIVE: Status.FAIL,
+    ProofStatus.UNKNOWN: Status.UNDECIDED,
+}
 _MOST_OPEN = 6
 _NO_ERRORS = "the absence of runtime errors"
 _CONDITIONAL = "a `conditional` line is proved only if there are no runtime errors"
@@ -90,6 +95,11 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
     return "\n\n".join(parts)
 
 
+def status_of(proof_result: ProofResult) -> Status:
+    """Return a proof's status. Only a complete, unconditional proof passes."""
+    return _STATUS[proof_result.status]
+
+
 def verdict(proof_result: ProofResult) -> str:
     """Return a proof's verdict as text: `proved`, `violated`, `not inductive` or `unknown`."""
     return proof_result.status.value
@@ -100,8 +110,12 @@ def verdict(proof_result: ProofResult) -> str:
 
 def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each of its lines."""
-    head = f"{verdict(proof_result).ljust(_STATUS_WIDTH)}  {title(proof_result.proof)}"
-    lines = wrap(visible(f"{head}  ({proof_result.seconds:.1f} s)"), width, _HANG)
+    proof = proof_result.proof
+    text = verdict(proof_result)
+    if scope := claim(proof.general, proof.settings):
+        text += f" {scope}" if proof_result.status is ProofStatus.PROVED else f"; claimed {scope}"
+    text += f"  ({proof_result.seconds:.1f} s)"
+    lines = [result_line(status_of(proof_result), proof.name, text, width=width)]
     for each in proof_result.lines:
         lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
         if each.reason is not None and each.status is not ProofStatus.UNKNOWN:
@@ -118,7 +132,7 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
 
 
 def _hanging(text: str, width: int) -> list[str]:
-    return wrap(_HANG + visible(text), width, _HANG + "  ")
+    return wrap(INDENT + visible(text), width, INDENT + "  ")
 
 
 def assumptions(proof: Proof) -> list[str]:

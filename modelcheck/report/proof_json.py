@@ -10,7 +10,7 @@ from modelcheck.model.model import Invariant, Liveness, StepProperty
 from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
-from modelcheck.report.proof import assumptions, run_of, verdict
+from modelcheck.report.proof import assumptions, run_of, status_of, verdict
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -27,6 +27,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
     proof = proof_result.proof
     return {
         "name": proof.name,
+        "status": status_of(proof_result).value,
         "verdict": verdict(proof_result),
         "for_any": list(proof.general),
         "settings": dict(proof.settings),

@@ -1,7 +1,7 @@
-"""Formats the result of a simulation as a summary line and as JSON.
+"""Formats the result of a simulation as a result line and as JSON.
 
-sampled 1,000  fenced             no violation found; 998,204 steps, ...   Node = 2, MAX = 2
-violated       read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
+UNDECIDED  fenced  no violation found; 1,000 runs, 998,204 steps, ...  Node = 2, MAX = 2
+PASS  read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
 """
 
 from __future__ import annotations
@@ -17,40 +17,41 @@ from modelcheck.model.model import (
 )
 from modelcheck.report import json_output
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.summary import also, few, remarks, unexpected
-from modelcheck.report.words import beside, expectation, finding, relevant_results, settings
+from modelcheck.report.status import Status, result_line
+from modelcheck.report.summary import also, remarks
+from modelcheck.report.words import (
+    beside,
+    expectation,
+    few,
+    finding,
+    relevant_results,
+    settings,
+    unmet,
+)
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.sample import SimulationResult
-from modelcheck.text import plural, visible, wrap
+from modelcheck.text import plural
 
-_HANG = " " * 4
 _NOT_CHECKED = ("liveness", "always possible", "refines")
 
 
-def verdict(sampled: SimulationResult) -> str:
-    """Return the verdict label of a simulation: `violated` or `sampled 1,000`, never `holds`."""
-    violated = sampled.outcome.verdict == "violated"
-    return "violated" if violated else f"sampled {sampled.runs:,}"
-
-
 def line(sampled: SimulationResult, width: int | None = None) -> str:
-    """Format the summary line of a simulation, with its warnings; no trailing newline.
+    """Format the result line of a simulation, with its warnings; no trailing newline.
 
     width  the column at which to wrap; None for no wrapping
     """
     outcome = sampled.outcome
-    head = f"{verdict(sampled)}  {outcome.check.name}  {result_text(sampled)}"
-    whole = f"{visible(head)}  {visible(settings(outcome.check.model.settings))}".rstrip()
-    lines = [whole] if width is None else wrap(whole, width, _HANG)
-    return "\n".join([*lines, *remarks(outcome)])
+    status, instance = Status.of(outcome.as_expected), settings(outcome.check.model.settings)
+    text = result_line(status, outcome.check.name, result_text(sampled), instance, width=width)
+    return "\n".join([text, *remarks(outcome)])
 
 
 def result_text(sampled: SimulationResult) -> str:
     """Describe the violations, undecided expectations and number of runs of a simulation."""
     outcome = sampled.outcome
-    mismatches = unexpected(outcome)
-    parts = [f"NOT AS EXPECTED: {mismatches}"] if mismatches else [*met(outcome)]
+    mismatches = unmet(outcome)
+    parts = [mismatches] if mismatches else [*met(outcome)]
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
@@ -128,7 +129,7 @@ def record(sampled: SimulationResult) -> dict[str, Any]:
     """Return the result of a simulation as JSON data; see docs/how-to/simulate.md."""
     outcome = sampled.outcome
     entry = json_output.check(outcome)
-    violated = verdict(sampled) == "violated"
+    violated = outcome.verdict == "violated"
     # A simulation does not count distinct states.
     entry |= {"verdict": "violated" if violated else "sampled", "distinct": None, "depth": None}
     entry.pop("stats", None)

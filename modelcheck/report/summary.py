@@ -1,10 +1,10 @@
-"""Formats the summary line of each check: verdict, name, result and settings.
+"""Formats the result line of a check, and the notes and statistics below it.
 
-    holds       fenced             1,080 states, depth 15               Node = 2, MAX = 2
-    violated    read_before_fence  NoLostUpdate fails after 9 steps, as expected  Node = 2, ...
+    PASS  fenced             holds: 1,080 states, depth 15                  Node = 2, MAX = 2
+    PASS  read_before_fence  NoLostUpdate fails after 9 steps, as expected  Node = 2, ...
 
-Lines are printed as checks end. The columns are therefore laid out before the
-first one, from what the file expects; an unexpected result may be misaligned.
+Each line is printed when its check ends. The column widths are therefore computed in advance, from
+what the file expects; an unexpected result may be misaligned.
 """
 
 from __future__ import annotations
@@ -12,63 +12,42 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 
 from modelcheck.analysis.fairness_instances import checks_liveness, promises, shown
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Expectation, ExpectError, ExpectHolds, ExpectProperty
+from modelcheck.model.model import Expectation, ExpectError, ExpectProperty
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.words import (
-    beside,
-    finding,
-    mismatch,
-    relevant_results,
-    settings,
-    unexpected_violations,
-)
+from modelcheck.report.status import INDENT, UNALIGNED, Columns, Status, result_line
+from modelcheck.report.words import beside, few, finding, relevant_results, settings, unmet
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.text import plural, visible, wrap
+from modelcheck.text import plural, visible
 
-_VERDICT_WIDTH = len("unfinished")
-_WIDEST_FINDING = 100
+_WIDEST_VERDICT = 100
 _AS_EXPECTED = ", as expected"
-_HANG = " " * (_VERDICT_WIDTH + 2)
-_MOST_LISTED = 4  # violated or undecided properties that a line names
 
 
-@frozen
-class Columns:
-    """The widths of the name and result columns in the summary lines of one file."""
+def columns_for(
+    checks: Iterable[tuple[str, Sequence[Expectation]]], reachable: Collection[str] = ()
+) -> Columns:
+    """Compute column widths that fit the result lines if all checks pass.
 
-    name: int
-    finding: int
-
-    @classmethod
-    def of(
-        cls,
-        checks: Iterable[tuple[str, Sequence[Expectation]]],
-        reachable: Collection[str] = (),
-    ) -> Columns:
-        """Compute column widths that fit the summary lines if all checks turn out as expected.
-
-        reachable  the names of `reachable` properties
-        """
-        checks = list(checks)
-        foreseen = [_foreseen(expected, reachable) for _, expected in checks]
-        return cls(
-            max((len(name) for name, _ in checks), default=0),
-            min(max(foreseen, default=0), _WIDEST_FINDING),
-        )
+    checks     the name and the expectations of each check
+    reachable  the names of `reachable` properties
+    """
+    checks = list(checks)
+    lengths = [_predicted_length(expected, reachable) for _, expected in checks]
+    return Columns(
+        max((len(name) for name, _ in checks), default=0),
+        min(max(lengths, default=0), _WIDEST_VERDICT),
+    )
 
 
-def _foreseen(expectations: Sequence[Expectation], reachable: Collection[str]) -> int:
-    """Predict the length of a check's result text if it turns out as expected."""
+def _predicted_length(expectations: Sequence[Expectation], reachable: Collection[str]) -> int:
+    """Predict the length of a check's verdict if it passes."""
     expectations = wanted(expectations)
     phrases = [phrase for each in expectations if (phrase := _predicted_text(each, reachable))]
-    counts = len("at least 100 states")
-    if not phrases:
-        return counts
+    parts = [", ".join(phrases) + _AS_EXPECTED] if phrases else []
     if not all(_ends_early(each, reachable) for each in expectations):
-        counts = len("1,000 states, depth 10")
-    return len(", ".join(phrases)) + len(_AS_EXPECTED) + len("; ") + counts
+        parts.append("holds: 10,000 states, depth 10")
+    return len("; ".join(parts))
 
 
 def _ends_early(expected: Expectation, reachable: Collection[str]) -> bool:
@@ -95,46 +74,48 @@ def _predicted_text(expected: Expectation, reachable: Collection[str]) -> str:
             return ""
 
 
-def line(outcome: Outcome, columns: Columns, width: int | None = None) -> str:
-    """Format the summary line of a check, without a trailing newline.
+def line(outcome: Outcome, columns: Columns = UNALIGNED, width: int | None = None) -> str:
+    """Format the result line of a check, without a trailing newline.
 
-    width  the column at which to wrap, with the settings on lines of their own; None for no
-           wrapping
+    width  the column at which to wrap; None for a single line
     """
-    head = f"{outcome.verdict.ljust(_VERDICT_WIDTH)}  {outcome.check.name.ljust(columns.name)}"
-    finding = visible(result_text(outcome))
-    instance = visible(settings(outcome.check.model.settings))
-    whole = f"{visible(head)}  {finding.ljust(columns.finding)}  {instance}".rstrip()
-    if width is None or len(whole) <= width:
-        return whole
-    lines = wrap(f"{visible(head)}  {finding}", width, _HANG)
-    lines += [_HANG + each for each in wrap(instance, max(width - len(_HANG), 20))]
-    return "\n".join(lines).rstrip()
+    status, instance = Status.of(outcome.as_expected), settings(outcome.check.model.settings)
+    return result_line(status, outcome.check.name, result_text(outcome), instance, columns, width)
 
 
-def result_text(outcome: Outcome, *, flagged: bool = True, with_others: bool = True) -> str:
-    """Describe a check's result for its summary line: violations, undecided properties, counts.
+def stopped_line(outcome: Outcome, width: int | None = None) -> str:
+    """Format an UNDECIDED line for a search that ended before it could answer a question.
 
-    flagged      whether an unexpected result begins with `NOT AS EXPECTED`
+    The check's expectations are ignored, because the question is not whether they are met.
+    """
+    parts = [stopped_by(outcome.limits)] if outcome.limits else []
+    text, instance = "; ".join([*parts, counts(outcome)]), settings(outcome.check.model.settings)
+    return result_line(Status.UNDECIDED, outcome.check.name, text, instance, width=width)
+
+
+def result_text(outcome: Outcome, *, with_others: bool = True) -> str:
+    """Describe a check's verdict for its result line: violations, undecided properties, counts.
+
     with_others  whether violations that do not count for the check are named too
     """
     parts: list[str] = []
     results = relevant_results(outcome)
-    mismatches = unexpected(outcome)
-    if mismatches:
-        parts.append(f"NOT AS EXPECTED: {mismatches}" if flagged else mismatches)
-    else:
-        text = ", ".join(finding(each) for each in results if _is_reported(each, outcome))
-        if text:
-            parts.append(text + (_AS_EXPECTED if outcome.as_expected else ""))
+    if mismatches := unmet(outcome):
+        parts.append(mismatches)
+    elif text := ", ".join(finding(each) for each in results if _is_reported(each, outcome)):
+        parts.append(text + (_AS_EXPECTED if outcome.as_expected else ""))
     if outcome.complete:
         parts += few([finding(f) for f in results if f.verdict is Verdict.UNDECIDED])
     if with_others:
         parts += also(outcome)
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
-    parts.append(counts(outcome))
-    return "; ".join(parts)
+    # The size of a search that ended at a counterexample is of little use; `--stats` shows it.
+    is_exhaustive_pass = outcome.complete and outcome.as_expected
+    if is_exhaustive_pass or outcome.limits or outcome.as_expected is None or not parts:
+        parts.append(counts(outcome))
+    holds = outcome.as_expected and outcome.verdict == "holds"
+    return ("holds: " if holds else "") + "; ".join(parts)
 
 
 def result(outcome: Outcome) -> str:
@@ -144,34 +125,14 @@ def result(outcome: Outcome) -> str:
     if not violated and outcome.verdict == "holds":
         return f"holds in {plural(outcome.stats.distinct, 'state')}"
     if not violated and outcome.as_expected is None:
-        return "unfinished"
+        return "undecided"
     return ", ".join(few([finding(each) for each in violated or results]))
-
-
-def unexpected(outcome: Outcome) -> str:
-    """Describe each unmet expectation of a check with the actual result; "" if there is none."""
-    unlisted = [
-        each for each in unexpected_violations(outcome) if not is_listed(outcome.check, each.name)
-    ]
-    broken = ", ".join(few([finding(each) for each in unlisted]))
-    return "; ".join(
-        mismatch(expected, broken if isinstance(expected, ExpectHolds) else came)
-        for expected, came in outcome.unmet_expectations
-    )
 
 
 def also(outcome: Outcome) -> list[str]:
     """Return the phrase `also ...` for violations that do not matter to the check; [] if none."""
     broken = few([finding(each) for each in beside(outcome)])
     return [f"also {', '.join(broken)}"] if broken else []
-
-
-def few(phrases: Sequence[str]) -> list[str]:
-    """Shorten a long list of phrases to the first few, followed by `and N more`."""
-    if len(phrases) <= _MOST_LISTED:
-        return list(phrases)
-    kept = _MOST_LISTED - 1
-    return [*phrases[:kept], f"and {len(phrases) - kept} more"]
 
 
 def _is_reported(result: PropertyResult, outcome: Outcome) -> bool:
@@ -184,8 +145,6 @@ def counts(outcome: Outcome) -> str:
     stats = outcome.stats
     states = plural(stats.distinct, "state")
     if outcome.complete:
-        if stats.measured is not None and stats.measured.stored < stats.distinct:
-            states += f" ({stats.measured.stored:,} up to renaming)"
         return f"{states}, depth {stats.depth}"
     if outcome.limits:
         return f"at least {states}, depth at least {stats.depth}"
@@ -193,53 +152,57 @@ def counts(outcome: Outcome) -> str:
 
 
 def remarks(outcome: Outcome, known: Collection[str] = ()) -> list[str]:
-    """Format the warnings of an outcome as `note:` lines, to print below its summary line.
+    """Format the warnings of an outcome as `note:` lines, to print below its result line.
 
     known  the ids of warnings that have been shown already
     """
     return [
-        f"            note: {visible(warning.headline)}"
+        f"{INDENT}note: {visible(warning.headline)}"
         for warning in outcome.warnings
         if warning.id not in known
     ]
 
 
 def measured(outcome: Outcome) -> list[str]:
-    """Format the time and memory statistics of a search, to print below its summary line."""
+    """Format the time and memory statistics of a search, to print below its result line."""
     stats = outcome.stats
     cost = outcome.stats.measured
     cached = ", in an earlier run" if stats.cached else ""
+    size = counts(outcome)
+    if cost is not None and cost.stored < stats.distinct:
+        size += f"; {cost.stored:,} after symmetry reduction"
     lines = [
-        f"            {stats.generated:,} generated in {stats.seconds:.2f} s: "
+        size,
+        f"{stats.generated:,} generated in {stats.seconds:.2f} s: "
         f"{stats.per_second(stats.distinct):,} states/s, "
-        f"{stats.per_second(stats.generated):,} steps/s{cached}"
+        f"{stats.per_second(stats.generated):,} steps/s{cached}",
     ]
     if cost is not None:
         each = cost.bytes / max(1, cost.stored)
         lines += [
-            f"            {cost.bits} bits a state, in {plural(cost.words, 'word')}; "
-            f"{cost.bytes / (1 << 20):,.1f} MiB allocated, {each:.1f} bytes a state; "
+            f"{cost.bits} bits per state, in {plural(cost.words, 'word')}; "
+            f"{cost.bytes / (1 << 20):,.1f} MiB allocated, {each:.1f} bytes per state; "
             f"table {cost.load:.0%} full",
-            f"            {plural(cost.threads, 'thread')}; {plural(stats.depth, 'level')}; "
+            f"{plural(cost.threads, 'thread')}; {plural(stats.depth, 'level')}; "
             f"compiled in {cost.compile:.2f} s",
         ]
         if (machines := cost.machines) is not None:
             lines += [
-                f"            {plural(machines.count, 'machine')} with "
+                f"{plural(machines.count, 'machine')} with "
                 f"{plural(machines.threads, 'thread')}, started in {machines.starting:.2f} s; "
                 f"waiting {machines.waiting:.0%} of the time",
-                f"            {machines.sent / max(1, cost.stored):.1f} bytes sent a state; the "
-                f"fullest has {machines.uneven:.2f} times its share",
+                f"{machines.sent / max(1, cost.stored):.1f} bytes sent per state; the "
+                f"fullest machine has {machines.uneven:.2f} times its share",
             ]
         if cost.checking:
             late = "liveness, `refines` and `always possible`"
-            lines.append(f"            {late} judged in {cost.checking:.2f} s")
+            lines.append(f"{late} checked in {cost.checking:.2f} s")
     fair_actions = promises(outcome.check.model)
     if fair_actions and checks_liveness(outcome.check.model):
         total = shown(sum(each.count for each in fair_actions))
         parts = ", ".join(f"{each.action.name} {shown(each.count)}" for each in fair_actions)
-        lines.append(f"            fairness is asked for {total} choices: {parts}")
-    return lines
+        lines.append(f"fairness applies to {total} action instances: {parts}")
+    return [INDENT + each for each in lines]
 
 
 def spent(outcomes: Sequence[Outcome]) -> str:
@@ -252,33 +215,4 @@ def spent(outcomes: Sequence[Outcome]) -> str:
     checking = sum(c.checking for c in costs)
     searched = sum(outcome.stats.seconds for outcome in outcomes)
     text = f"compiled in {compiled:.2f} s, searched in {searched:.2f} s"
-    return f"{text}, judged in {checking:.2f} s" if checking else text
-
-
-def closing(
-    path: str,
-    total: int,
-    results: Sequence[bool | None],
-    vacuous: int = 0,
-    interrupted: bool = False,
-) -> str:
-    """Format the last line of a file's report: how many of its checks were as expected.
-
-    results      `Outcome.as_expected` of each check that ran
-    vacuous      the number of warnings that `--vacuity error` turned into errors
-    interrupted  true if the remaining checks were not started because of an interruption
-    """
-    met = results.count(True)
-    unmet = results.count(False)
-    undecided = results.count(None)
-    missing = total - len(results)
-    parts = [f"{met} of {plural(total, 'check')} as expected"]
-    if unmet:
-        parts.append(f"{unmet} not as expected")
-    if undecided:
-        parts.append(f"{undecided} not decided")
-    if missing:
-        parts.append(f"{missing} {'not run' if interrupted else 'could not be run'}")
-    if vacuous:
-        parts.append(f"{plural(vacuous, 'error')} of vacuity")
-    return f"{visible(path)}: {', '.join(parts)}"
+    return f"{text}, properties checked in {checking:.2f} s" if checking else text

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from modelcheck.model.limits import StopReason
 from modelcheck.report import summary
-from modelcheck.report.words import finding, unexpected_violations
+from modelcheck.report.status import INDENT
+from modelcheck.report.words import few, finding, unexpected_violations
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.expectations import check_expectations
 from modelcheck.results.outcome import Outcome, Proposal, SmallerInstances
 from modelcheck.text import visible
 
-_INDENT = " " * 12
 _LEAST_STATES = 10_000
 """The estimate was not scored on smaller searches."""
 
@@ -32,7 +32,7 @@ def estimate_lines(outcome: Outcome) -> list[str]:
         return []
     states = f"{guess.states(outcome.stats.distinct):,} states in total"
     text = f"{states}, or far more" if guess.early else f"about {states}"
-    return [f"{_INDENT}estimate: {text}"]
+    return [f"{INDENT}estimate: {text}"]
 
 
 def smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[str]:
@@ -46,14 +46,14 @@ def smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[s
         lines += _proposed(fits, does, cost)
         lines += (f"  note: {each}" for each in _notes(fits.outcome, first))
     if failed := smaller.failed:
-        broken = summary.few([finding(each) for each in unexpected_violations(failed.outcome)])
+        broken = few([finding(each) for each in unexpected_violations(failed.outcome)])
         lines += _proposed(failed, "FAILS", ", ".join(broken))
     if smaller.tried and not lines:
         lines.append(
             f"no smaller instance to propose: {smaller.tried} tried, each too large or too small"
         )
     lines.append("help: `modelcheck explain does-not-finish` says what to try")
-    return [_INDENT + visible(each) for each in lines]
+    return [INDENT + visible(each) for each in lines]
 
 
 def _proposed(each: Proposal, does: str, details: str) -> list[str]:
@@ -69,9 +69,7 @@ def _seconds(outcome: Outcome) -> float:
 def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
     if small.complete and (idle := [each.name for each in small.results if not each.triggered]):
-        notes.append(
-            f"it does not test {', '.join(summary.few(idle))}: never triggered at this size"
-        )
+        notes.append(f"it does not test {', '.join(few(idle))}: never triggered at this size")
     if not check_expectations(first.check, small.results, small.stats, complete=small.complete)[0]:
         notes.append(
             "that command will fail, because the expected counts are for the original size"

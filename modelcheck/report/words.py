@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import assert_never
 
 from modelcheck.model.model import (
@@ -15,9 +15,11 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.settings import setting_text
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.expectations import matters
+from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, by_cause
 from modelcheck.text import plural
+
+_MOST_LISTED = 4  # violated or undecided properties that a line names
 
 
 def expectation(expected: Expectation) -> str:
@@ -68,9 +70,74 @@ def finding(result: PropertyResult) -> str:
     return f"{phrase} after {plural(result.steps, 'step')}"
 
 
-def mismatch(expected: Expectation, came: str) -> str:
-    """Format an unmet expectation with the actual result: `expected ..., got ...`."""
-    return f"expected {expectation(expected)}, got {came}"
+def few(phrases: Sequence[str]) -> list[str]:
+    """Shorten a long list of phrases to the first few, followed by `and N more`."""
+    if len(phrases) <= _MOST_LISTED:
+        return list(phrases)
+    kept = _MOST_LISTED - 1
+    return [*phrases[:kept], f"and {len(phrases) - kept} more"]
+
+
+def mismatch(expected: Expectation, actual: str) -> str:
+    """Format an unmet expectation in source syntax, for JSON: `expected ..., got ...`."""
+    return f"expected {expectation(expected)}, got {actual}"
+
+
+def unmet(outcome: Outcome) -> str:
+    """Describe each unmet expectation of a check with the actual result; "" if there is none.
+
+    Example: `expected to hold, but OneLeader fails after 2 steps`
+    """
+    return "; ".join(_unmet(expected, outcome) for expected, _ in outcome.unmet_expectations)
+
+
+def _unmet(expected: Expectation, outcome: Outcome) -> str:
+    match expected:
+        case ExpectHolds():
+            violations = unexpected_violations(outcome)
+            unlisted = [each for each in violations if not is_listed(outcome.check, each.name)]
+            return f"expected to hold, but {', '.join(few([_clause(e) for e in unlisted]))}"
+        case ExpectProperty(name, verdict, steps):
+            result = outcome[name]
+            verb = verdict.removesuffix("s")
+            if result.kind == "reachable" and verdict == "holds":
+                verb = "be reached"
+            when = "" if steps is None else f" after {plural(steps, 'step')}"
+            return f"expected {name} to {verb}{when}, but {_actual(result, steps is not None)}"
+        case ExpectError(kind):
+            return f"expected {_error_noun(kind)}, but there is none"
+        case ExpectCount("depth", count):
+            return f"expected depth {count:,}, but it is {outcome.stats.depth:,}"
+        case ExpectCount(kind, count):
+            actual = outcome.stats.distinct if kind == "distinct" else outcome.stats.generated
+            return f"expected {plural(count, f'{kind} state')}, but found {actual:,}"
+        case _:
+            assert_never(expected)
+
+
+def _error_noun(kind: str) -> str:
+    """Name a deadlock or a kind of runtime error with its article: `a range error`."""
+    if kind == "deadlock":
+        return "a deadlock"
+    return "an undefined-value error" if kind == "undefined" else f"a {kind} error"
+
+
+def _clause(result: PropertyResult) -> str:
+    """Describe a violation like `finding`, but always with a verb."""
+    if result.kind != result.name:
+        return finding(result)
+    return f"there is {_error_noun(result.name)}{finding(result).removeprefix(result.name)}"
+
+
+def _actual(result: PropertyResult, with_steps: bool) -> str:
+    """Describe the result of a property that has just been named: `it fails after 9 steps`."""
+    if result.kind == "reachable" and result.verdict in VIOLATED:
+        return "it is never reached"
+    text = "it" + finding(result).removeprefix(result.name)
+    # `finding` leaves out the steps of a livelock, but here they may be the only difference.
+    if with_steps and result.verdict is Verdict.LIVELOCKS and result.steps is not None:
+        text += f" after {plural(result.steps, 'step')}"
+    return text
 
 
 def relevant_results(outcome: Outcome) -> list[PropertyResult]:

@@ -29,5 +29,5 @@ def test_a_flaw_is_found_from_an_instance_that_holds(file: str, check: str, foun
     call = ["check", file, check, "-j", "1", "--grow", "3600s"]
     done = CliRunner().invoke(program, call, standalone_mode=False)
     assert done.return_value == 1
-    assert "1 of 1 check as expected; a larger instance fails" in done.output
+    assert f"\nFAIL  {check}  " in done.output and "\n1 passed, 1 failed in " in done.output
     assert f"FAILS for {found}" in done.output

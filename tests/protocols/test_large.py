@@ -18,4 +18,4 @@ from .tour import output
     ],
 )
 def test_every_state_is_visited_within_8_gb(instance: str) -> None:
-    assert output(f"check {instance} -D LENGTH=2 --memory 8G").startswith("holds")
+    assert output(f"check {instance} -D LENGTH=2 --memory 8G").startswith("PASS")

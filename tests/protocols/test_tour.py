@@ -82,7 +82,7 @@ def test_a_section_that_an_edit_has_changed_ends_with_1(
     (tmp_path / "protocols" / name).write_text(text, "utf-8")
     monkeypatch.chdir(tmp_path)
     result = CliRunner().invoke(program, ["tour", "1"], standalone_mode=False)
-    assert "NOT AS EXPECTED" in result.output and result.return_value == 1
+    assert "\nFAIL  " in result.output and result.return_value == 1
 
 
 @pytest.mark.parametrize("chapter", ["0", "99", "1.99", "1.", "", "六"])

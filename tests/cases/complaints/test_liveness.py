@@ -177,5 +177,5 @@ def test_c08_a_model_without_behaviour_is_refused(tmp_path: Path) -> None:
 def test_c18_out_of_memory_is_an_orderly_end() -> None:
     code, out = call("check", "consensus/paxos", "correct", "--memory", "200K")
     assert code == 3
-    assert out.startswith("unfinished  correct  stopped by memory")
-    assert "at least" in out and "1 not decided" in out
+    assert out.startswith("UNDECIDED  correct  stopped by memory")
+    assert "at least" in out and "1 undecided" in out

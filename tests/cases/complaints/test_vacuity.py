@@ -63,7 +63,7 @@ def test_c10_what_never_restricts_and_never_happens_is_listed(tmp_path: Path) ->
 def test_c10_and_can_be_made_an_error(tmp_path: Path) -> None:
     code, out = told(tmp_path, COUNTER, "--vacuity", "error")
     assert code == 1
-    assert out.count("\nerror[") == 3 and "3 errors of vacuity" in out
+    assert out.count("\nerror[") == 3 and "3 vacuity errors" in out
 
 
 @pytest.mark.parametrize("engine", ["native", "reference"])

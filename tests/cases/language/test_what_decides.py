@@ -157,10 +157,8 @@ check one_of_them
   expect Small fails, holds
 """)
     assert {name: summary.result_text(each) for name, each in found.items()} == {
-        "alone": "Small fails after 2 steps, as expected; also undefined after 2 steps; "
-        "at least 3 states",
-        "both": "undefined after 2 steps, Small fails after 2 steps, as expected; "
-        "at least 3 states",
-        "one_of_them": "NOT AS EXPECTED: expected holds, got undefined after 2 steps; "
-        "Other is undecided: it is undefined in some reachable state; 4 states, depth 4",
+        "alone": "Small fails after 2 steps, as expected; also undefined after 2 steps",
+        "both": "undefined after 2 steps, Small fails after 2 steps, as expected",
+        "one_of_them": "expected to hold, but there is an undefined-value error after 2 steps; "
+        "Other is undecided: it is undefined in some reachable state",
     }

@@ -93,7 +93,7 @@ def test_it_is_said_with_the_check(tmp_path, engine):
     words = ["check", str(path), "--stats", "--engine", engine, "--depth", "1"]
     out = CliRunner().invoke(program, words, standalone_mode=False).output
     assert "note: fairness is checked separately for 1,200 choices, 900 of them of `deliver`" in out
-    assert "fairness is asked for 1,200 choices: deliver 900, lose_one 300" in out
+    assert "fairness applies to 1,200 action instances: deliver 900, lose_one 300" in out
     out = CliRunner().invoke(program, [*words, "--format", "json"], standalone_mode=False).output
     assert json.loads(out)["files"][0]["checks"][0]["stats"]["fairness_instances"] == 1_200
 
@@ -104,4 +104,4 @@ def test_it_is_said_with_the_check(tmp_path, engine):
 )
 def test_stats_have_the_time_of_liveness_only_if_it_was_judged(file, check, judged):
     out = CliRunner().invoke(program, ["check", file, check, "--stats"], standalone_mode=False)
-    assert ("`always possible` judged in" in out.output) is judged
+    assert ("`always possible` checked in" in out.output) is judged

@@ -77,7 +77,7 @@ def test_a_word_that_is_both_a_name_and_a_path_is_an_error(
     assert result.return_value == 2
     assert result.output.startswith("error[ambiguous-argument]")
     assert f"write `{advice}` for the path" in result.output
-    assert "as expected" not in result.output
+    assert "PASS" not in result.output
 
 
 def test_the_name_may_come_from_a_directory_that_is_a_bare_word_too() -> None:
@@ -91,12 +91,12 @@ def test_an_explicit_path_runs_all_checks(line: str) -> None:
     write("leases/b.model", FAILING)
     result = call(line)
     assert result.return_value == 1
-    assert "locks/a.model: 1 of 2" in result.output and "leases/b.model: 0 of 1" in result.output
+    assert "leases/b.model:\nFAIL  " in result.output and "1 passed, 2 failed" in result.output
 
 
 def test_an_explicit_name_selects_the_check_or_proof() -> None:
     write("leases/b.model", FAILING)
-    assert "1 of 1 check as expected" in call("check locks --name leases").output
+    assert "\n1 passed in " in call("check locks --name leases").output
     assert call("check locks --name leases --name other").return_value == 1
     assert call("prove locks --name Leases").return_value == 0
     assert call("check locks --name missing").return_value == 2
@@ -116,9 +116,9 @@ def test_a_shipped_directory_does_not_stand_in_for_a_missing_local_one(arguments
 
 def test_a_check_may_have_the_name_of_its_file_or_of_a_shipped_one() -> None:
     write("leases.model", LOCKS)
-    assert "1 of 1 check as expected" in call("check leases.model leases").output
+    assert "\n1 passed in " in call("check leases.model leases").output
     write("b.model", LOCKS.replace("leases", "fencing"))
-    assert "1 of 1 check as expected" in call("check b.model fencing").output
+    assert "\n1 passed in " in call("check b.model fencing").output
 
 
 def test_list_reads_every_argument_as_a_path() -> None:

@@ -82,9 +82,9 @@ def test_a_file_whose_checks_come_out_as_expected_exits_0(here: Path) -> None:
     ran = run("check", "counter.model")
     assert ran == Ran(
         0,
-        "holds       small  3 states, depth 3                                            MAX = 2\n"
-        "violated    large  Small fails after 3 steps, as expected; at least 4 states    MAX = 3\n"
-        "counter.model: 2 of 2 checks as expected\n",
+        "PASS  small  holds: 3 states, depth 3                MAX = 2\n"
+        "PASS  large  Small fails after 3 steps, as expected  MAX = 3\n"
+        "2 passed in 0.0 s\n",
         "",
     )
 
@@ -100,7 +100,7 @@ def test_a_library_in_a_directory_is_passed_over_if_there_is_more_to_check(here:
 def test_checks_may_be_chosen_by_name(here: Path) -> None:
     ran = run("check", "counter.model", "large")
     assert ran.code == 0
-    assert "small" not in ran.out and "1 of 1 check as expected" in ran.out
+    assert "small" not in ran.out and "\n1 passed in " in ran.out
 
 
 def test_an_unexpected_verdict_exits_1_and_shows_the_trace(here: Path) -> None:
@@ -108,8 +108,8 @@ def test_an_unexpected_verdict_exits_1_and_shows_the_trace(here: Path) -> None:
     assert ran.code == 1
     assert ran.out == dedent(
         """\
-        holds       small  3 states, depth 3                                            MAX = 2
-        violated    large  NOT AS EXPECTED: expected Small fails in 2 steps, got Small fails in 3 steps; at least 4 states  MAX = 3
+        PASS  small  holds: 3 states, depth 3                MAX = 2
+        FAIL  large  expected Small to fail after 2 steps, but it fails after 3 steps  MAX = 3
 
             step  centre
                   ticks
@@ -127,8 +127,8 @@ def test_an_unexpected_verdict_exits_1_and_shows_the_trace(here: Path) -> None:
            |
            = reproduce: modelcheck trace too_far.model large Small
 
-        too_far.model: 1 of 2 checks as expected, 1 not as expected
-        """  # noqa: E501
+        1 passed, 1 failed in 0.0 s
+        """
     )
 
 
@@ -145,7 +145,7 @@ def test_a_wrong_setting_is_told_once_and_not_for_each_check(here: Path) -> None
     ran = run("check", "counter.model", "-D", "MAXX=3")
     assert ran.code == 2
     assert ran.out.count("error[unknown-setting]") == 1
-    assert "0 of 2 checks as expected, 2 could not be run" in ran.out
+    assert "\n2 not run, 1 error in " in ran.out
 
 
 def test_a_line_of_a_check_is_never_broken_for_a_program(here: Path) -> None:
@@ -171,14 +171,14 @@ def test_an_error_is_shown_where_a_listed_failure_does_not_come(here: Path) -> N
 def test_a_limit_exits_3_with_true_counts(here: Path) -> None:
     ran = run("check", "counter.model", "small", "--states", "2")
     assert ran.code == 3
-    assert ran.out.startswith("unfinished  small  stopped by states: 2; at least 2 states")
+    assert ran.out.startswith("UNDECIDED  small  stopped by states: 2; at least 2 states")
 
 
 def test_a_bad_file_exits_2_and_the_others_still_run(here: Path) -> None:
     ran = run("check", "broken.model", "counter.model")
     assert ran.code == 2
     assert "  --> broken.model:21:3" in ran.out
-    assert "counter.model: 2 of 2 checks as expected" in ran.out
+    assert "\n2 passed, 1 error in " in ran.out
 
 
 def test_a_refusal_weighs_more_than_a_surprise(here: Path) -> None:
@@ -210,7 +210,10 @@ def test_a_later_word_may_be_a_directory(here: Path) -> None:
     (here / "more" / "again.model").write_text(COUNTER, encoding="utf-8")
     ran = run("check", "counter.model", "more")
     assert ran.code == 0
-    assert "counter.model: 2 of 2" in ran.out and "more/again.model: 2 of 2" in ran.out
+    assert (
+        ran.out.startswith("counter.model:\nPASS  ") and "\n\nmore/again.model:\nPASS  " in ran.out
+    )
+    assert ran.out.endswith("\n\n4 passed in 0.0 s\n")
 
 
 def test_a_missing_file_is_refused(here: Path) -> None:
@@ -231,7 +234,7 @@ def test_a_check_without_an_initial_state_is_refused(here: Path) -> None:
     ran = run("check", "empty.model", "small")
     assert ran.code == 2
     assert "error[no-initial-state]: `small` has no initial state" in ran.out
-    assert "0 of 1 check as expected, 1 could not be run" in ran.out
+    assert "\n1 not run, 1 error in " in ran.out
 
 
 def test_warnings_about_a_file_come_only_when_all_its_checks_ran(here: Path) -> None:
@@ -458,5 +461,5 @@ def test_an_interruption_keeps_what_was_finished(here: Path) -> None:
     process.send_signal(signal.SIGINT)
     _, errors = process.communicate(timeout=60)
     assert process.returncode == 130
-    assert first.startswith(b"holds       small")
+    assert first.startswith(b"PASS  small")
     assert b"Traceback" not in errors

@@ -181,21 +181,21 @@ check c
 @pytest.mark.parametrize(
     ("line", "said"),
     [
-        ("eventually s.n == 1", "fits"),
-        ("always eventually s.n == 1", "fits"),
+        ("eventually s.n == 1", "PASS"),
+        ("always eventually s.n == 1", "PASS"),
         ("always eventually s.n == 0", "still livelocks, but not on this run"),
-        ("eventually always s.n == 1", "fits"),
+        ("eventually always s.n == 1", "PASS"),
         ("eventually always s.n == 0", "still livelocks, but not on this run"),
-        ("s.n == 0 ~> s.n == 2", "fits"),
+        ("s.n == 0 ~> s.n == 2", "PASS"),
         ("s.n == 1 ~> s.n == 2", "still livelocks, but not on this run"),
-        ("forall k in 0..1: s.n == k ~> s.n == 2", "fits"),
+        ("forall k in 0..1: s.n == k ~> s.n == 2", "PASS"),
         ("forall k in 1..2: s.n == k ~> s.n == 0", "still livelocks, but not on this run"),
     ],
 )
 def test_a_recorded_lasso_must_itself_still_violate_the_property(line: str, said: str) -> None:
     result = replayed(LASSO, LASSO.replace("eventually s.n == 2", line))
     assert said in result.output
-    assert result.return_value == (0 if said == "fits" else 1)
+    assert result.return_value == (0 if said == "PASS" else 1)
 
 
 @pytest.mark.parametrize(("action", "code"), [("one", 1), ("two", 0)])

@@ -120,7 +120,7 @@ def interrupted(here: Path, name: str, *arguments: str) -> str:
     first = process.stderr.readline()
     process.send_signal(signal.Signals[name])
     out, err = process.communicate(timeout=120)
-    assert first.startswith("violated "), first + err
+    assert first.startswith("note: "), first + err
     assert "Hoisted fails after 1 step; the search continues" in first
     code, word = SIGNALS[name]
     assert process.returncode == code
@@ -131,11 +131,11 @@ def interrupted(here: Path, name: str, *arguments: str) -> str:
 @pytest.mark.parametrize("name", SIGNALS)
 def test_finished_checks_are_kept_and_summed_up(here: Path, name: str) -> None:
     out = interrupted(here, name, "check", "short.model", "long.model")
-    assert "short.model: 2 of 2 checks as expected\n" in out
-    assert "NOT AS EXPECTED: expected holds, got Hoisted fails after 1 step" in out
+    assert out.startswith("short.model:\nPASS  one") and "\nPASS  two" in out
+    assert "expected to hold, but Hoisted fails after 1 step" in out
     assert re.search(r"stopped by an interruption; at least [\d,]+ states, depth at least", out)
     assert "choose(5)" in out  # the trace
-    assert out.endswith("long.model: 0 of 2 checks as expected, 1 not as expected, 1 not run\n")
+    assert out.splitlines()[-1].startswith("2 passed, 1 failed, 1 not run in ")
 
 
 def test_json_is_whole(here: Path) -> None:
@@ -202,22 +202,22 @@ WORKS_ON = "time.sleep(100)"
 def test_what_was_decided_before_liveness_is_kept(here: Path, name: str, then: str) -> None:
     out = at(here, name, "native.graph.liveness.lower_claims", "check", "short.model", then=then)
     first, *_, last = out.splitlines()
-    assert first.startswith("unfinished  one")
+    assert first.startswith("UNDECIDED  one")
     assert "Returns is undecided" in first and "4 states, depth 4" in first
-    assert last == "short.model: 0 of 2 checks as expected, 1 not decided, 1 not run"
+    assert last.startswith("1 undecided, 1 not run in ")
 
 
 def test_the_compiler_is_left_alone_with_its_work(here: Path) -> None:
     place = "native.engine.prepare"
     out = at(here, "SIGTERM", place, "check", "short.model", "two", then=WORKS_ON)
-    assert out.startswith("unfinished  two  stopped by an interruption; at least 0 states")
-    assert out.endswith("short.model: 0 of 1 check as expected, 1 not decided\n")
+    assert out.startswith("UNDECIDED  two  stopped by an interruption; at least 0 states")
+    assert out.splitlines()[-1].startswith("1 undecided in ")
 
 
 def test_no_success_is_claimed_if_the_rest_was_not_run(here: Path) -> None:
     """The first check is as expected, and a signal comes while its line is printed."""
     out = at(here, "SIGINT", "report.summary.line", "check", "short.model")
-    assert out.endswith("short.model: 1 of 2 checks as expected, 1 not run\n")
+    assert out.splitlines()[-1].startswith("1 passed, 1 not run in ")
 
 
 def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
@@ -294,7 +294,7 @@ def test_a_violation_is_told_once(
         for seconds in (1.5, 2.0):
             assert not advance(Snapshot(10, 20, 3, 5, 1, 0, seconds, (found,)))
         told = sys.stderr.getvalue()
-    line = "violated    large  Small fails after 3 steps; the search continues\n"
+    line = "note: large: Small fails after 3 steps; the search continues\n"
     assert told.count(line) == 1
 
 
@@ -316,7 +316,7 @@ def test_a_trace_ends_the_search_as_soon_as_it_is_known(here: Path) -> None:
     process = started(here, "-m", "modelcheck", "trace", "long.model", "all", "Hoisted")
     out, _ = process.communicate(timeout=120)
     assert process.returncode == 1
-    assert "got Hoisted fails after 1 step; at least 1,000 states" in out
+    assert "but Hoisted fails after 1 step" in out and "stopped by" not in out
     assert "choose(5)" in out
 
 

@@ -65,7 +65,11 @@ def test_the_last_axis_runs_across(lamp: Path) -> None:
         "Red     holds     Dim fails, 4",
         "Green   holds     holds",
         "",
-        "lamp.model: 3 of 4 cells hold, 2 of 2 checks as expected",
+        "PASS  red             holds: 3 states, depth 3  COLOUR = Red, LAST = 1",
+        "PASS  red_and_bright  Dim fails after 4 steps, as expected  "
+        "COLOUR = Red, LAST = 2, STEP = 1",
+        "",
+        "2 passed in 0.0 s; 3 of 4 cells hold",
     ]
     assert result.return_value == 0
 
@@ -82,15 +86,15 @@ def test_a_violated_cell_has_its_trace_and_the_command_that_shows_it(lamp: Path)
 def test_a_cell_that_is_not_as_its_check_expects_is_marked_and_fails_the_run(lamp: Path) -> None:
     lamp.write_text(LAMP.replace("fails in 4 steps", "holds"), encoding="utf-8")
     result = matrix("lamp", "--no-traces")
-    assert "Dim fails, 4 (NOT AS EXPECTED)" in result.output
-    assert "1 of 2 checks as expected" in result.output
+    assert "FAIL: Dim fails, 4" in result.output
+    assert "1 passed, 1 failed in " in result.output
     assert result.return_value == 1
 
 
 def test_what_no_check_is_about_can_fail_without_failing_the_run(lamp: Path) -> None:
     result = matrix("lamp", "-D", "STEP=2")  # no check has this step
     assert "Dim fails, 2" in result.output
-    assert "checks" not in result.output
+    assert "\nno checks in " in result.output and "FAIL" not in result.output
     assert result.return_value == 0
 
 
@@ -103,7 +107,7 @@ def test_an_axis_that_is_set_is_none(lamp: Path) -> None:
 
 def test_a_limit_leaves_a_cell_open_and_says_so(lamp: Path) -> None:
     result = matrix("lamp", "--depth", "2", "--no-traces")
-    assert "unfinished" in result.output
+    assert "unfinished" in result.output and "\nUNDECIDED  (cell)" in result.output
     assert result.return_value == 3
 
 
@@ -173,8 +177,8 @@ def test_each_of_several_checks_for_a_cell_counts(
     text = LAMP + WRONG if before is None else LAMP.replace(before, WRONG + before)
     lamp.write_text(text, encoding="utf-8")
     result = matrix("lamp", *named, "--no-traces")
-    assert "Dim fails, 4 (NOT AS EXPECTED)" in result.output
-    assert "3 of 4 cells hold, 2 of 3 checks as expected" in result.output
+    assert "FAIL: Dim fails, 4" in result.output
+    assert "2 passed, 1 failed in 0.0 s; 3 of 4 cells hold" in result.output
     assert result.return_value == 1
 
 
@@ -182,7 +186,7 @@ def test_each_of_several_checks_for_a_cell_counts(
 def test_several_checks_for_a_cell_may_all_be_as_expected(lamp: Path) -> None:
     lamp.write_text(LAMP + WRONG.replace("5 steps", "4 steps"), encoding="utf-8")
     result = matrix("lamp", "--no-traces")
-    assert "3 of 3 checks as expected" in result.output
+    assert "\n3 passed in " in result.output
     assert result.return_value == 0
 
 
@@ -192,7 +196,7 @@ def test_a_check_that_belongs_to_no_cell_counts(lamp: Path, line: str) -> None:
     lamp.write_text(LAMP + WRONG.replace("  expect", f"  {line}\n  expect"), encoding="utf-8")
     result = matrix("lamp", "--no-traces")
     (said,) = [each for each in result.output.splitlines() if " wrong " in each]
-    assert "NOT AS EXPECTED" in said and "2 of 3 checks as expected" in result.output
+    assert said.startswith("FAIL  ") and "2 passed, 1 failed in " in result.output
     assert result.return_value == 1
     (file,) = json.loads(matrix("lamp", "--format", "json").output)["files"]
     assert [each["name"] for each in file["matrix"]["other_checks"]] == ["wrong"]

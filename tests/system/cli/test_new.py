@@ -40,13 +40,13 @@ def proposed(output: str) -> list[str]:
 @pytest.mark.parametrize("starter", STARTERS)
 def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> None:
     code, output = run(f"new {starter} 'my designs/first try'")
-    assert code == 0 and "2 of 2 checks as expected" in output and "warning" not in output
+    assert code == 0 and "\n2 passed in " in output and "warning" not in output
     trace, without, browse = proposed(output)
     code, output = run(trace)
     steps = re.search(r"fails after (\d+) steps, as expected", output)
     assert code == 0 and steps and int(steps[1]) <= 8
     code, output = run(without)
-    assert code == 1 and "NOT AS EXPECTED" in output
+    assert code == 1 and "FAIL  " in output
     assert browse == "browse 'my designs/first try.model' correct"
     assert run("format --check 'my designs'")[0] == 0
     file = modelcheck.load("my designs/first try")
@@ -157,7 +157,7 @@ def test_a_file_without_checks_is_given_one_to_copy() -> None:
     text = text_of("lease").partition("\ncheck ")[0].replace("TICKS: int = 2", "TICKS: int")
     Path("mine.model").write_text(text, "utf-8")
     code, output = run("mine.model")
-    check = output.partition("\n\n")[2].replace("\n" + " " * 10, "\n").strip()
+    check = output.split("\n\n")[1].replace("\n" + " " * 10, "\n").strip()
     assert (code, check) == (2, "check small\n  TICKS = ..., Node = 2\n  expect holds")
     Path("mine.model").write_text(f"{text}\n{check.replace('...', '2')}\n", "utf-8")
     assert run("mine.model")[0] == 0

@@ -77,7 +77,9 @@ def change(store: Path, old: str, new: str) -> None:
 @pytest.fixture
 def recorded(store: Path) -> Path:
     result = call("record", "store")
-    assert result.output == "store: 2 counterexamples\n", result.output
+    assert result.output.endswith("\nrecorded 2 counterexamples\n3 passed in 0.0 s\n"), (
+        result.output
+    )
     assert result.return_value == 0
     return Path("counterexamples")
 
@@ -99,10 +101,9 @@ def test_each_failing_check_has_a_trace_a_page_and_a_line_in_the_index(recorded:
 def test_what_was_recorded_fits(recorded: Path) -> None:
     result = call("replay", "counterexamples")
     assert result.output.splitlines() == [
-        "fits     store lazy: Full livelocks",
-        "fits     store untested: NeverFalls fails",
-        "",
-        "2 of 2 checks as recorded",
+        "PASS  store lazy  Full livelocks, as recorded",
+        "PASS  store untested  NeverFalls fails, as recorded",
+        "2 passed in 0.0 s",
     ]
     assert result.return_value == 0
 
@@ -114,7 +115,7 @@ def test_what_was_recorded_fits(recorded: Path) -> None:
         ("(n in 1..2)", "(m in 1..2, n in 1..2)", "the arguments of `send` are (m, n) now"),
         ("last: Number = 0", "last: Number = 1", "`store.last` is 1, and was 0"),
         ("last: Number = 0", "last: Number = 0\n    used: bool = false", "`store.used` is new"),
-        ("w.number >= store.last or", "w.number > 1 or", "fits"),
+        ("w.number >= store.last or", "w.number > 1 or", "PASS"),
         ("or not TESTS", "or w.number == 3", "step 4: `take(Write(1))` is not enabled any more"),
         (
             ":= w.number",
@@ -135,7 +136,7 @@ def test_a_change_of_the_protocol_is_named(
     change(store, old, new)
     result = call("replay", "counterexamples/store/untested.json")
     assert said in result.output
-    assert result.return_value == (0 if said == "fits" else 1)
+    assert result.return_value == (0 if said == "PASS" else 1)
 
 
 def test_a_guard_in_the_way_is_shown_with_its_values(recorded: Path, store: Path) -> None:
@@ -148,14 +149,14 @@ def test_a_guard_in_the_way_is_shown_with_its_values(recorded: Path, store: Path
 def test_a_livelock_that_is_none_any_more_is_told(recorded: Path, store: Path) -> None:
     change(store, "\naction send", "\nfair action send")
     output = call("replay", "counterexamples/store/lazy.json").output
-    assert "differs  store lazy: `Full` now holds; the record says `livelocks`" in output
+    assert "FAIL  store lazy  `Full` now holds; the record says `livelocks`" in output
 
 
 def test_what_fails_no_more_is_removed_when_the_file_is_recorded_again(
     recorded: Path, store: Path
 ) -> None:
     change(store, "GOAL = 2\n  expect Full livelocks", "expect holds")
-    assert call("record", "store").output == "store: 1 counterexample\n"
+    assert "\nrecorded 1 counterexample\n" in call("record", "store").output
     assert not list(recorded.glob("store/lazy.*"))
     assert "lazy" not in (recorded / "README.md").read_text("utf-8")
 
@@ -164,8 +165,7 @@ def test_what_was_not_decided_stays_as_it_was_recorded(recorded: Path, store: Pa
     before = (recorded / "store/untested.json").read_text("utf-8")
     result = call("record", "store", "--seconds", "0")
     assert result.return_value == 3
-    every = "tested (not decided), untested (not decided), lazy (not decided)"
-    assert result.output == f"store: not recorded: {every}\n"
+    assert result.output.endswith("\nnot recorded: tested, untested, lazy\n3 undecided in 0.0 s\n")
     assert (recorded / "store/untested.json").read_text("utf-8") == before
 
 
@@ -215,7 +215,7 @@ def test_a_record_without_its_file_says_where_that_was_looked_for(
     result = call("replay", "lazy.json")
     assert result.return_value == 1
     said = "no file `store` in the record's parent directories or in the current directory"
-    assert result.output == f"differs  store lazy: {said}\n"
+    assert result.output == f"FAIL  store lazy  {said}\n1 failed in 0.0 s\n"
 
 
 def test_a_directory_that_cannot_be_written_is_refused(store: Path) -> None:
@@ -229,10 +229,10 @@ def test_what_does_not_come_out_as_expected_is_not_recorded(store: Path) -> None
     change(store, "fails in 4 steps", "fails in 5 steps")
     result = call("record", "store", "untested", "--into", "kept")
     assert result.return_value == 1
-    assert result.output == "store: not recorded: untested (not as expected)\n"
+    assert result.output.endswith("\nnot recorded: untested\n1 failed in 0.0 s\n")
     assert not list(Path("kept").rglob("*.json"))
     both = call("record", "store", "untested", "lazy", "--into", "kept")
-    assert both.output == "store: 1 counterexample; not recorded: untested (not as expected)\n"
+    assert "\nrecorded 1 counterexample; not recorded: untested\n" in both.output
 
 
 @pytest.mark.parametrize(
@@ -301,7 +301,7 @@ check named like untested
 @pytest.fixture
 def witnessed(store: Path) -> Path:
     store.write_text(store.read_text("utf-8") + WITNESSES, encoding="utf-8")
-    assert call("record", "store").output == "store: 3 counterexamples, 3 witnesses\n"
+    assert "\nrecorded 3 counterexamples, 3 witnesses\n" in call("record", "store").output
     return Path("counterexamples")
 
 
@@ -309,10 +309,10 @@ def test_witnesses_are_kept_of_the_first_check_that_holds_and_where_they_are_lis
     witnessed: Path,
 ) -> None:
     assert call("replay", "counterexamples").output.splitlines()[:4] == [
-        "fits     store lazy: Full livelocks",
-        "fits     store named: NeverFalls fails, Taken is reached",
-        "fits     store tested: Overtaken is reached, Taken is reached",
-        "fits     store untested: NeverFalls fails",
+        "PASS  store lazy  Full livelocks, as recorded",
+        "PASS  store named  NeverFalls fails, Taken is reached, as recorded",
+        "PASS  store tested  Overtaken is reached, Taken is reached, as recorded",
+        "PASS  store untested  NeverFalls fails, as recorded",
     ]
     page = (witnessed / "store/tested.md").read_text("utf-8")
     assert "## Overtaken is reached after 3 steps" in page and "violated" not in page
@@ -321,7 +321,7 @@ def test_witnesses_are_kept_of_the_first_check_that_holds_and_where_they_are_lis
 
 
 def test_which_check_has_the_witnesses_does_not_depend_on_the_call(witnessed: Path) -> None:
-    assert call("record", "store", "again").output == "store: 0 counterexamples\n"
+    assert "\nrecorded 0 counterexamples\n" in call("record", "store", "again").output
 
 
 @pytest.mark.parametrize(

@@ -52,8 +52,8 @@ def check(*options: str, more: str = "", expect: str = "holds") -> str:
 
 def test_the_largest_instance_within_the_limit_is_proposed_and_its_command_works() -> None:
     first, proposal, command, *_ = check("--states", "100").splitlines()
-    assert first.startswith("unfinished")
-    assert proposal.endswith("holds, with Node = 6: 64 states (7 up to renaming), depth 7")
+    assert first.startswith("UNDECIDED")
+    assert proposal.endswith("holds, with Node = 6: 64 states, depth 7")
     code, out = call(*shlex.split(command)[1:], "--states", "100")
     assert code == 0 and "64 states" in out
 

@@ -41,16 +41,16 @@ def test_a_session(tmp_path: Path) -> None:
             save(path, text)
             return answer(process)
 
-        assert "\nrefused (" in answer(process)  # the import is not there yet
-        assert "\nrefused (" in after(most, "let most = (\n")
+        assert "\n1 error in " in answer(process)  # the import is not there yet
+        assert "\n1 error in " in after(most, "let most = (\n")
         said = after(most, "let most = 2\n")
-        assert "\nall as expected (" in said and "changed" not in said
+        assert "\n1 passed in " in said and "changed" not in said
         said = after(model, f"# a comment\n{COUNTER}")
         assert "1 from the cache" in said and "changed" not in said
-        assert "\nrefused (" in after(model, "")
+        assert "\n1 error in " in after(model, "")
         after(model, COUNTER)
         said = after(most, "let most = 3\n")
-        assert "changed     safe: holds in 3 states -> Low fails after 3 steps\nNOT AS" in said
+        assert "changed  safe: holds in 3 states -> Low fails after 3 steps\n\n1 failed" in said
 
         save(model, COUNTER.replace("check safe", "check first\n  expect holds\ncheck safe"))
         answer(process)
@@ -68,10 +68,10 @@ def test_a_save_ends_a_long_search_which_then_claims_nothing(tmp_path: Path) -> 
     save(tmp_path / "a.model", COUNTER.replace("check safe", quick))
     save(tmp_path / "most.model", "let most = 4000000000\n")
     with watching(tmp_path, "a.model") as process:
-        assert process.stdout is not None and process.stdout.readline().startswith("holds")
+        assert process.stdout is not None and process.stdout.readline().startswith("PASS")
         save(tmp_path / "most.model", "let most = 3\n")
         said = answer(process)
-    assert "Low fails after 3 steps" in said and "\nNOT AS EXPECTED (" in said
+    assert "Low fails after 3 steps" in said and " 1 failed in " in said
 
 
 def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:
@@ -80,9 +80,9 @@ def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:
     with watching(tmp_path, ".") as process:
         answer(process)
         save(tmp_path / "b.model", text)
-        assert "b.model: 1 of 1 check as expected" in answer(process)
+        assert "b.model:\nPASS  safe" in answer(process)
         save(tmp_path / "b.model", text.replace("= 2", "= 1"))
-        assert "changed     b.model safe: holds in 3 states -> holds in 2" in answer(process)
+        assert "changed  b.model safe: holds in 3 states -> holds in 2" in answer(process)
 
 
 def test_a_file_that_was_emptied_is_checked_when_it_is_written(
@@ -124,8 +124,10 @@ def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
     with watching(tmp_path, "a.model", "fenced") as process:
         answer(process)
         save(path, text.replace(GUARD, "when true"))
-        said = answer(process).split("\n\n")[-1]
-    assert re.sub(r"\(.* s\)", "(14:02:11, 0.4 s)", said) in page
+        said = "\n\n".join(answer(process).split("\n\n")[-3:])
+    assert (
+        re.sub(r"in [\d.]+ s\s+Checked at [\d:]+", "in 0.4 s\n\nChecked at 14:02:11", said) in page
+    )
 
 
 @pytest.mark.full

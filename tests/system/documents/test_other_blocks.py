@@ -35,7 +35,7 @@ def test_the_proof_goes_through(tmp_path: Path) -> None:
     (path := tmp_path / "tokens.model").write_text(
         protocol + block("how-to/prove.md", "model"), "utf-8"
     )
-    assert re.match(r"proved +Fencing for any Node, MAX", output("prove", path))
+    assert re.match(r"PASS  Fencing  proved for any Node, MAX", output("prove", path))
 
 
 def test_the_json_has_these_keys(tmp_path: Path) -> None:

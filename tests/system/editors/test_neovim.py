@@ -68,7 +68,7 @@ def test_a_session_in_neovim(tmp_path: Path, accept: bool) -> None:
         "renamed": "let rules",
         "hover": "```model\nlet rules(n: Node): bool\n```",
         "completion": ["fence", "value"],
-        "verdict": "fenced: ✓ holds: 1,080 states (552 up to renaming), depth 15",
+        "verdict": "fenced: PASS holds: 1,080 states, depth 15",
     }
     lines = [scopes(line) for line in LEADER.split("\n")]
     assert len(colours) > 500

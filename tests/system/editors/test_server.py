@@ -294,7 +294,7 @@ def test_a_lens_shows_verdict_and_picture_until_the_next_edit(editor: Editor, le
     leader.write_text(text, "utf-8")
     editor.wait(editor.click(run))
     verdict, picture = lenses(editor, leader, "fenced")
-    assert verdict.title.startswith("✗ violated: NOT AS EXPECTED")
+    assert verdict.title.startswith("FAIL expected to hold, but")
     assert "step" in editor.ids(leader)
     editor.wait(editor.click(picture))
     editor.until(lambda: editor.shown)
@@ -305,7 +305,7 @@ def test_a_lens_shows_verdict_and_picture_until_the_next_edit(editor: Editor, le
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("most", "verdict"), [(2, "✓ proved"), (1, "✗ violated")])
+@pytest.mark.parametrize(("most", "verdict"), [(2, "PASS proved"), (1, "FAIL violated")])
 def test_a_lens_proves(editor: Editor, tmp_path: Path, most: int, verdict: str) -> None:
     (tmp_path / "library.model").write_text(LIBRARY)
     proof = f"invariant Low\n  store.value <= {most}\nproof Always\n  Low by induction\n"

@@ -34,4 +34,4 @@ def test_the_line_that_installs_and_runs_the_main_job_does_so(checkout: Path) ->
         ["sh", "-c", line], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, check=False
     )
     assert done.returncode == 0, done.stderr.decode()
-    assert b"2 of 2 checks as expected" in done.stdout
+    assert b"\n2 passed in " in done.stdout

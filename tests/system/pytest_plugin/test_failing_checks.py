@@ -5,9 +5,7 @@ from __future__ import annotations
 import pytest
 
 REPORT = """\
-violated    hopeful  NOT AS EXPECTED: expected holds, got StaysDark fails after 1 step; 3 states,
-            depth 3
-            MOST = 2
+FAIL  hopeful  expected to hold, but StaysDark fails after 1 step  MOST = 2
 
     step    lamp
             on,
@@ -62,7 +60,7 @@ def test_a_check_that_is_not_as_expected_fails_with_its_report(wrong: pytest.Pyt
 def test_the_summary_says_what_came_instead(wrong: pytest.Pytester) -> None:
     run = wrong.runpytest()
     run.stdout.fnmatch_lines(
-        ["FAILED lamp.model::hopeful - expected holds, got StaysDark fails after 1 step*"]
+        ["FAILED lamp.model::hopeful - expected to hold, but StaysDark fails after 1 step*"]
     )
 
 
@@ -72,7 +70,7 @@ def test_every_style_of_traceback_is_without_one(wrong: pytest.Pytester, style: 
     run.assert_outcomes(passed=2, failed=1)
     no_python(run)
     if style == "line":
-        run.stdout.fnmatch_lines(["lamp.model:29: expected holds, got StaysDark fails*"])
+        run.stdout.fnmatch_lines(["lamp.model:29: expected to hold, but StaysDark fails*"])
 
 
 def test_places_are_relative_to_the_working_directory(wrong: pytest.Pytester) -> None:
@@ -97,7 +95,7 @@ def test_what_was_expected_and_did_not_happen_is_a_failure(project: pytest.Pytes
     (project.path / "empty.model").write_text(text, "utf-8")
     run = project.runpytest()
     run.assert_outcomes(failed=1)
-    run.stdout.fnmatch_lines(["*NOT AS EXPECTED: expected deadlock, got *"])
+    run.stdout.fnmatch_lines(["FAIL  *  expected a deadlock, but there is none*"])
 
 
 def test_an_undecided_check_fails_and_says_so(lamp: pytest.Pytester) -> None:
@@ -105,12 +103,9 @@ def test_an_undecided_check_fails_and_says_so(lamp: pytest.Pytester) -> None:
     run.assert_outcomes(failed=1)
     run.stdout.fnmatch_lines(
         [
-            "unfinished  bright  stopped by depth: 0; *",
-            (
-                "not decided: the search stopped before it reached a verdict, "
-                "which counts as a failure"
-            ),
-            "FAILED lamp.model::bright - not decided: stopped by depth: 0; *",
+            "UNDECIDED  bright  stopped by depth: 0; *",
+            "the search ended without a verdict; an undecided check counts as a failed test",
+            "FAILED lamp.model::bright - undecided: stopped by depth: 0; *",
         ]
     )
     no_python(run)
@@ -231,5 +226,5 @@ def test_running_out_of_memory_is_not_a_success(
     monkeypatch.setattr(api, "check", hungry)
     run = lamp.runpytest("lamp.model::dark")
     run.assert_outcomes(failed=1)
-    run.stdout.fnmatch_lines(["not decided: out of memory in lamp.model::dark"])
+    run.stdout.fnmatch_lines(["undecided: out of memory in lamp.model::dark"])
     no_python(run)

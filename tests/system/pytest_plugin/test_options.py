@@ -20,7 +20,7 @@ BRIGHT = "lamp.model::bright"
 def test_a_limit_on_the_command_line(lamp: pytest.Pytester, option: str, clause: str) -> None:
     run = lamp.runpytest(option, BRIGHT)
     run.assert_outcomes(failed=1)
-    run.stdout.fnmatch_lines([f"unfinished  bright  {clause}; *"])
+    run.stdout.fnmatch_lines([f"UNDECIDED  bright  {clause}; *"])
 
 
 @pytest.mark.parametrize("line", ["depth = 0", "states = 1", "seconds = 0"])

@@ -70,7 +70,7 @@ def test_with_workers(wrong: pytest.Pytester) -> None:
         [
             "error[[]unknown-variable]: *",
             "  --> typo.model:19:7",
-            "violated    hopeful  NOT AS EXPECTED: *",
+            "FAIL  hopeful  expected to hold, but *",
             "*StaysDark, after step 1",
             "FAILED lamp.model::hopeful*",
         ]
@@ -90,7 +90,7 @@ def test_junit_has_the_report_and_the_counts(wrong: pytest.Pytester) -> None:
     assert counts == {"verdict": "holds", "states": "1", "depth": "1"}
     failure = cases["hopeful"].find("failure")
     assert failure is not None and failure.text is not None
-    assert failure.get("message", "").startswith("expected holds, got StaysDark fails")
+    assert failure.get("message", "").startswith("expected to hold, but StaysDark fails")
     assert "violated[invariant]: StaysDark, after step 1" in failure.text
     assert "\x1b" not in failure.text
 
@@ -103,8 +103,8 @@ def test_colours_are_those_of_the_command_line(wrong: pytest.Pytester) -> None:
 
 def test_the_line_of_a_check_that_passes_can_be_seen(lamp: pytest.Pytester) -> None:
     run = lamp.runpytest("-rP", "lamp.model::dark")
-    run.stdout.fnmatch_lines(["holds       dark  1 state, depth 1  MOST = 0"])
-    assert "holds  " not in lamp.runpytest("lamp.model::dark").stdout.str()
+    run.stdout.fnmatch_lines(["PASS  dark  holds: 1 state, depth 1  MOST = 0"])
+    assert "PASS  dark" not in lamp.runpytest("lamp.model::dark").stdout.str()
 
 
 def test_a_warning_of_the_file_is_a_warning_of_the_run(lamp: pytest.Pytester) -> None:

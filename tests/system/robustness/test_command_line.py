@@ -118,14 +118,14 @@ def test_of_two_files_the_good_one_is_checked(here: Path) -> None:
     for order in (["good.model", "bad.model"], ["bad.model", "good.model"]):
         ran = run(here, "check", *order)
         assert ran.code == 2
-        assert "good.model: 1 of 1 check as expected" in ran.out
+        assert "\n1 passed, 1 error in " in ran.out
         assert "--> bad.model:" in ran.out
 
 
 def test_of_a_directory_everything_is_told(here: Path) -> None:
     ran = run(here, "check", ".", "--states", "500")
     assert ran.code == 2
-    assert "good.model: 1 of 1 check as expected" in ran.out
+    assert "good.model:\nPASS  " in ran.out
     for path, id in REFUSED.values():
         if path in FILES:
             assert f"error[{id}]: " in ran.out
@@ -189,14 +189,14 @@ def test_a_limit_that_is_met_at_once_leaves_the_check_undecided(
 ) -> None:
     ran = run(here, "check", "good.model", *option)
     assert ran.code == 3
-    assert ran.out.startswith("unfinished")
+    assert ran.out.startswith("UNDECIDED")
 
 
 @pytest.mark.parametrize("option", [["--states", "500"], ["--seconds", "1"]])
 def test_initial_states_without_end_meet_the_limit(here: Path, option: list[str]) -> None:
     ran = run(here, "check", "crowded.model", *option)
     assert ran.code == 3
-    assert ran.out.startswith("unfinished")
+    assert ran.out.startswith("UNDECIDED")
 
 
 # --- standard streams -------------------------------------------------------------------
@@ -322,7 +322,7 @@ def test_an_interrupted_run_has_told_what_it_knew(here: Path) -> None:
     )
     assert process.stdout is not None
     lines = [process.stdout.readline()]
-    while lines[-1] and not lines[-1].startswith("good.model: "):
+    while lines[-1] and not lines[-1].startswith("PASS"):
         lines.append(process.stdout.readline())
     working = psutil.Process(process.pid)
     before = working.cpu_times().user
@@ -331,8 +331,7 @@ def test_an_interrupted_run_has_told_what_it_knew(here: Path) -> None:
     process.send_signal(signal.SIGINT)
     out, err = process.communicate(timeout=60)
     assert process.returncode == 130
-    assert lines[0].startswith("holds")
-    assert lines[-1] == "good.model: 1 of 1 check as expected\n"
-    assert "holds" not in out
+    assert lines[0] == "good.model:\n" and lines[1].startswith("PASS")
+    assert "holds" not in out and "PASS" not in out
     assert "stopped by an interruption" in out
     assert err.strip() == "interrupted"

@@ -129,7 +129,7 @@ def test_every_output_escapes_them(lines: str) -> None:
 
 def test_a_record_under_such_a_name_still_fits() -> None:
     output_of("record FILE met")
-    assert output_of("replay counterexamples").startswith("fits")
+    assert output_of("replay counterexamples").startswith("PASS")
 
 
 def test_a_doc_comment_keeps_its_code_and_emphasis() -> None:

@@ -68,6 +68,7 @@ def test_a_document_has_the_whole_trace() -> None:
     (check,) = file["checks"]
     assert list(check) == [
         "name",
+        "status",
         "verdict",
         "as_expected",
         "summary",

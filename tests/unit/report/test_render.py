@@ -11,8 +11,8 @@ from modelcheck.report.color import Color, paint, wants_color
 from modelcheck.text import visible, wrap, wrap_values
 
 REPORT = """\
-holds       fenced             1,080 states
-violated    read_before_fence  NOT AS EXPECTED: [bold]odd[/bold]
+PASS  fenced             holds: 1,080 states
+FAIL  read_before_fence  expected [bold]odd[/bold]
   4! crash(n1)
 error[two-writes]: `store.fence` is written twice
   --> a.model:59:3
@@ -34,12 +34,16 @@ def test_marks_are_painted_and_source_is_not() -> None:
     assert painted[6].endswith("   x -- y")
 
 
-def test_an_expected_violation_is_no_alarm() -> None:
-    assert paint("violated    small  P fails, as expected").startswith("\x1b[32mviolated")
-    for verdict in ("holds   ", "violated"):
-        line = f"{verdict}    small  NOT AS EXPECTED: expected P fails"
-        assert paint(line).startswith(f"\x1b[1;31m{verdict.rstrip()}")
-    assert paint("unfinished  small  at least 1 state").startswith("\x1b[1;33munfinished")
+def test_the_status_is_green_red_or_yellow() -> None:
+    assert paint("PASS  small  P fails, as expected").startswith("\x1b[32mPASS\x1b[0m  small")
+    assert paint("FAIL  small  expected P to fail").startswith("\x1b[1;31mFAIL\x1b[0m  small")
+    assert paint("UNDECIDED  small  at least 1 state").startswith("\x1b[1;33mUNDECIDED\x1b[0m")
+
+
+def test_each_count_of_the_summary_line_has_the_colour_of_its_status() -> None:
+    assert paint("2 passed, 1 failed, 3 undecided in 0.1 s") == (
+        "\x1b[32m2 passed\x1b[0m, \x1b[1;31m1 failed\x1b[0m, \x1b[1;33m3 undecided\x1b[0m in 0.1 s"
+    )
 
 
 class _Terminal(io.StringIO):

@@ -19,6 +19,7 @@ from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
 from modelcheck.report.snippet import diagnostic
+from modelcheck.report.status import Columns, Status, summary_line
 from modelcheck.report.words import expectation
 from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
 from modelcheck.results.reasons import Undecided
@@ -42,19 +43,18 @@ def outcome(
 
 
 def line(result: Outcome) -> str:
-    columns = summary.Columns(len("read_before_fence"), 0)
+    columns = Columns(len("read_before_fence"), 0)
     return summary.line(result, columns)
 
 
 def test_a_check_that_holds_tells_its_counts_and_its_instance() -> None:
-    assert line(outcome()) == ("holds       small              1,080 states, depth 15  Node = 2")
+    assert line(outcome()) == ("PASS  small              holds: 1,080 states, depth 15  Node = 2")
 
 
 def test_an_expected_failure_is_one_line_whatever_else_was_left_open() -> None:
     result = outcome(NO_LOST_UPDATE, OPEN, expect=(FAILS,), complete=False)
     assert line(result) == (
-        "violated    small              NoLostUpdate fails after 9 steps, as expected; "
-        "at least 1,080 states  Node = 2"
+        "PASS  small              NoLostUpdate fails after 9 steps, as expected  Node = 2"
     )
 
 
@@ -63,16 +63,14 @@ def test_a_violation_in_another_number_of_steps_is_not_as_expected() -> None:
     unmet = ((in_8, "NoLostUpdate fails in 9 steps"),)
     result = outcome(NO_LOST_UPDATE, expect=(in_8,), as_expected=False, unmet_expectations=unmet)
     assert summary.result_text(result) == (
-        "NOT AS EXPECTED: expected NoLostUpdate fails in 8 steps, "
-        "got NoLostUpdate fails in 9 steps; 1,080 states, depth 15"
+        "expected NoLostUpdate to fail after 8 steps, but it fails after 9 steps"
     )
 
 
 def test_what_breaks_beside_a_listed_failure_is_named() -> None:
     error = PropertyResult("range", "range", Verdict.FAILS, 3, TRACE)
     assert summary.result_text(outcome(NO_LOST_UPDATE, error, expect=(FAILS,), complete=False)) == (
-        "NoLostUpdate fails after 9 steps, as expected; also range after 3 steps; "
-        "at least 1,080 states"
+        "NoLostUpdate fails after 9 steps, as expected; also range after 3 steps"
     )
 
 
@@ -81,8 +79,8 @@ def test_what_breaks_unlisted_where_no_failure_is_listed_is_not_as_expected() ->
     unmet = ((HOLDS, "NoLostUpdate fails in 9 steps"), (count, "distinct 1080"))
     result = outcome(NO_LOST_UPDATE, expect=(count,), as_expected=False, unmet_expectations=unmet)
     assert summary.result_text(result) == (
-        "NOT AS EXPECTED: expected holds, got NoLostUpdate fails after 9 steps; "
-        "expected distinct 9, got distinct 1080; 1,080 states, depth 15"
+        "expected to hold, but NoLostUpdate fails after 9 steps; "
+        "expected 9 distinct states, but found 1,080"
     )
 
 
@@ -94,8 +92,9 @@ def test_causes_come_first() -> None:
         blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet_expectations=((HOLDS, ""),)
     )
     assert summary.result_text(result).startswith(
-        "NOT AS EXPECTED: expected holds, got capacity after 3 steps, "
-        "NoLostUpdate fails after 9 steps, deadlock after 2 steps, Done blocks after 2 steps"
+        "expected to hold, but there is a capacity error after 3 steps, "
+        "NoLostUpdate fails after 9 steps, there is a deadlock after 2 steps, "
+        "Done blocks after 2 steps"
     )
 
 
@@ -104,7 +103,7 @@ def test_a_limit_is_told_and_counts_are_lower_bounds() -> None:
         OPEN, complete=False, limits=(Stop(StopReason.STATES, 1000),), as_expected=None
     )
     assert line(result) == (
-        "unfinished  small              "
+        "UNDECIDED  small              "
         "stopped by states: 1000; at least 1,080 states, depth at least 15  Node = 2"
     )
 
@@ -127,24 +126,24 @@ def test_holds_is_said_only_of_a_complete_search() -> None:
 
 
 def test_columns_are_wide_enough_for_what_is_expected() -> None:
-    columns = summary.Columns.of([("fenced", (HOLDS,)), ("read_before_fence", (FAILS,))])
+    columns = summary.columns_for([("fenced", (HOLDS,)), ("read_before_fence", (FAILS,))])
     fine = summary.line(outcome(), columns)
     early = outcome(NO_LOST_UPDATE, complete=False)
     early = evolve(early, stats=evolve(STATS, distinct=558))
     broken = summary.line(evolve(early, check=Check("read_before_fence", SMALL, (FAILS,))), columns)
     assert fine.index("Node = 2") == broken.index("Node = 2")
-    assert fine.index("1,080") == broken.index("NoLostUpdate")
+    assert fine.index("holds") == broken.index("NoLostUpdate")
 
 
 def test_room_is_kept_for_how_soon_something_is_reached() -> None:
     reached = PropertyResult("Full", "reachable", Verdict.HOLDS, 4, TRACE)
     expected = (ExpectProperty("Full", "holds"),)
-    columns = summary.Columns.of([("small", expected)], {"Full"})
+    columns = summary.columns_for([("small", expected)], {"Full"})
     early = evolve(
         outcome(reached, expect=expected, complete=False), stats=evolve(STATS, distinct=9)
     )
-    assert len(summary.result_text(early)) <= columns.finding
-    assert summary.Columns.of([("small", expected)]).finding < columns.finding
+    assert len(summary.result_text(early)) <= columns.verdict
+    assert summary.columns_for([("small", expected)]).verdict < columns.verdict
 
 
 def test_of_many_surprises_the_first_are_named() -> None:
@@ -152,18 +151,17 @@ def test_of_many_surprises_the_first_are_named() -> None:
     came = ", ".join(f"P{i} fails in 1 step" for i in range(6))
     result = outcome(*broken, as_expected=False, unmet_expectations=((HOLDS, came),))
     assert summary.result_text(result) == (
-        "NOT AS EXPECTED: expected holds, got P0 fails after 1 step, P1 fails after 1 step, "
-        "P2 fails after 1 step, and 3 more; 1,080 states, depth 15"
+        "expected to hold, but P0 fails after 1 step, P1 fails after 1 step, "
+        "P2 fails after 1 step, and 3 more"
     )
 
 
 def test_on_a_terminal_the_instance_goes_below_where_it_does_not_fit() -> None:
-    columns = summary.Columns(len("small"), 0)
+    columns = Columns(len("small"), 0)
     result = outcome(NO_LOST_UPDATE, expect=(FAILS,), complete=False)
-    assert summary.line(result, columns, 60).splitlines() == [
-        "violated    small  NoLostUpdate fails after 9 steps, as",
-        "            expected; at least 1,080 states",
-        "            Node = 2",
+    assert summary.line(result, columns, 58).splitlines() == [
+        "PASS  small  NoLostUpdate fails after 9 steps, as expected",
+        "             Node = 2",
     ]
     assert len(summary.line(result, columns, 100).splitlines()) == 1
 
@@ -174,11 +172,13 @@ def test_expectations_read_as_the_file_writes_them() -> None:
     assert expectation(ExpectCount("distinct", 1080)) == "distinct 1080"
 
 
-def test_the_closing_line_counts_what_came_out() -> None:
-    assert summary.closing("a.model", 3, [True, True, True]) == "a.model: 3 of 3 checks as expected"
-    assert summary.closing("a.model", 5, [True, False, None, True]) == (
-        "a.model: 2 of 5 checks as expected, 1 not as expected, 1 not decided, 1 could not be run"
+def test_the_summary_line_counts_the_results() -> None:
+    assert summary_line([Status.PASS] * 3, 0.64) == "3 passed in 0.6 s"
+    mixed = [Status.PASS, Status.FAIL, Status.UNDECIDED, Status.PASS]
+    assert summary_line(mixed, 2, errors=1, not_run=1, remarks=["1 from the cache"]) == (
+        "2 passed, 1 failed, 1 undecided, 1 not run, 1 error in 2.0 s; 1 from the cache"
     )
+    assert summary_line([Status.PASS], 1, incomplete=True) == "1 passed, stopped early in 1.0 s"
 
 
 # --- warnings about a file -------------------------------------------------------------

@@ -285,7 +285,10 @@ def test_an_error_is_as_a_verdict_that_is_not_as_expected(here: Path) -> None:
     code, out = call("counter.model", "--vacuity", "error")
     assert code == 1
     assert "error[vacuous]: `P`" in out
-    assert out.endswith("counter.model: 2 of 2 checks as expected, 2 errors of vacuity\n")
+    assert out.splitlines()[-2:] == [
+        "FAIL  counter.model  2 vacuity errors (`--vacuity error`)",
+        "2 passed, 1 failed in 0.0 s",
+    ]
 
 
 def test_off_says_nothing(here: Path) -> None:
@@ -297,7 +300,7 @@ def test_a_check_alone_is_looked_at_only_on_demand(here: Path) -> None:
     assert "vacuous" not in call("counter.model", "small")[1]
     assert "warning[vacuous]" in call("counter.model", "small", "--vacuity", "warn")[1]
     code, out = call("counter.model", "small", "--vacuity", "error")
-    assert code == 1 and "1 of 1 check as expected, 2 errors of vacuity" in out
+    assert code == 1 and "2 vacuity errors" in out and "1 passed, 1 failed" in out
 
 
 def test_a_limit_leaves_it_open(here: Path) -> None:

@@ -60,7 +60,10 @@ def test_without_a_suggestion_two_states_stand_beside_each_other() -> None:
     code, shown = prove("tokens.model")
     assert code == 1
     assert "= note: searched: (Node, MAX) = (1, 1), (2, 1), (2, 2), (2, 4), (3, 1)," in shown
-    assert shown.endswith("\n\n              assumed  reachable\n    n1.token  1        0\n")
+    assert shown.endswith(
+        "\n\n              assumed  reachable\n    n1.token  1        0\n\n"
+        "1 passed, 1 failed in 0.0 s\n"
+    )
 
 
 def test_the_document_has_all_of_it() -> None:
@@ -77,7 +80,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
     Path("late.model").write_text(LATE, "utf-8")
     code, shown = prove("late.model")
     before, after = shown.split("a larger instance has a real violation")
-    assert code == 1 and before.startswith("not inductive") and "lemma" not in before
+    assert code == 1 and before.startswith("FAIL  ") and "lemma" not in before
     assert "violated[invariant]: Quiet, after step 5" in after
 
 
@@ -85,9 +88,9 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
-    assert code == 130 and shown.startswith("proved         Kept")
+    assert code == 130 and shown.startswith("PASS  Kept  proved")
     assert shown.count("is not preserved by write(n1)") == 1
-    assert shown.endswith("not finished: it was interrupted\n")
+    assert "not finished: it was interrupted\n\n1 passed, 1 failed, stopped early" in shown
     kept, stopped = json.loads(prove("tokens.model", "--format", "json")[1])["files"][0]["proofs"]
     assert (kept["verdict"], stopped["verdict"]) == ("proved", "not inductive")
     assert stopped["stopped"] == "it was interrupted"

@@ -32,28 +32,28 @@ AGAIN = "modelcheck prove tokens Fencing"
 
 def test_a_proof_says_first_what_it_is_for() -> None:
     assert report(everything_proved()).splitlines() == [
-        "proved         Fencing for any Node, MAX  (0.2 s)",
-        "               FenceWasGranted by induction: proved, 3 queries",
-        "               FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
-        "               no runtime errors: proved, 1 query",
+        "PASS  Fencing  proved for any Node, MAX  (0.2 s)",
+        "      FenceWasGranted by induction: proved, 3 queries",
+        "      FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
+        "      no runtime errors: proved, 1 query",
     ]
 
 
 def test_settings_stand_behind_what_is_left_open() -> None:
     proof = evolve(fencing(), general=("Node",), settings=(("MAX", "3"),))
     first = summary(evolve(everything_proved(), proof=proof)).splitlines()[0]
-    assert first == "proved         Fencing for any Node, with MAX = 3  (0.2 s)"
+    assert first == "PASS  Fencing  proved for any Node, with MAX = 3  (0.2 s)"
     alone = evolve(fencing(), general=(), settings=(("MAX", "3"),))
     first = summary(evolve(everything_proved(), proof=alone)).splitlines()[0]
-    assert first == "proved         Fencing with MAX = 3  (0.2 s)"
+    assert first == "PASS  Fencing  proved with MAX = 3  (0.2 s)"
 
 
 def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> None:
     assert report(not_inductive(), AGAIN).splitlines() == [
-        "not inductive  Fencing for any Node, MAX  (0.8 s)",
-        "               FenceWasGranted by induction: not inductive, 4 queries",
-        "               FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
-        "               no runtime errors: proved, 1 query",
+        "FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.8 s)",
+        "      FenceWasGranted by induction: not inductive, 4 queries",
+        "      FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
+        "      no runtime errors: proved, 1 query",
         "",
         "    step       service  store  n1",
         "               granted  fence  token",
@@ -145,7 +145,7 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
 
 def test_without_an_answer_it_is_said_which_query_had_none() -> None:
     shown = report(no_answer(), AGAIN)
-    assert shown.startswith("unknown        Fencing for any Node, MAX  (20.5 s)\n")
+    assert shown.startswith("UNDECIDED  Fencing  unknown; claimed for any Node, MAX  (20.5 s)\n")
     assert shown.endswith(
         "unknown: FenceWasGranted by induction\n"
         "  = note: one query has no answer\n"

@@ -81,7 +81,7 @@ def test_the_exit_code_says_what_came(
 def test_the_report_is_printed_with_the_command_that_repeats_it(solver: Solver) -> None:
     solver.answers = not_inductive()
     shown = prove("tokens.model", "--query-seconds", "5", "--seed", "7").output
-    assert shown.startswith("not inductive  Fencing for any Node, MAX")
+    assert shown.startswith("FAIL  Fencing  not inductive; claimed for any Node, MAX")
     assert "= reproduce: modelcheck prove --query-seconds 5 --seed 7 tokens.model Fencing" in shown
 
 
@@ -145,7 +145,7 @@ def test_a_file_that_cannot_be_used_is_refused_and_the_others_are_proved(solver:
     Path("broken.model").write_text("protocol Broken\n", "utf-8")
     shown = prove("broken.model", "tokens.model")
     assert shown.return_value == 2
-    assert "proved         Fencing" in shown.output
+    assert "PASS  Fencing  proved" in shown.output
 
 
 def test_the_document_has_what_the_report_has(solver: Solver) -> None:
@@ -196,14 +196,14 @@ def checks(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
     result = prove("--bounded", "1", "tokens.model", "fine")
     assert result.return_value == 3
-    assert result.output.startswith("bounded 1  fine  no violation found")
+    assert result.output.startswith("UNDECIDED  fine  no violation found")
 
 
 @pytest.mark.always_in("ci")
 @pytest.mark.usefixtures("checks")
 def test_a_bounded_search_claims_no_depth_that_it_did_not_reach() -> None:
     result = prove("--bounded", "2", "tokens.model", "fine", "--seconds", "0")
-    assert (result.return_value, result.output.split()[0]) == (3, "unfinished")
+    assert (result.return_value, result.output.split()[0]) == (3, "UNDECIDED")
     assert "the time limit was reached" in result.output and "2 steps" not in result.output
 
 
@@ -221,7 +221,7 @@ def test_a_violation_that_a_bounded_search_meets_is_shown() -> None:
     Path("tokens.model").write_text(text, "utf-8")
     expected = prove("--bounded", "2", "tokens.model", "broken")
     assert expected.return_value == 0
-    assert expected.output.startswith("violated  broken  FenceWasGranted fails after 1 step")
+    assert expected.output.startswith("PASS  broken  FenceWasGranted fails after 1 step")
     surprise = prove("--bounded", "2", "tokens.model", "fine")
     assert surprise.return_value == 1
     again = "modelcheck prove --bounded 2 tokens.model fine"
@@ -236,6 +236,6 @@ def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
     assert proved.status is modelcheck.ProofStatus.PROVED
     (again,) = tokens().prove("Fencing")
     assert again == proved
-    assert modelcheck.describe(proved).startswith("proved         Fencing for any Node, MAX")
+    assert modelcheck.describe(proved).startswith("PASS  Fencing  proved for any Node, MAX")
     with pytest.raises(modelcheck.SpecError):
         tokens().prove("Nothing")

@@ -46,7 +46,7 @@ def run(*command: str, addresses: int | None = None) -> tuple[int, str, str]:
 def test_a_small_budget_of_memory_ends_it_honestly() -> None:
     code, out, err = run(*LARGE, "--memory", "50M")
     assert (code, err) == (3, "")
-    assert out.startswith("unfinished  n9  stopped by memory: 50M; at least ")
+    assert out.startswith("UNDECIDED  n9  stopped by memory: 50M; at least ")
 
 
 def test_seconds_end_it_inside_a_level() -> None:
@@ -74,7 +74,7 @@ def test_scarce_addresses_end_it_honestly(threads: str) -> None:
     most = addresses_of_version() + _MORE_ADDRESSES
     code, out, err = run(*LARGE, "-j", threads, addresses=most)
     assert code == 3, (out, err)
-    assert "holds" not in out.split("\n")[0].split()[:1]
+    assert "PASS" not in out
     assert "smaller instance" not in out + err  # there is no room to compile one
     code, out, err = run(*SMALL, "-j", threads, addresses=most)
     assert code == 0, (out, err)
@@ -120,7 +120,7 @@ def test_killed_at_any_moment_it_leaves_nothing_behind_that_matters(times: int) 
         process.communicate(timeout=_LONG_SECONDS)
     code, out, err = run(*SMALL)
     assert (code, err) == (0, "")
-    assert "1,568 states (166 up to renaming), depth 14" in out
+    assert "1,568 states, depth 14" in out
 
 
 def test_an_interruption_inside_a_level_ends_it(interruptible: None) -> None:

@@ -36,7 +36,7 @@ def counter(tmp_path: Path) -> Path:
 def test_an_expected_violation_is_a_success(counter: Path) -> None:
     code, out, _ = run(str(counter))
     assert code == 0
-    assert out.startswith("violated  small  Low fails after 4 steps, as expected; ")
+    assert out.startswith("PASS  small  Low fails after 4 steps, as expected; ")
     assert "may not be the shortest" in out
 
 
@@ -44,7 +44,7 @@ def test_a_surprise_is_none(counter: Path) -> None:
     counter.write_text(texts.COUNTER.replace("Low fails", "holds"), "utf-8")
     code, out, _ = run(str(counter), "small")
     assert code == 1
-    assert "NOT AS EXPECTED: expected holds, got Low fails after 4 steps" in out
+    assert "expected to hold, but Low fails after 4 steps" in out
     assert "violated[invariant]: Low, after step 4" in out
 
 
@@ -52,8 +52,8 @@ def test_nothing_met_is_not_decided(counter: Path) -> None:
     counter.write_text(texts.COUNTER.replace("Low fails", "holds"), "utf-8")
     code, out, _ = run(str(counter), "-D", "MAX=3", "--runs", "20")
     assert code == 3
-    assert re.match(r"sampled 20  small  no violation found; 20 runs, [\d,]+ steps", out)
-    assert "1 not decided" in out
+    assert re.match(r"UNDECIDED  small  no violation found; 20 runs, [\d,]+ steps", out)
+    assert "1 undecided" in out
 
 
 SMALL = """\
@@ -88,7 +88,10 @@ check only
     [
         ("TypeOk holds", ["Small fails after 2 steps", "TypeOk held so far"]),
         ("TypeOk fails", ["Small fails after 2 steps", "TypeOk held so far"]),
-        ("TypeOk holds, Small holds", ["got Small fails in 2 steps", "TypeOk held so far"]),
+        (
+            "TypeOk holds, Small holds",
+            ["expected Small to hold, but it fails after 2 steps", "TypeOk held so far"],
+        ),
         ("Small fails, Returns holds", ["Small fails after 2 steps", "Returns is not checked"]),
         ("Small fails, Four holds", ["Small fails after 2 steps", "Four was not reached"]),
         ("Small fails, deadlock", ["Small fails after 2 steps", "deadlock did not occur"]),
@@ -208,4 +211,4 @@ def test_an_interruption_is_honest(format_: str) -> None:
         assert check["sample"]["runs"] > 0
     else:
         assert "stopped by an interruption" in out
-        assert re.match(r"sampled [\d,]+  fenced", out)
+        assert out.startswith("UNDECIDED  fenced")

@@ -144,4 +144,4 @@ def test_pre_commit_installs_and_runs_the_hooks(project):
     Path(".pre-commit-config.yaml").write_text(PRE_COMMIT.replace("COMMIT", commit))
     script = f"git add models .pre-commit-config.yaml; {sys.executable} -m pre_commit run"
     log = shell(script, False, PRE_COMMIT_HOME=str(project / "home")).stdout
-    assert re.search(r"format\.+Passed\n.*check\.+Failed", log) and "NOT AS EXPECTED" in log, log
+    assert re.search(r"format\.+Passed\n.*check\.+Failed", log) and "FAIL  " in log, log

@@ -1,0 +1,104 @@
+"""The status word that begins every result line, the layout of that line, and the summary line.
+
+    PASS  correct   holds: 289 states, depth 15                    Node = 2
+    PASS  unfenced  NoStaleWrite fails after 8 steps, as expected  Node = 2, without fenced
+    FAIL  renewing  expected to hold, but OneLeader fails after 2 steps  Node = 2
+    2 passed, 1 failed in 0.6 s
+
+The status says whether a result is the expected one, as in a test runner. The verdict that follows
+it says what was found.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import Enum
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.text import plural, visible, wrap, wrap_values
+
+INDENT = " " * len("PASS  ")
+"""The margin of the notes below a result line."""
+
+_NARROWEST_TEXT = 44
+"""Continuation lines are aligned with the verdict only if that leaves them so many columns."""
+
+
+class Status(Enum):
+    """The status of a check, proof or replay: exit code 0, 1 or 3. The value is used in JSON."""
+
+    PASS = "pass"
+    FAIL = "fail"
+    UNDECIDED = "undecided"
+
+    @classmethod
+    def of(cls, as_expected: bool | None) -> Status:
+        """Return the status for a value of `Outcome.as_expected`."""
+        return {True: cls.PASS, False: cls.FAIL, None: cls.UNDECIDED}[as_expected]
+
+
+@frozen
+class Columns:
+    """The widths to which the names and verdicts in a file's result lines are padded."""
+
+    name: int = 0
+    verdict: int = 0
+
+
+UNALIGNED = Columns()
+"""The columns of a result line that stands alone."""
+
+
+def result_line(
+    status: Status,
+    name: str,
+    verdict: str,
+    settings: str = "",
+    columns: Columns = UNALIGNED,
+    width: int | None = None,
+) -> str:
+    """Format a result line, without a trailing newline. Control characters are escaped.
+
+    width  the column at which to wrap; None for a single line. Settings that do not fit beside the
+           verdict go on lines of their own.
+    """
+    head = f"{status.name}  {visible(name).ljust(columns.name)}  "
+    verdict, settings = visible(verdict), visible(settings)
+    whole = f"{head}{verdict.ljust(columns.verdict)}  {settings}".rstrip()
+    if width is None or len(whole) <= width:
+        return whole
+    hang = " " * len(head) if width - len(head) >= _NARROWEST_TEXT else INDENT
+    lines = wrap(head + verdict, width, hang)
+    if settings:
+        lines += [hang + each for each in wrap_values(settings, width - len(hang))]
+    return "\n".join(line.rstrip() for line in lines)
+
+
+def summary_line(
+    statuses: Sequence[Status],
+    seconds: float,
+    *,
+    errors: int = 0,
+    not_run: int = 0,
+    incomplete: bool = False,
+    remarks: Sequence[str] = (),
+) -> str:
+    """Format the last line of a run: `2 passed, 1 failed in 0.6 s`.
+
+    errors      the number of errors in files, on the command line, or in modelcheck itself
+    not_run     the number of selected checks or proofs that have no result
+    incomplete  true if the run ended early although the counts do not show it
+    remarks     phrases to append, such as `2 from the cache`
+    """
+    counts = [
+        (statuses.count(Status.PASS), "passed"),
+        (statuses.count(Status.FAIL), "failed"),
+        (statuses.count(Status.UNDECIDED), "undecided"),
+        (not_run, "not run"),
+    ]
+    parts = [f"{count:,} {word}" for count, word in counts if count]
+    if errors:
+        parts.append(plural(errors, "error"))
+    if incomplete:
+        parts.append("stopped early")
+    return "; ".join([f"{', '.join(parts) or 'no checks'} in {seconds:.1f} s", *remarks])
